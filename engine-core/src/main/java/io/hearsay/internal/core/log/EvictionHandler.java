@@ -7,8 +7,8 @@ package io.hearsay.internal.core.log;
 public interface EvictionHandler
 {
     /**
-     * Returns true to relocate the oldest record to the head instead of evicting it. Unacknowledged records are always
-     * relocated. Kept records reduce the space that is available for new records.
+     * Returns true if the oldest record must be moved to the head of the log instead of being evicted. A moved record
+     * continues to occupy log space. Unacknowledged records are always moved, without a call to this method.
      */
     boolean isKept(int offset);
 

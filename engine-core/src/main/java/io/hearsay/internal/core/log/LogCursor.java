@@ -3,8 +3,8 @@ package io.hearsay.internal.core.log;
 import java.util.function.IntConsumer;
 
 /**
- * The position of one reader in the {@link MessageLog}. A normal cursor prevents the eviction of unread records. An
- * observer cursor does not, and is pushed forward when the tail reaches it.
+ * The position of one reader in the {@link MessageLog}. A normal cursor prevents the eviction of records that it has
+ * not read. An observer cursor allows their eviction, and the log then advances the cursor past the evicted records.
  */
 public final class LogCursor
 {
@@ -18,10 +18,10 @@ public final class LogCursor
     }
 
     /**
-     * Creates an observer cursor.
+     * Creates an observer cursor, which does not prevent the eviction of unread records.
      *
-     * @param overtakenHandler receives the offset of each unread record, except padding, that is being evicted or
-     *     relocated. The record is still readable during the call.
+     * @param overtakenHandler receives the offset of each unread record that is being evicted or relocated. The record
+     *     is still readable during the call. The handler is not called for padding.
      */
     public LogCursor(final IntConsumer overtakenHandler)
     {

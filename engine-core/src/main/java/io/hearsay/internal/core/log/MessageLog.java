@@ -14,14 +14,15 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * A circular off-heap log of the messages that this node retains (see {@link RecordDescriptor}). When space is needed,
- * the oldest records are evicted, provided that all cursors have passed them. An {@link RecordDescriptor#UNACKED}
- * record is relocated to the head instead. Callers limit such records to half of the log, so they never block new
- * records.
+ * the oldest records are evicted, provided that all reader cursors have passed them. An
+ * {@link RecordDescriptor#UNACKED} record is relocated to the head instead. Callers limit such records to half of the
+ * log, which leaves the other half for new records.
  * <p>
  * A <em>position</em> counts all bytes ever appended, and an <em>offset</em> is the corresponding index in the buffer.
  * <p>
- * A trailer after the records publishes the head and tail positions to concurrent table readers. The head only advances
- * over complete records, and the tail advances before a record is overwritten.
+ * The replicated table also stores its entries in such a log, which other threads read concurrently. These readers find
+ * the head and tail positions in a trailer at the end of the buffer. The head only advances over complete records, and
+ * the tail advances before a record is overwritten.
  */
 public final class MessageLog
 {
@@ -34,10 +35,10 @@ public final class MessageLog
 
     public static final int MIN_CAPACITY = 64 * 1024;
 
-    /** Offset of the head position within the trailer. */
+    /** Offset of the log's head position within the trailer at the end of the log buffer. */
     public static final int HEAD_OFFSET = 0;
 
-    /** Offset of the tail position within the trailer. */
+    /** Offset of the log's tail position within the trailer at the end of the log buffer. */
     public static final int TAIL_OFFSET = HEAD_OFFSET + BitUtil.CACHE_LINE_LENGTH;
 
     public static final int TRAILER_LENGTH = TAIL_OFFSET + BitUtil.CACHE_LINE_LENGTH;
@@ -46,7 +47,10 @@ public final class MessageLog
     private final int capacity;
     private final int mask;
 
-    /** Bytes that are always left free, so that one record can be relocated even if it needs padding. */
+    /**
+     * Number of bytes that are always left free, so that a record can be copied from the tail of the log to the head.
+     * This includes the padding that is needed if the copy does not fit before the end of the buffer.
+     */
     private final int relocationReserve;
     private final EvictionHandler evictionHandler;
     private LogCursor[] cursors = new LogCursor[0];
@@ -60,8 +64,8 @@ public final class MessageLog
     }
 
     /**
-     * Creates a log in memory that is zeroed or contains an existing log. The memory length must be a power of two of
-     * at least 64 KiB, plus {@link #TRAILER_LENGTH}.
+     * Creates a log in the given memory, which must be zeroed or contain an existing log. The memory length is the log
+     * capacity plus {@link #TRAILER_LENGTH}. The capacity must be a power of two of at least 64 KiB.
      */
     public MessageLog(final UnsafeBuffer memory, final EvictionHandler evictionHandler)
     {
@@ -147,7 +151,7 @@ public final class MessageLog
         return cursor.preventsEviction() && cursor.position() == tail;
     }
 
-    /** Returns true if any cursor is beyond the position. */
+    /** Returns true if any reader has advanced beyond the given log position. */
     public boolean isPassed(final long position)
     {
         for (final LogCursor cursor : cursors)
@@ -162,8 +166,9 @@ public final class MessageLog
     }
 
     /**
-     * Reserves space at the head for a record and {@code spare} further bytes, evicting old records as far as the
-     * cursors allow. The record only becomes part of the log with {@link #append}.
+     * Reserves space for a record at the head of the log, and ensures that {@code spare} further bytes remain free. If
+     * necessary, evicts old records that the readers have consumed. The record becomes part of the log only when
+     * {@link #append} is called.
      *
      * @return the offset at which to write the record, or {@link #FULL}.
      */
@@ -172,11 +177,15 @@ public final class MessageLog
         return hasCapacity(length, spare) ? pad(aligned(length)) : FULL;
     }
 
-    /** Evicts old records as {@link #claim} does, and returns true if that frees enough space. */
+    /**
+     * Returns true if the log has space for a record and {@code spare} further bytes. Evicts old records to free that
+     * space if necessary, as {@link #claim} does.
+     */
     public boolean hasCapacity(final int length, final int spare)
     {
         final int alignedLength = aligned(length);
-        // Stop after one pass over the log, because all remaining records would only be relocated again.
+        // Records that cannot be evicted are moved to the head of the log. Stop at the current head position, or the
+        // loop would keep moving the same records.
         final long lapEnd = head;
         // Recompute the required space in each iteration, because relocating a record moves the head.
         while (capacity - (head - tail) - spare < required(alignedLength) + relocationReserve)
@@ -190,7 +199,10 @@ public final class MessageLog
         return true;
     }
 
-    /** Returns the number of bytes that callers may reserve for priority records: a quarter of the usable capacity. */
+    /**
+     * Returns the number of bytes that may be reserved for missing messages that block ordered delivery. The amount is
+     * a quarter of the usable log capacity.
+     */
     public int reserveLength()
     {
         return (capacity - relocationReserve) / 4;
@@ -219,7 +231,10 @@ public final class MessageLog
         return append(offset, length, kind, flags, originIndex, sourceOrTime, 0);
     }
 
-    /** Commits the record that was written at the claimed offset, with an initial value for its holders field. */
+    /**
+     * Commits the record that was written at the claimed offset, and returns its position. The last argument is the
+     * initial value of the 64-bit field at the end of the record header.
+     */
     public long append(
         final int offset,
         final int length,
@@ -247,9 +262,9 @@ public final class MessageLog
     }
 
     /**
-     * Frees space for the newest record to grow in place, and returns the length that it can reach, up to
-     * {@code length}. Old records are evicted but never relocated, because they would occupy the space after the
-     * growing record.
+     * Evicts old records so that the newest record can grow in place. Returns the length that the newest record can
+     * reach, up to {@code length}. Eviction stops at the first record that must be kept, because moving that record to
+     * the head of the log would put it directly after the growing record.
      */
     public int reserveGrowth(final long position, final int length)
     {
@@ -349,7 +364,10 @@ public final class MessageLog
         buffer.putLongRelease(capacity + HEAD_OFFSET, head);
     }
 
-    /** Advances the tail, together with any observer cursors that still point to the oldest record. */
+    /**
+     * Advances the tail of the log past the oldest record. Any reader that has not read that record is notified, and
+     * its cursor is advanced too.
+     */
     private void moveTail(final int length)
     {
         for (final LogCursor cursor : cursors)
@@ -376,13 +394,14 @@ public final class MessageLog
         final int length = aligned(RecordDescriptor.length(buffer, from));
         if (capacity - (head - tail) < required(length))
         {
-            return false; // A full pass of relocations has used up the reserved space.
+            return false; // Earlier relocations have used up the free space needed to copy this record to the head.
         }
 
         final int to = pad(length);
         buffer.putBytes(to, buffer, from, length);
         RecordDescriptor.flags(buffer, to, RecordDescriptor.flags(buffer, to) | RecordDescriptor.MOVED);
-        // Advance the head before the tail, so that a concurrent reader or crash recovery always finds a copy.
+        // Publish the record's new copy (advance the head) before dropping the original (advance the tail). A
+        // concurrent reader or crash recovery then always finds at least one copy.
         moveHead(length);
         moveTail(length);
         evictionHandler.onMove(to);

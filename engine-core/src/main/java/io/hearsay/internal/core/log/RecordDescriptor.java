@@ -35,19 +35,25 @@ public final class RecordDescriptor
     /** Record kind: the body is a {@link BatchFlyweight}. */
     public static final byte BATCH = 1;
 
-    /** Record kind: the body is a gap in the format of {@link DeliveryDescriptor}. */
+    /** Record kind: the body describes a gap (a range of lost messages) in the format of {@link DeliveryDescriptor}. */
     public static final byte GAP = 2;
 
-    /** Record kind: the body is a table entry. The table package redefines the other header fields. */
+    /**
+     * Record kind: the body is an entry of the replicated table. In such records, the <code>table</code> package gives
+     * the other header fields different meanings.
+     */
     public static final byte ENTRY = 3;
 
     /** Flag: a client of this engine published the batch. */
     public static final byte LOCAL = 1;
 
-    /** Flag: the batch is awaiting ACKs, so it is relocated instead of evicted. */
+    /** Flag: the batch is awaiting ACKs. When space is needed, it is moved to the head of the log, not evicted. */
     public static final byte UNACKED = 2;
 
-    /** Flag: the record was relocated, so cursors that existed at that time have already passed the original. */
+    /**
+     * Flag: the record was copied from the tail of the log to the head to avoid eviction. Readers that existed at the
+     * time of the copy have already passed the original record.
+     */
     public static final byte MOVED = 4;
 
     /** Flag: the batch arrived in a PullResponse. */
@@ -65,7 +71,10 @@ public final class RecordDescriptor
     /** Flag: the batch has been appended to the journal. */
     public static final byte JOURNALED = (byte)128;
 
-    /** Expected ACK count if every peer must acknowledge. The bit mask then identifies the peers that have not yet. */
+    /**
+     * Special value of the "expected ACKs" header field, meaning that every peer must acknowledge the record. The
+     * record's peer bit mask then identifies the peers whose ACKs are outstanding.
+     */
     public static final short ALL_PEERS = -1;
 
     public static final int LENGTH_OFFSET = 0;
@@ -127,7 +136,8 @@ public final class RecordDescriptor
     }
 
     /**
-     * Returns true if the record is an undeliverable-message report for one client, not a gap in an origin's stream.
+     * Returns true if the record notifies one client that messages sent by that client were undeliverable. Returns
+     * false for all other records, including reports of lost incoming messages.
      */
     public static boolean isReport(final DirectBuffer buffer, final int offset)
     {

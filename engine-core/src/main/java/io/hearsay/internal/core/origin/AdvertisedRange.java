@@ -61,7 +61,10 @@ public final class AdvertisedRange
         last = newLast;
     }
 
-    /** Extends this range with a newly advertised range, and allows requests again if they had been stopped. */
+    /**
+     * Extends this range to include a newly advertised range. If repeated timeouts had stopped the pull requests for
+     * this range, requests are allowed again.
+     */
     public void merge(final long newFirst, final long newLast)
     {
         timeoutCount = isRequestable() ? timeoutCount : 0;

@@ -7,13 +7,16 @@ public final class Hole
 {
     private long first;
     private long last;
-    /** Start of the loss timer: the time at which the hole was detected or last partially filled. */
+    /**
+     * The time at which this range was found to be missing or was last partially received. The timeout for declaring
+     * the messages lost runs from this time.
+     */
     private long sinceNs;
     /** Bit set of the live peers that reported the whole range as unavailable. */
     private long unavailableAt;
     /** True if the publisher of the missing messages reported the whole range as unavailable. */
     private boolean isUnavailableAtOrigin;
-    /** The next hole of the same origin, or null. */
+    /** The next range of missing messages of the same origin, or null. */
     private Hole next;
 
     void markUnavailable(final int peerBit, final boolean isOrigin)

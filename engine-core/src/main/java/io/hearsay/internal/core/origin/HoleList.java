@@ -7,11 +7,11 @@ package io.hearsay.internal.core.origin;
 final class HoleList
 {
     private final HolePool holes;
-    /** The sentinel element that precedes the first hole. */
+    /** The sentinel of the linked list. It precedes the first range of missing messages. */
     private final Hole head = new Hole();
     /**
-     * Caches the predecessor found by the last lookup, because most lookups are in ascending order. Every removal
-     * updates the cache, so it always points into the list.
+     * The list element at which the last lookup stopped. Most lookups are in ascending order, so the next lookup can
+     * usually start here. Every removal updates this field, so it never refers to a removed element.
      */
     private Hole cachedPredecessor = head;
 
@@ -41,7 +41,10 @@ final class HoleList
         holes.insertAfter(holeBefore(first), first, last, nowNs);
     }
 
-    /** Appends a range to the last hole if that hole is adjacent, recent, and not yet reported as unavailable. */
+    /**
+     * Tries to merge newly missing sequences into the last hole (range of missing messages). Returns false unless that
+     * hole is adjacent, is younger than <code>maxAgeNs</code>, and has not been reported as unavailable by a peer.
+     */
     boolean tryExtendLast(final long first, final long last, final long nowNs, final long maxAgeNs)
     {
         final Hole hole = holeBefore(first);
@@ -54,7 +57,10 @@ final class HoleList
         return false;
     }
 
-    /** Removes a range of received messages from the holes. Returns the first sequence that was not removed. */
+    /**
+     * Removes newly received messages from the list of missing ranges. Returns the sequence after the last removed
+     * message, or <code>first</code> if the given range is empty.
+     */
     long fill(final long first, final long last, final long nowNs)
     {
         long from = first;
@@ -117,7 +123,8 @@ final class HoleList
 
             if (hole.first() < first)
             {
-                holes.split(hole, first); // The next iteration handles the upper half of the split hole.
+                // The next iteration marks the upper of the two resulting ranges as unavailable.
+                holes.split(hole, first);
             }
             else
             {

@@ -6,8 +6,10 @@ import java.util.List;
 /**
  * A bounded pool of holes (ranges of missing messages), shared by the receive windows of all origins.
  * <p>
- * A hole records the peers that reported it as unavailable in a 64-bit set. Peers that share a bit count as one, and
- * the bit is cleared when any of them fails. This can delay a gap report but cannot cause one.
+ * Each hole has a 64-bit set of the peers that reported its messages as unavailable. Enough such reports cause the
+ * messages to be declared lost. In a large cluster, several peers share a bit, and the bit is cleared when any of them
+ * fails. Sharing can only undercount the reports, so it can delay the declaration of a loss but cannot cause a false
+ * loss.
  */
 public final class HolePool
 {
@@ -62,7 +64,10 @@ public final class HolePool
         freeCount++;
     }
 
-    /** Removes a range from the hole that follows <code>before</code>, and restarts the loss timer of the remainder. */
+    /**
+     * Removes received sequences from the hole (range of missing messages) that follows <code>before</code>. If some of
+     * the hole's messages are still missing, restarts the timeout for declaring them lost.
+     */
     void cutAfter(final Hole before, final long first, final long last, final long nowNs)
     {
         final Hole hole = before.next();
@@ -95,7 +100,10 @@ public final class HolePool
         hole.endAt(first - 1);
     }
 
-    /** Discards all reports of unavailable messages from a peer that has failed or was removed. */
+    /**
+     * Discards a peer's reports that it cannot provide missing messages. Called when the peer has failed or was
+     * removed.
+     */
     public void clearUnavailable(final int peerBit)
     {
         for (int i = 0; i < created.size(); i++)

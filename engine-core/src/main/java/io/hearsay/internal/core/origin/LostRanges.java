@@ -5,7 +5,7 @@ import java.util.Arrays;
 /**
  * Tracks the messages of one origin that are in neither the log nor the journal, because they were declared lost or
  * arrived while the journal was full. Stores up to {@link #MAX_RANGES} disjoint ranges in ascending order. On overflow,
- * the lowest range is dropped and the {@link #floor()} is raised.
+ * the lowest range is dropped, and {@link #floor()} records the sequence at which that range ended.
  */
 final class LostRanges
 {
@@ -75,7 +75,10 @@ final class LostRanges
         return at < 0 ? -at - 1 : at;
     }
 
-    /** Replaces the ranges between two indexes with a single slot, which the caller fills in. */
+    /**
+     * Replaces the array elements from index <code>from</code> up to, but excluding, index <code>to</code> with one
+     * element. The caller then stores the merged range in that element.
+     */
     private void replace(final int from, final int to)
     {
         final int newCount = count - (to - from) + 1;

@@ -9,12 +9,12 @@ import io.hearsay.internal.core.wire.BatchFlyweight;
  * The state of one publisher's message stream: its receive window, the messages retained in the log, and its
  * anti-entropy state. {@link OriginTable} pools and reuses the instances.
  * <p>
- * Point-to-point messages from one node to another form a separate stream. Only those two nodes have an origin for that
- * stream.
+ * Point-to-point messages from one node to another form a separate stream. Only the sender and the destination have an
+ * instance of this class for that stream.
  */
 public final class Origin
 {
-    /** Marks an absent origin index, address or pull session. */
+    /** The value that means "not set" for an origin index, a peer address or the index of a pull request. */
     public static final int NONE = -1;
 
     /**
@@ -31,19 +31,22 @@ public final class Origin
 
     /** Head of the list of ranges that peers have advertised and this node has not received, newest first. */
     private AdvertisedRange firstAdvertisedRange;
-    /** True if this origin is queued for a pull request. */
+    /** True if this origin is in the queue of origins whose missing messages are to be requested from peers. */
     private boolean isPullQueued;
     /** Index of the pending pull request for this origin, or {@link #NONE}. */
     private byte session;
     /** The time at which a message of this origin was last accepted, or last advertised by a peer. */
     private long lastSeenNs;
-    /** Number of gap records of this origin in the log. */
+    /** Number of log records that report lost messages of this origin. */
     private int gapCount;
     private long duplicateCount;
-    /** Sequence of the first fragment of the last fragmented message that was reported as undeliverable. */
+    /**
+     * Identifies the fragmented message that was most recently reported as undeliverable, by the sequence of its first
+     * fragment. This prevents a separate report for each fragment.
+     */
     private long reportedMessage;
 
-    /** Null if journaling is disabled. */
+    /** The journal-related state of this origin, or null if journaling is disabled. */
     private final JournalState journal;
     private final int index;
     private long wireId;
@@ -54,7 +57,8 @@ public final class Origin
     private long retainedFloor;
     private int retainedCount;
     /**
-     * The wrapping 32-bit time at which the first message was accepted. The lowest bit is set so that 0 means never.
+     * The time at which this origin's first message was accepted, in milliseconds truncated to 32 bits. The value 0
+     * means that no message has been accepted. Real timestamps are rounded to an odd number, so they are never 0.
      */
     private int firstAcceptedMs;
     private MemberEntry publisherEntry;
@@ -93,7 +97,7 @@ public final class Origin
         session = NONE;
     }
 
-    /** Returns the index in the origin table. The index is reused after this origin is evicted. */
+    /** Returns this origin's index in the origin table. The index is reused after this origin is evicted. */
     public int index()
     {
         return index;
@@ -107,7 +111,10 @@ public final class Origin
         isOutbound = isToOther;
     }
 
-    /** Returns the key in the origin table: the publisher's node ID, or a local hash for a point-to-point stream. */
+    /**
+     * Returns this stream's key in the origin table. For broadcasts, the key is the publisher's node ID. For a
+     * point-to-point stream, the key is a hash of the sender and destination IDs that is valid only in this process.
+     */
     public long id()
     {
         return isPointToPoint ? OriginTable.pointToPointId(publisher, wireId) : publisher;
@@ -128,7 +135,10 @@ public final class Origin
         return publisher;
     }
 
-    /** Returns the publisher's member entry, which is cached here when the replicated table does not contain it. */
+    /**
+     * Returns the cached membership information of the publisher. The cache is used when the replicated table has no
+     * member entry for the publisher.
+     */
     public MemberEntry publisherEntry()
     {
         return publisherEntry;
@@ -157,7 +167,10 @@ public final class Origin
         return isPointToPoint;
     }
 
-    /** Returns true for a point-to-point stream to another node, which is not delivered to local clients. */
+    /**
+     * Returns true if this is a point-to-point stream from this node to another node. The messages of such a stream are
+     * not delivered to local clients.
+     */
     public boolean isOutbound()
     {
         return isOutbound;
@@ -229,9 +242,11 @@ public final class Origin
     }
 
     /**
-     * Skips missing messages at the start of the window that were published before this node joined, up to the given
-     * sequence. Does nothing if the window base is final, because the skip must be reversible in case the publisher
-     * pushes one of the messages.
+     * Stops waiting for the oldest missing messages, up to the given sequence, because they were published before this
+     * node joined. This raises the lower bound of the receive window.
+     * <p>
+     * If the publisher later pushes a skipped message, the bound must be lowered again to accept that message. This
+     * method therefore does nothing for a window whose bound may no longer be lowered.
      *
      * @return the number of skipped messages.
      */
@@ -245,9 +260,12 @@ public final class Origin
     /**
      * Initializes or resets a receive window that has not accepted any message.
      *
-     * @param requiredFrom the first sequence whose loss is reported as a gap; earlier messages are optional history.
-     * @param known the sequence that the publisher is known to have reached, from which the window size is measured.
-     * @param isAdvertised true if the origin is known from a peer's sync, or false if one of its messages arrived.
+     * @param requiredFrom the first sequence whose loss is reported to clients. Earlier messages predate this node's
+     *     join and may be skipped silently.
+     * @param known a sequence that the publisher is known to have reached. The window accepts messages up to one window
+     *     size beyond this sequence.
+     * @param isAdvertised true if this node learned of the origin from a peer's advertisement, or false if a message of
+     *     the origin arrived.
      */
     public void begin(
         final long base, final long requiredFrom, final long known, final boolean isAdvertised, final long nowNs)
@@ -257,15 +275,19 @@ public final class Origin
         retainedFloor = base;
     }
 
-    /** Closes the local stream when this node changes its ID, so that all published messages count as received. */
+    /**
+     * Ends the stream that this node published under its previous node ID. Any message of that stream that arrives
+     * later from a peer is treated as a duplicate.
+     */
     public void end(final long nowNs)
     {
         window.init(window.highest(), nowNs);
     }
 
     /**
-     * Marks a range of messages as received, and restarts the loss timer of a hole that the range partially fills. The
-     * caller must check the range with {@link ReceiveWindow#classify} and {@link ReceiveWindow#canAccept} first.
+     * Marks a range of messages as received. If they fill only part of a missing range, the timeout for declaring the
+     * rest lost restarts. The caller must first check the range with {@link ReceiveWindow#classify} and
+     * {@link ReceiveWindow#canAccept}.
      */
     public void accept(final long first, final long last, final long nowNs)
     {
@@ -275,10 +297,12 @@ public final class Origin
     }
 
     /**
-     * Marks a range from the journal as received. Ranges must be restored in ascending order. If the pool has no hole
-     * for the missing messages before the range, the window restarts at the range.
+     * Marks a range of messages from the journal as received. Ranges must be restored in ascending order.
+     * <p>
+     * Tracking any missing messages between two ranges takes an element from the bounded {@link HolePool}. If no
+     * element is available, all earlier missing messages are skipped and the receive window starts at the given range.
      *
-     * @param spare the number of holes that must remain free in the pool.
+     * @param spare the number of elements that must remain free in the pool.
      * @return the number of missing messages that were skipped.
      */
     public long restore(final long first, final long last, final int spare, final long nowNs)

@@ -8,9 +8,11 @@ import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * Stores the known origins, and tombstones that prevent duplicate delivery after an origin is evicted. The limits are
- * <code>maxOrigins</code> and <code>originTombstones</code>. Only a change of the local node ID may add an origin to a
- * full table. {@link Origin} instances are allocated on demand and reused.
+ * Stores the known origins (message streams), up to <code>maxOrigins</code>. That limit may be exceeded only to add
+ * this node's new stream after its node ID changes. {@link Origin} instances are allocated on demand and reused.
+ * <p>
+ * An evicted origin leaves a tombstone with its highest sequence, which prevents its messages from being delivered
+ * twice. The table keeps up to <code>originTombstones</code> tombstones.
  */
 public final class OriginTable
 {
@@ -19,9 +21,11 @@ public final class OriginTable
 
     private final Long2ObjectHashMap<Origin> originById = new Long2ObjectHashMap<>();
     private final Long2LongHashMap tombstones = new Long2LongHashMap(16, 0.65f, MISSING);
-    // Tombstone IDs in insertion order. The array becomes a ring buffer at its maximum length.
+    // The origin IDs of the tombstones, in insertion order. The array grows to the tombstone limit, after which each
+    // new ID overwrites the oldest ID.
     private long[] tombstoneOrder = new long[16];
-    // The highest sequence distinguishes a tombstone from an older tombstone of the same origin.
+    // The sequence stored in each tombstone, parallel to tombstoneOrder. An origin that was evicted twice
+    // appears twice in that array, and the sequence identifies which of the two entries is current.
     private long[] tombstoneHighest = new long[16];
     private long tombstoneCount;
     private Origin[] origins;
@@ -42,7 +46,7 @@ public final class OriginTable
         holes = new HolePool(MIN_HOLES + maxOrigins);
     }
 
-    /** Returns the hole pool that all receive windows share. */
+    /** Returns the shared pool from which all receive windows allocate their ranges of missing messages. */
     public HolePool holes()
     {
         return holes;
@@ -54,7 +58,7 @@ public final class OriginTable
         return originById.get(SecretHash.mix(id));
     }
 
-    /** Returns the origin at an index below {@link #indexLimit()}, or null if the slot is free. */
+    /** Returns the origin at an index below {@link #indexLimit()}, or null if the index is unused. */
     public Origin at(final int index)
     {
         return origins[index];
@@ -88,10 +92,10 @@ public final class OriginTable
     }
 
     /**
-     * Adds an origin that is not in the table. If the origin has a tombstone, the tombstone is removed and the receive
-     * window resumes after its sequence.
+     * Adds an origin that is not in the table. If an earlier eviction of the origin left a tombstone, the receive
+     * window starts after the sequence stored in the tombstone, and the tombstone is removed.
      *
-     * @param base the base of the receive window if there is no tombstone.
+     * @param base the sequence after which the receive window starts if there is no tombstone.
      */
     public Origin add(final long id, final long base, final long nowNs)
     {
@@ -103,7 +107,7 @@ public final class OriginTable
         originById.put(SecretHash.mix(id), origin);
         if (tombstoneSequence > 0)
         {
-            // The stale entry in the tombstone ring buffer remains until it is overwritten.
+            // Remove the tombstone only from the map. Its entry in tombstoneOrder is eventually overwritten.
             tombstones.remove(SecretHash.mix(id));
             if (isJournaled)
             {
@@ -129,8 +133,8 @@ public final class OriginTable
     }
 
     /**
-     * Returns the table key of a point-to-point stream. The hash is keyed with a secret, so an attacker cannot choose a
-     * colliding node ID.
+     * Returns the origin table key of a point-to-point stream, which is a hash of both node IDs. The hash is keyed with
+     * a secret, so an attacker cannot choose a node ID that collides with another stream's key.
      */
     public static long pointToPointId(final long from, final long to)
     {
@@ -138,9 +142,9 @@ public final class OriginTable
     }
 
     /**
-     * Replaces an origin that has no log records with a tombstone.
+     * Evicts an origin and leaves a tombstone with its highest sequence. The origin must have no records in the log.
      *
-     * @return the number of older tombstones that were evicted, 0 or 1.
+     * @return 1 if the oldest tombstone was removed to free space for the new tombstone, otherwise 0.
      */
     public int evict(final Origin origin)
     {
@@ -154,8 +158,8 @@ public final class OriginTable
     /**
      * Adds a tombstone for an origin that is not in the table.
      *
-     * @param highest the sequence up to which messages are treated as duplicates.
-     * @return the number of older tombstones that were evicted, 0 or 1.
+     * @param highest the sequence up to which the origin's messages are treated as duplicates.
+     * @return 1 if the oldest tombstone was removed to free space for the new tombstone, otherwise 0.
      */
     public int addTombstone(final long id, final long highest)
     {

@@ -13,14 +13,18 @@ package io.hearsay.internal.core.origin;
 public final class ReceiveWindow
 {
     /**
-     * The distance that the window may jump once after a restart, to cover the messages published during the downtime.
+     * The maximum number of sequences by which the receive window may jump forward after this node restarts. One such
+     * jump is allowed, to catch up with the messages published during the downtime.
      */
     private static final long MAX_JUMP = 1L << 40;
 
     private final HolePool holes;
     private final HoleList holeList;
     private long base;
-    /** The window size is measured from this sequence until all earlier messages have been received. */
+    /**
+     * A sequence that the publisher is known to have reached. The receive window extends at least one window size
+     * beyond this sequence, even while earlier messages are still missing.
+     */
     private long measuredFrom;
     /** The first sequence whose loss must be reported. Earlier messages predate this node's join and are optional. */
     private long requiredFrom;
@@ -32,7 +36,10 @@ public final class ReceiveWindow
     private long filledNs;
     private boolean isWaiting;
     private boolean mayJump;
-    /** True if the window base must not be lowered, because earlier messages were already accepted or abandoned. */
+    /**
+     * True if the receive window must not be extended to earlier sequences, because those messages were already
+     * accepted or abandoned.
+     */
     private boolean isBaseFinal;
     private boolean isAdvertised;
 
@@ -72,13 +79,13 @@ public final class ReceiveWindow
         isAdvertised = fromSync;
     }
 
-    /** Returns the window base. Messages up to and including this sequence are ignored. */
+    /** Returns the lower bound of the receive window. Messages up to and including this sequence are ignored. */
     public long base()
     {
         return base;
     }
 
-    /** Returns the highest sequence that is known to exist, or the base if the window is empty. */
+    /** Returns the highest sequence that is known to exist, or the window's lower bound if the window is empty. */
     public long highest()
     {
         return highest;
@@ -106,14 +113,18 @@ public final class ReceiveWindow
         return lostCount;
     }
 
-    /** Returns the time at which a missing message last arrived, or else the time at which the window was created. */
+    /**
+     * Returns the time at which a previously missing message last arrived. If no such message has arrived, returns the
+     * time at which the receive window was created.
+     */
     public long filledNs()
     {
         return filledNs;
     }
 
     /**
-     * Returns true if a missing message blocks the ordered delivery of later messages. Optional history is excluded.
+     * Returns true if a missing message blocks the ordered delivery of later messages. Returns false while the oldest
+     * missing message is from before this node joined.
      */
     public boolean isWaiting()
     {
@@ -142,7 +153,10 @@ public final class ReceiveWindow
         }
     }
 
-    /** Lowers the window base and marks the added sequences as missing but optional. */
+    /**
+     * Extends the receive window backward to start after <code>newBase</code>. The added messages count as missing, but
+     * they are skipped without a loss report if no peer has them.
+     */
     public void addHistory(final long newBase, final long nowNs)
     {
         holeList.addFirst(newBase + 1, base, nowNs);
@@ -151,11 +165,12 @@ public final class ReceiveWindow
     }
 
     /**
-     * Lowers the window base to include a message that was published after this node started. The added sequences
-     * become missing and required.
+     * Extends the receive window backward to include a delayed message that was published after this node started. The
+     * added messages count as missing, and are reported as lost if they cannot be recovered.
      *
      * @param maxInFlight the maximum number of messages that can have been in flight when the window was created.
-     * @return false if the message is too old, the base is final, or the hole pool is exhausted.
+     * @return false if the message is too old, the window may no longer be extended backward, or the pool of missing
+     *     ranges is exhausted.
      */
     public boolean beginEarlier(final long first, final int maxInFlight, final long nowNs)
     {
@@ -186,7 +201,10 @@ public final class ReceiveWindow
         return raiseBase(last);
     }
 
-    /** Advances the window base over the first hole, at most to the given sequence. Returns the distance advanced. */
+    /**
+     * Raises the lower bound of the receive window to skip the first range of missing messages, but not beyond the
+     * given sequence. Returns the number of skipped messages.
+     */
     private long raiseBase(final long last)
     {
         final long before = base;
@@ -205,9 +223,10 @@ public final class ReceiveWindow
     }
 
     /**
-     * Counts the leading messages of a range that are either all new or all duplicates.
+     * Determines whether the first message of a range is new or a duplicate, and counts how many consecutive messages
+     * at the start of the range are of that same kind.
      *
-     * @return the number of new messages, or the negated number of duplicates; never 0.
+     * @return the count, which is positive for new messages and negative for duplicates; never 0.
      */
     public long classify(final long sequence, final long last)
     {
@@ -225,7 +244,10 @@ public final class ReceiveWindow
         return sequence - 1 - Math.min(last, hole == null ? highest : hole.first() - 1);
     }
 
-    /** Returns the end of a series of adjacent holes, or {@link Long#MAX_VALUE} if no later message was received. */
+    /**
+     * Returns the last sequence of a series of adjacent holes (ranges of missing messages), or {@link Long#MAX_VALUE}
+     * if no message after them has been received.
+     */
     private long endOfHoles(final Hole first)
     {
         Hole hole = first;
@@ -238,8 +260,8 @@ public final class ReceiveWindow
     }
 
     /**
-     * Returns true if a range of new messages can be tracked. A range that would create or split a hole requires a free
-     * element in the hole pool.
+     * Returns true if the receive window has the capacity to record a range of new messages. If accepting them would
+     * create or split a range of missing messages, the shared {@link HolePool} must have a free element.
      */
     public boolean canAccept(final long first, final long last)
     {
@@ -270,8 +292,8 @@ public final class ReceiveWindow
     }
 
     /**
-     * Records that messages were rejected because the log is full. If they start at the first hole, restarts its loss
-     * timer, because the messages are evidently still available.
+     * Records that received messages were rejected because the log is full. If they start at the oldest missing
+     * message, the timeout for declaring that message lost restarts, since its arrival shows that a peer still has it.
      */
     public void onRejected(final long first, final long last, final long nowNs)
     {
@@ -282,7 +304,10 @@ public final class ReceiveWindow
         }
     }
 
-    /** Returns true if the contiguous sequence has not yet passed all messages that were rejected by a full log. */
+    /**
+     * Returns true if a message was rejected because the log was full, and that message or an earlier message has still
+     * not been accepted or declared lost.
+     */
     public boolean hasRejected()
     {
         return rejectedUpTo > contiguous();
@@ -294,25 +319,34 @@ public final class ReceiveWindow
         return last - start() > (mayJump ? MAX_JUMP : width);
     }
 
-    /** Returns the sequence from which the size of the receive window is measured. */
+    /** Returns the sequence to which the window size is added to obtain the highest acceptable sequence. */
     public long start()
     {
         return Math.max(nextMissing(begin()) - 1, measuredFrom);
     }
 
-    /** Returns true if the origin is known only from peers' syncs, which may be wrong, and no message has arrived. */
+    /**
+     * Returns true if this origin is known only from peers' advertisements and none of its messages has arrived.
+     * Advertisements can be wrong, so the position of the receive window is still provisional.
+     */
     public boolean isAdvertisedOnly()
     {
         return isAdvertised && acceptedCount == 0 && lostCount == 0;
     }
 
-    /** Records that the origin itself has confirmed the base, so that it no longer depends on other peers' syncs. */
+    /**
+     * Records that a packet from the publisher has confirmed the lower bound of the receive window. Advertisements from
+     * other peers can then no longer reset the window.
+     */
     public void confirmBase()
     {
         isAdvertised = false;
     }
 
-    /** Moves the window forward if the given messages are beyond its end. This is allowed once after a restart. */
+    /**
+     * Moves the receive window forward if the given messages are beyond its end. Only one such jump is allowed after
+     * this node restarts.
+     */
     public void jump(final long first, final long last, final int width)
     {
         if (mayJump && last - start() > width)
@@ -322,7 +356,10 @@ public final class ReceiveWindow
         }
     }
 
-    /** Allows one jump beyond the window, because the messages published during a downtime may exceed its size. */
+    /**
+     * Allows the receive window to jump forward once, because more messages may have been published during this node's
+     * downtime than fit into the window.
+     */
     void allowJump()
     {
         mayJump = true;
@@ -346,16 +383,20 @@ public final class ReceiveWindow
         return skipped;
     }
 
-    /** Restarts the loss timers of all holes. Called at first contact with a peer, when repair becomes possible. */
+    /**
+     * Restarts the timeouts for declaring missing messages lost. Called at first contact with a peer, because the
+     * messages could not be requested before then.
+     */
     public void restartLossTimers(final long nowNs)
     {
         holeList.restartLossTimers(nowNs);
     }
 
     /**
-     * Records that all messages up to a sequence exist, and marks those not yet received as missing.
+     * Records that all messages up to a sequence exist, and marks the messages not yet received as missing.
      *
-     * @param sharedNs the maximum age of an adjacent hole that is extended instead of creating a new hole.
+     * @param sharedNs the age limit for merging. The newly missing messages are merged into an adjacent missing range,
+     *     and share its loss timeout, only if that range is younger than this limit.
      */
     public void missingUpTo(final long last, final long nowNs, final long sharedNs)
     {
@@ -376,15 +417,18 @@ public final class ReceiveWindow
     }
 
     /**
-     * Returns true if no message after a hole has been received, so only advertisements suggest that its messages
-     * exist.
+     * Returns true if no message after the given missing range has been received. In that case, advertisements from
+     * peers are the only evidence that the missing messages were ever published.
      */
     public boolean isAdvertisedOnly(final Hole hole)
     {
         return hole.first() > highestAccepted;
     }
 
-    /** Removes a hole and all later holes without declaring a loss, as if their messages had never been advertised. */
+    /**
+     * Stops tracking the given range of missing messages and all later ranges, as if no peer had ever advertised them.
+     * The messages are not declared lost.
+     */
     public void retract(final Hole hole)
     {
         highest = hole.first() - 1;
@@ -392,7 +436,7 @@ public final class ReceiveWindow
         onContiguous();
     }
 
-    /** Removes a hole and counts its messages as lost. */
+    /** Stops tracking a range of missing messages and counts the messages as lost. */
     void close(final Hole hole)
     {
         lostCount += hole.last() - hole.first() + 1;
@@ -401,7 +445,8 @@ public final class ReceiveWindow
     }
 
     /**
-     * Records that a peer reported a range as unavailable. Splits partially covered holes if the hole pool allows it.
+     * Records that a peer cannot provide a range of messages. If the report covers only part of a hole (range of
+     * missing messages), the hole is split, provided that the {@link HolePool} has a free element.
      *
      * @param isOrigin true if the peer is the publisher of the messages.
      */
@@ -410,7 +455,9 @@ public final class ReceiveWindow
         holeList.markUnavailable(first, last, peerBit, isOrigin);
     }
 
-    /** Records that a peer advertised a range, which cancels its earlier reports that the range is unavailable. */
+    /**
+     * Records that a peer advertised a range, and discards that peer's earlier reports that the range is unavailable.
+     */
     public void onAdvertised(final long first, final long last, final int peerBit, final boolean isOrigin)
     {
         holeList.onAdvertised(first, last, peerBit, isOrigin);

@@ -5,12 +5,14 @@ import org.agrona.collections.Hashing;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * Maps an origin and a sequence to the log record that contains the message. Each page covers 64 sequences of one
- * origin and is in use only while one of those messages is in the log, so sparse sequences do not waste memory. Pages
- * come from a bounded pool.
+ * Maps an origin and a sequence to the log record that contains the message. The index consists of pages from a bounded
+ * pool, each covering 64 consecutive sequences of one origin. A page returns to the pool when none of its messages is
+ * in the log, so unused sequence ranges take no memory.
  * <p>
- * A page stores each record's offset once, at the record's first sequence in the page. Two bit masks mark the sequences
- * that are in the log and the sequences that start a record. Indexing a batch therefore takes constant time per page.
+ * A log record can contain many messages. A page stores the record's offset only once, at the first of the record's
+ * sequences that the page covers. One bit mask marks the sequences that are in the log, and another marks the sequences
+ * that have a stored offset. Indexing a record therefore takes constant time per page, regardless of the number of
+ * messages.
  */
 public final class RetainedIndex
 {
@@ -23,7 +25,10 @@ public final class RetainedIndex
     private static final int PAGE_NUMBER_BITS = 44;
     private static final int MAX_SCANNED_PAGES = 128;
 
-    /** Above this page count the hash map is preallocated, because rehashing would stall a duty cycle. */
+    /**
+     * If the index can have more pages than this, its hash map is allocated at full size. Rehashing such a large map
+     * later would stall the agent thread.
+     */
     private static final int MAX_GROWN_PAGES = 1_024;
 
     private final Long2ObjectHashMap<Page> pages;
@@ -62,13 +67,19 @@ public final class RetainedIndex
         }
     }
 
-    /** Indexes a gap record under its first sequence. The caller must check {@link #hasCapacity} first. */
+    /**
+     * Indexes a gap record (a log record that reports lost messages) under the first lost sequence. The caller must
+     * check {@link #hasCapacity} first.
+     */
     public void putGap(final int originIndex, final long first, final int offset)
     {
         pageToFill(originIndex, first).putGap(first, -((offset >>> 3) + 1));
     }
 
-    /** Removes a range of messages from the index. To remove a gap record, pass only its first sequence. */
+    /**
+     * Removes a range of messages from the index. A gap record, which reports lost messages, is indexed only under its
+     * first sequence and is removed with a count of 1.
+     */
     public void remove(final int originIndex, final long first, final int count)
     {
         final long end = first + count;
@@ -104,12 +115,15 @@ public final class RetainedIndex
         return page == null || !page.isGap(first) ? NOT_RETAINED : (-page.slotOf(first) - 1) << 3;
     }
 
-    /** Returns the lowest sequence of a range that is in the log, or <code>to + 1</code> if there is none. */
+    /**
+     * Returns the lowest sequence in the given range whose message is in the log, or <code>to + 1</code> if there is
+     * none.
+     */
     public long next(final int originIndex, final long from, final long to)
     {
         for (long sequence = from; sequence <= to; sequence = (sequence | PAGE_MASK) + 1)
         {
-            // Java uses only the low six bits of the shift distance, which are the position within the page.
+            // Java takes the shift distance modulo 64, which yields the sequence's position in its 64-entry page.
             final long bits = retained(originIndex, sequence) >>> sequence;
             if (bits != 0)
             {
@@ -121,8 +135,8 @@ public final class RetainedIndex
     }
 
     /**
-     * Returns the highest sequence of a range that is in the log, or <code>downTo - 1</code> if a bounded scan finds
-     * none.
+     * Scans backward from <code>from</code> to <code>downTo</code> and returns the highest sequence whose message is in
+     * the log. Returns <code>downTo - 1</code> if no message is found within {@link #MAX_SCANNED_PAGES} index pages.
      */
     public long previous(final int originIndex, final long from, final long downTo)
     {
@@ -141,8 +155,8 @@ public final class RetainedIndex
     }
 
     /**
-     * Returns the end of the contiguous range in the log that starts at <code>from</code>. The scan is bounded, so the
-     * actual range may be longer.
+     * Returns the last sequence of the consecutive messages in the log that start at <code>from</code>. The scan stops
+     * at <code>to</code> or after {@link #MAX_SCANNED_PAGES} index pages, even if more messages follow.
      */
     public long endOfRange(final int originIndex, final long from, final long to)
     {
@@ -161,8 +175,9 @@ public final class RetainedIndex
     }
 
     /**
-     * Returns the start of the contiguous range in the log that ends at <code>from</code>. The scan is bounded, so the
-     * actual range may be longer.
+     * Returns the first sequence of the consecutive messages in the log that end at <code>from</code>. The backward
+     * scan stops at <code>downTo</code> or after {@link #MAX_SCANNED_PAGES} index pages, even if there are earlier
+     * messages.
      */
     public long startOfRange(final int originIndex, final long from, final long downTo)
     {
@@ -219,14 +234,17 @@ public final class RetainedIndex
 
     private static long key(final int originIndex, final long sequence)
     {
-        // Receive windows span fewer than 2^30 sequences, so 44 bits of the page number are unique per origin.
+        // The key contains only the low 44 bits of the page number. Two pages of one origin could collide only if they
+        // were 2^50 sequences apart, and a receive window spans fewer than 2^30 sequences.
         return SecretHash.mix(
             (long)originIndex << PAGE_NUMBER_BITS | sequence >>> PAGE_SHIFT & (1L << PAGE_NUMBER_BITS) - 1);
     }
 
     /**
-     * Indexes 64 consecutive sequences. The slot at the start of a record contains <code>offset / 8 + 1</code>, negated
-     * for a gap record. Shifting by a sequence implicitly uses its low six bits.
+     * Maps 64 consecutive sequences to log offsets, with one array element per sequence. The element for a record's
+     * first sequence contains <code>offset / 8 + 1</code>. The value is negated if the record reports lost messages.
+     * <p>
+     * Java takes shift distances modulo 64, so shifting by a sequence selects that sequence's bit in a 64-bit mask.
      */
     private static final class Page
     {
@@ -270,7 +288,10 @@ public final class RetainedIndex
             return ((starts & ~retained) >>> first & 1) != 0;
         }
 
-        /** Returns the slot value of the record that contains a sequence. The sequence must be present in this page. */
+        /**
+         * Returns the encoded log offset of the record that contains a sequence. The sequence must be present in this
+         * index page.
+         */
         int slotOf(final long sequence)
         {
             final int leading = Long.numberOfLeadingZeros(starts << ~sequence);
@@ -278,8 +299,9 @@ public final class RetainedIndex
         }
 
         /**
-         * Copies a record's offset to the slot of the given sequence, so that the rest of the record can still be found
-         * after earlier slots change.
+         * Stores a record's log offset again under a sequence in the middle of the record. Normally the offset is
+         * stored only under the record's first sequence. The copy lets lookups find the later messages after that first
+         * index entry is removed or overwritten.
          */
         private void startAt(final long sequence)
         {

@@ -5,8 +5,9 @@ import io.hearsay.internal.core.spi.MessageJournal;
 /**
  * Computes the sequence ranges that this node can serve to peers from its log or journal. This class is stateless.
  * <p>
- * Above an origin's {@link #floor floor}, every message is available unless it is missing or lost. Queries there take
- * time proportional to the number of holes, regardless of the log size. The log index is searched only below the floor.
+ * Each origin has a {@link #floor floor}: a sequence above which every message is available unless it is recorded as
+ * missing or lost. A query above the floor only walks the missing and lost ranges, so its cost does not depend on the
+ * log size. A query below the floor searches the log index.
  */
 public final class RetainedRanges
 {
@@ -36,8 +37,8 @@ public final class RetainedRanges
     }
 
     /**
-     * Returns the lowest sequence in the log or journal, or a value above the origin's highest sequence if there is
-     * none.
+     * Returns the lowest sequence of an origin that is in the log or journal. If neither contains a message of the
+     * origin, returns a value above the origin's highest sequence.
      */
     public long lowest(final Origin origin)
     {
@@ -46,7 +47,8 @@ public final class RetainedRanges
     }
 
     /**
-     * Returns the lowest sequence of a range that is in the log or journal, or <code>to + 1</code> if there is none.
+     * Returns the lowest sequence in the given range whose message is in the log or journal, or <code>to + 1</code> if
+     * there is none.
      */
     public long next(final Origin origin, final long from, final long to)
     {
@@ -65,8 +67,8 @@ public final class RetainedRanges
     }
 
     /**
-     * Returns true if any message of a range is in the log or journal. The index scan is bounded, so it may overlook
-     * old messages.
+     * Returns true if any message of a range is in the log or journal. The log index is scanned backward for a limited
+     * distance, so old messages in a long range may be overlooked.
      */
     public boolean hasAny(final Origin origin, final long first, final long last)
     {
@@ -94,8 +96,8 @@ public final class RetainedRanges
     }
 
     /**
-     * Returns the end of the available range that starts at <code>from</code>. The index scan is bounded, so the actual
-     * range may be longer.
+     * Returns the last sequence of the consecutive messages, starting at <code>from</code>, that are in the log or
+     * journal. The log index is scanned for a limited distance, so more messages may follow.
      */
     public long endOfRange(final Origin origin, final long from)
     {
@@ -105,14 +107,14 @@ public final class RetainedRanges
     }
 
     /**
-     * Collects the newest available ranges of an origin in ascending order. Older ranges are omitted if the arrays are
-     * full or the bounded scan ends.
+     * Collects the newest sequence ranges of an origin that are in the log or journal, in ascending order. Older ranges
+     * are omitted if the output arrays are full or the backward scan of the log index reaches its distance limit.
      *
      * @param above the exclusive lower bound of the sequences.
      * @param max the maximum number of ranges.
      * @param firsts receives the first sequence of each range, with the newest range at index <code>max - 1</code>.
      * @param lasts receives the last sequence of each range, at the same indexes.
-     * @return the index of the oldest collected range, or <code>max</code> if there is none.
+     * @return the array index of the oldest collected range, or <code>max</code> if there is none.
      */
     public int newest(final Origin origin, final long above, final int max, final long[] firsts, final long[] lasts)
     {
@@ -157,7 +159,10 @@ public final class RetainedRanges
         return Math.min(logFloor, Math.max(Math.max(origin.window.base(), origin.lostFloor()), storedFrom - 1));
     }
 
-    /** Prepends older ranges from the log index to the ranges already collected. Returns the new first index. */
+    /**
+     * Finds older sequence ranges in the log index and prepends them to the ranges in the output arrays. Returns the
+     * array index of the oldest range.
+     */
     private int newestBelow(
         final Origin origin,
         final long floor,
@@ -187,8 +192,9 @@ public final class RetainedRanges
     }
 
     /**
-     * Returns the lowest available sequence at or after <code>from</code>, or {@link #NOTHING}. The argument must be
-     * above the {@link #floor}.
+     * Returns the lowest sequence at or after <code>from</code> that is neither missing nor lost, or {@link #NOTHING}.
+     * This method does not detect evicted messages, so <code>from</code> must be above {@link #floor}, the eviction
+     * boundary.
      */
     private static long nextAvailable(final Origin origin, final long from)
     {
@@ -213,8 +219,8 @@ public final class RetainedRanges
     }
 
     /**
-     * Returns the lowest missing or lost sequence at or after <code>from</code>, which must be above the
-     * {@link #floor}.
+     * Returns the lowest missing or lost sequence at or after <code>from</code>. This method does not detect evicted
+     * messages, so <code>from</code> must be above {@link #floor}, the eviction boundary.
      */
     private static long nextUnavailable(final Origin origin, final long from)
     {

@@ -3,8 +3,9 @@ package io.hearsay.internal.core.origin;
 import io.hearsay.internal.core.spi.PacketTransport;
 
 /**
- * Anti-entropy scheduling state of one origin. An origin is <em>hot</em> while this node advertises its new messages in
- * rapid sync rounds, and <em>fresh</em> until the first of those syncs has been sent.
+ * Anti-entropy scheduling state of one origin. An origin is <em>hot</em> while this node repeatedly advertises the
+ * origin's new messages to peers at short intervals. A hot origin is also <em>fresh</em> until the first of those
+ * advertisements has been sent.
  */
 public final class SyncState
 {
@@ -41,7 +42,10 @@ public final class SyncState
         return latestSource;
     }
 
-    /** Schedules an immediate sync for the origin, followed by the given number of sync rounds. */
+    /**
+     * Schedules the origin's new messages to be advertised immediately, and then for the given number of further
+     * anti-entropy rounds.
+     */
     public void markHot(final int rounds, final int source)
     {
         hotRounds = (byte)rounds;
@@ -60,13 +64,18 @@ public final class SyncState
         isHot = false;
     }
 
-    /** Consumes one of the remaining sync rounds. Returns false if no round was left. */
+    /**
+     * Decrements the number of anti-entropy rounds in which the origin is still to be advertised. Returns false if no
+     * round was left.
+     */
     public boolean takeRound()
     {
         return --hotRounds >= 0;
     }
 
-    /** Returns true if the origin has new messages since a periodic sync last advertised it. */
+    /**
+     * Returns true if new messages of the origin have arrived since the origin was last included in a periodic sync.
+     */
     public boolean isChanged()
     {
         return isChanged;
@@ -82,7 +91,10 @@ public final class SyncState
         isChanged = false;
     }
 
-    /** Returns the sequence from which the next periodic sync continues to advertise ranges. */
+    /**
+     * Returns the sequence at which the next periodic sync resumes listing the origin's available ranges. The ranges
+     * are spread over several syncs if they do not fit into one packet.
+     */
     public long syncFrom()
     {
         return syncFrom;

@@ -8,12 +8,13 @@ import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 
 /**
- * Tracks which peers have advertised messages that this node has not received. The ranges come from a bounded pool,
- * with at most {@link #MAX_PER_ORIGIN} per origin. Excess ranges are dropped (counter
+ * Tracks the sequence ranges that peers have advertised and that contain messages this node has not received. The
+ * ranges come from a bounded pool, with at most {@link #MAX_PER_ORIGIN} per origin. Excess ranges are dropped (counter
  * <code>advertised-ranges-dropped</code>) until peers advertise them again.
  * <p>
  * After three request timeouts, a range is not requested from the same peer until the peer advertises it again. The
- * range is kept while messages are missing, because the peer may only be paused or may not have verified this node yet.
+ * range stays on record while messages are missing, because the peer may still have them: the peer may only be paused,
+ * or may not have verified this node's address yet.
  */
 public final class AdvertisedRanges
 {
@@ -59,7 +60,7 @@ public final class AdvertisedRanges
         insertAfter(origin, null, address, first, last, 0);
     }
 
-    /** Removes a range that a peer reported as unavailable from the peer's advertised ranges. */
+    /** Removes sequences from a peer's advertised ranges after the peer has reported that it cannot provide them. */
     public void retract(final Origin origin, final int address, final long first, final long last)
     {
         AdvertisedRange before = null;
@@ -82,8 +83,8 @@ public final class AdvertisedRanges
     }
 
     /**
-     * Removes sequences from an advertised range. If that splits the range and the pool is empty, the upper half is
-     * dropped.
+     * Removes sequences from an advertised range. Removing them from the middle leaves two ranges. If the pool has no
+     * free element for the second range, only the lower range is kept.
      */
     private void cut(final Origin origin, final AdvertisedRange range, final long first, final long last)
     {
@@ -115,7 +116,10 @@ public final class AdvertisedRanges
         return false;
     }
 
-    /** Returns true if any advertised range of an origin has not yet reached its limit of request timeouts. */
+    /**
+     * Returns true if at least one advertised range of an origin may still be requested. Requests for a range stop
+     * after three timeouts.
+     */
     boolean isAnyRequestable(final Origin origin)
     {
         AdvertisedRange range = origin.firstAdvertisedRange();
@@ -166,7 +170,7 @@ public final class AdvertisedRanges
         }
     }
 
-    /** Counts a request timeout against all ranges of an origin that a peer has advertised. */
+    /** Increments the request timeout count of every range that the given peer has advertised for an origin. */
     void onTimeout(final Origin origin, final int address)
     {
         for (AdvertisedRange range = origin.firstAdvertisedRange(); range != null; range = range.next())
@@ -189,7 +193,7 @@ public final class AdvertisedRanges
         }
     }
 
-    /** Returns true if a request has timed out for any range of an origin that the peer still advertises. */
+    /** Returns true if a request has timed out for any range that the given peer advertises for an origin. */
     boolean hasTimedOut(final Origin origin, final int address)
     {
         AdvertisedRange range = origin.firstAdvertisedRange();
@@ -215,7 +219,9 @@ public final class AdvertisedRanges
         return false;
     }
 
-    /** Returns true if the given peer has advertised a message in the range that this node has not received. */
+    /**
+     * Returns true if the given range contains a message that the peer has advertised and this node has not received.
+     */
     boolean advertisesMissing(final Origin origin, final int address, final long first, final long last)
     {
         for (AdvertisedRange range = origin.firstAdvertisedRange(); range != null; range = range.next())

@@ -15,13 +15,15 @@ import org.agrona.collections.IntArrayList;
 import org.agrona.collections.IntArrayQueue;
 
 /**
- * Advertises new messages that pushing may not have delivered to every node. The origin of such messages is
- * <em>hot</em>: a sync is sent to a few peers immediately, and then to one random peer per sync interval for <code>⌈ln
- * n⌉ + 3</code> rounds. The interval is shortened once no more messages arrive.
+ * Advertises new messages that pushing may not have delivered to every node. The origin of such messages is called
+ * <em>hot</em>. A sync (a packet that lists the available sequence ranges) is sent to a few peers immediately. One
+ * random peer then receives a sync in each of the next <code>⌈ln n⌉ + 3</code> sync intervals, where <code>n</code> is
+ * the cluster size. The interval is shortened once no more messages arrive.
  * <p>
- * Hot origins share datagrams, with the most recently updated origins first. Syncs are limited to <code>fanout</code>
- * per interval, plus the same number for every {@value #UPDATES_PER_BUDGET} updates. A token bucket also limits them to
- * <code>fanout</code> per millisecond on average, while still letting a single message propagate at full speed.
+ * One sync can list several hot origins, starting with the most recently updated origin. At most <code>fanout</code>
+ * syncs are sent per interval. Under load, that budget is also renewed after every {@value #UPDATES_PER_BUDGET} calls
+ * to {@link #onNewMessages}. In addition, a token bucket limits the average rate to <code>fanout</code> syncs per
+ * millisecond. The bucket is large enough that the syncs for a single message are not delayed.
  */
 public final class HotOrigins
 {
@@ -73,8 +75,8 @@ public final class HotOrigins
     }
 
     /**
-     * Schedules syncs for an origin whose new messages were not pushed further or were not acknowledged by enough
-     * peers.
+     * Schedules anti-entropy syncs that advertise an origin's new messages. Called when this node does not forward the
+     * messages by push, or when too few peers acknowledged the push.
      *
      * @param source the address from which the messages arrived, or {@link PacketTransport#NULL_ADDRESS}.
      */
@@ -100,8 +102,9 @@ public final class HotOrigins
     }
 
     /**
-     * Advertises a local stream to the given peers, so that they request missing messages or confirm received messages.
-     * Skips peers that were already sent a sync in the current sync interval.
+     * Sends the given peers a sync that lists the available messages of a stream that this node publishes. Each peer
+     * can then request the messages that it is missing or confirm that it has them. Skips peers that were already sent
+     * a sync in the current sync interval.
      *
      * @return the number of datagrams sent.
      */
@@ -157,8 +160,8 @@ public final class HotOrigins
     }
 
     /**
-     * Returns the number of syncs in the token bucket. Its capacity covers all rounds for one message and the first
-     * sync for the next message.
+     * Returns the number of sync packets that the token bucket currently allows. A full bucket has enough tokens for
+     * every round of advertising one message, plus the first round for the next message.
      */
     private int allowance()
     {
@@ -245,7 +248,8 @@ public final class HotOrigins
             }
         }
         budget -= selected;
-        // A burst of new messages may exceed the sync rate limit, but the token count never becomes negative.
+        // Take one token from the rate limiter for each sync sent. A burst of new messages can trigger more syncs than
+        // there are tokens, so clamp the token count at zero.
         allowanceUsedNs = Math.min(clock.nowNs(), allowanceUsedNs + selected * syncCostNs);
         return selected;
     }

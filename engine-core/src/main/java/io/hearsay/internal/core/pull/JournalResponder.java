@@ -14,28 +14,32 @@ import io.hearsay.internal.core.wire.PacketValidator;
 import org.agrona.DirectBuffer;
 
 /**
- * Serves pull requests for messages that have been evicted from the log, by reading them asynchronously from the
- * journal. Each pending response has at most one read in progress, so a slow journal delays only the peers that need
- * it.
+ * Serves pull requests for messages that have been evicted from the log, by reading the messages asynchronously from
+ * the journal. Each pending response has at most one read in progress. A slow journal delays only the responses that
+ * are waiting for a read.
  * <p>
- * A read expires if the journal makes no progress for a quarter of <code>gapTimeout</code> or completes a later read
- * (counter <code>journal-reads-expired</code>). The peer then receives a sync and can request the messages again. Late
- * results of an expired read are ignored.
+ * A read expires if the journal makes no progress for a quarter of <code>gapTimeout</code>, or if the journal skips the
+ * read and completes a later read (counter <code>journal-reads-expired</code>). The requesting peer is then sent the
+ * list of available ranges and can request the messages again. Late results of an expired read are ignored.
  */
 final class JournalResponder implements MessageJournal.ReadHandler
 {
     static final int NONE = -1;
 
     /**
-     * Capacity of the ring of journal reads, a power of two. It exceeds the number of pending responses because
-     * abandoned reads keep their slots until they complete.
+     * Maximum number of pending journal reads, a power of two. It is larger than the maximum number of pull responses,
+     * because a read stays pending until it completes, even if its response has been canceled.
      */
     private static final int MAX_READS = 128;
     private static final int MAX_POLLED_PER_CYCLE = 256;
-    /** Maximum number of messages per read. Reads are kept short because the journal processes them sequentially. */
+    /**
+     * Maximum number of messages per journal read. The journal processes one read at a time, so a long read would delay
+     * the reads for other peers.
+     */
     private static final int MAX_SEQUENCES = 1_024;
     /**
-     * Reads must time out well within <code>gapTimeout</code>, so that the peer can retry before it declares a loss.
+     * The journal read timeout is <code>gapTimeout</code> divided by this value. A requesting peer declares missing
+     * messages lost after <code>gapTimeout</code>, so the shorter timeout leaves the peer time to retry.
      */
     private static final int READ_TIMEOUTS_PER_GAP_TIMEOUT = 4;
 
@@ -46,13 +50,14 @@ final class JournalResponder implements MessageJournal.ReadHandler
     private final EngineCounters counters;
     private final ResponseWriter writer;
     private final long readTimeoutNs;
-    /** The pending journal reads, in a ring indexed by token. The journal completes reads in order. */
+    /** The pending journal reads, in a ring buffer indexed by each read's sequential ID (its token). */
     private final Read[] reads = new Read[MAX_READS];
     private long firstToken;
     private long nextToken;
     private long endedToken = NONE;
     /**
-     * The time at which the journal last returned a result, or at which socket back pressure last prevented polling it.
+     * The time from which a journal stall is measured. It is updated whenever the journal returns data or completes a
+     * read, and whenever socket back pressure prevents this node from polling the journal.
      */
     private long progressNs;
     /** True after a journal read has timed out. Reads are then rate limited until the journal responds again. */
@@ -83,8 +88,8 @@ final class JournalResponder implements MessageJournal.ReadHandler
     }
 
     /**
-     * Starts a journal read for a response. The response pauses until the read completes, or retries if the journal is
-     * busy.
+     * Starts reading the messages for a pull response from the journal. The response pauses until the read completes.
+     * If the journal is too busy to accept the read, the read is attempted again later.
      */
     void startRead(final PendingResponse response, final long origin, final long first, final long endOfStored)
     {
@@ -135,8 +140,8 @@ final class JournalResponder implements MessageJournal.ReadHandler
     }
 
     /**
-     * Continues a response with a peer's newer request if that request overlaps the pending journal read. Returns false
-     * otherwise.
+     * Replaces a peer's pull request with its newer request, while keeping the journal read that is in progress.
+     * Returns false and changes nothing if the newer request includes none of the messages being read.
      */
     boolean resume(final PendingResponse response, final DirectBuffer buffer, final int offset, final int length)
     {
@@ -226,7 +231,7 @@ final class JournalResponder implements MessageJournal.ReadHandler
         if (!writer.isWithinRateLimit(read.response.peer))
         {
             read.passedCount = 0;
-            return true; // The peer is rate limited, so skip this batch. The peer will request it again.
+            return true; // The rate limit for this peer is reached. Skip the batch; the peer will request it again.
         }
         if (!isValid(read, buffer, offset, length))
         {
@@ -271,7 +276,9 @@ final class JournalResponder implements MessageJournal.ReadHandler
         flush();
         while (firstToken < token)
         {
-            expireFirst(); // The journal completes reads in order, so an earlier pending read will never complete.
+            // The journal completes reads in order. Any earlier read that is still pending was skipped and will never
+            // complete.
+            expireFirst();
         }
         final PendingResponse response = read.response;
         if (response != null)

@@ -70,7 +70,10 @@ public final class LossDetector
         ackTimeoutNs = settings.get(EngineOption.ACK_TIMEOUT);
     }
 
-    /** Declares the unrecoverable holes of an origin lost, and returns the number of those holes. */
+    /**
+     * Declares an origin's missing messages lost if they can no longer be recovered. Returns the number of sequence
+     * ranges that were declared lost.
+     */
     int declareGaps(final Origin origin, final OriginHandler originHandler)
     {
         int declared = 0;
@@ -82,8 +85,9 @@ public final class LossDetector
             {
                 if (authenticatesOrigins && origin.window.isAdvertisedOnly(hole))
                 {
-                    // The advertisement may be forged. Declaring a loss would discard the genuine messages with these
-                    // sequences if they are published later.
+                    // The only evidence that these messages exist is a peer's advertisement, which may be forged. Do
+                    // not declare them lost, or real messages published later with the same sequences would be
+                    // discarded.
                     origin.window.retract(hole);
                     return declared;
                 }
@@ -121,8 +125,9 @@ public final class LossDetector
             return false;
         }
 
-        // In a full mesh, a live publisher keeps a message until all peers have it, so its report is decisive. In a
-        // larger cluster, it may release messages that other peers can still provide.
+        // In a full mesh, a live publisher keeps each message until all peers have it. The message is therefore lost
+        // only if the publisher reports it as unavailable. In a larger cluster, the publisher may evict a message that
+        // other peers still have, so allow time for those peers to advertise it.
         final boolean isOriginLive = peers.isCandidate(peers.addressOf(origin.publisher()));
         if (isOriginLive && topology.isFullMesh())
         {
@@ -134,8 +139,8 @@ public final class LossDetector
     }
 
     /**
-     * Returns true if a hole is only waiting its turn: a peer can fill it, and repair of the same origin is making
-     * progress.
+     * Returns true if a range of missing messages is still likely to be recovered: a live peer advertises the range,
+     * and other missing messages of the same origin have arrived within <code>gapTimeout</code>.
      */
     private boolean isRepairInProgress(final Origin origin, final Hole hole)
     {
@@ -144,8 +149,9 @@ public final class LossDetector
     }
 
     /**
-     * Declares a hole lost and appends a gap record for the clients. Messages that predate this node's join are skipped
-     * without a gap, provided that a peer reported them as unavailable.
+     * Declares a range of missing messages lost, and appends a gap record to the log to notify the clients. Messages
+     * published before this node joined are skipped without a notification, provided that a peer reported them as
+     * unavailable.
      *
      * @return false if the log is too full for the gap record.
      */
@@ -156,7 +162,9 @@ public final class LossDetector
         {
             counters.add(CounterDescriptor.HISTORY_SKIPPED, origin.dropHistory());
             originHandler.onBaseMoved(origin);
-            return true; // Any remainder of the hole contains required messages and is checked in the next scan.
+            // Only the messages from before this node joined were skipped. The next loss detection pass checks any
+            // later messages of this missing range.
+            return true;
         }
 
         if (!mergeWithLastGap(origin, hole))

@@ -15,12 +15,13 @@ import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 
 /**
- * Reserves log space for missing messages while any client uses ordered delivery. Otherwise out-of-order messages could
- * fill the log and block the message that they are waiting for.
+ * Reserves log space for missing messages while any client uses ordered delivery. Messages that arrive out of order
+ * stay in the log until the missing earlier message arrives. Without a reserve, they could fill the log and leave no
+ * space for that message.
  * <p>
- * A quarter of the log is reserved for the next in-order messages of blocked origins. After the log has rejected a
- * message, that origin's messages are accepted only in order, so a full log does not create more holes. This
- * restriction is lifted if no live peer advertises the missing message in time.
+ * A quarter of the log is reserved for messages that unblock ordered delivery. In addition, once the full log has
+ * rejected a message, further messages of the same origin are accepted only in sequence order. This avoids creating
+ * more missing ranges. The restriction is lifted if no live peer advertises the missing message in time.
  */
 public final class OrderReserve
 {
@@ -87,12 +88,15 @@ public final class OrderReserve
     }
 
     /**
-     * Returns the number of log bytes that must remain free after accepting out-of-order messages. This is the reserve
-     * plus the estimated size of the missing messages, capped at three quarters of the log. After a restart the missing
-     * messages may exceed that cap, and later messages are then rejected because they would block the log.
+     * Returns the number of log bytes that must remain free after accepting out-of-order messages, so that the missing
+     * earlier messages will still fit. The amount is a quarter of the log plus the estimated size of the missing
+     * messages, capped at three quarters of the log.
+     * <p>
+     * After a restart, the backlog of missing messages may exceed that cap. Out-of-order messages must then be
+     * rejected, because they would occupy the log until the whole backlog had been delivered.
      *
      * @param entriesLength the length of the received messages, used to estimate the length of the missing messages.
-     * @return the length in bytes, or {@link #UNREACHABLE}.
+     * @return the length in bytes, or {@link #UNREACHABLE} if the messages must be rejected.
      */
     public int reserveForOutOfOrder(final Origin origin, final long first, final int count, final int entriesLength)
     {
@@ -116,8 +120,8 @@ public final class OrderReserve
     }
 
     /**
-     * Returns true if an origin's messages must be accepted strictly in order, because the full log rejected a message
-     * that can still be recovered.
+     * Returns true if out-of-order messages of an origin must be rejected. This restriction applies after a message of
+     * the origin did not fit into the log, for as long as that message is missing and can still be recovered.
      */
     public boolean isInOrderOnly(final Origin origin)
     {
@@ -135,7 +139,10 @@ public final class OrderReserve
         }
     }
 
-    /** Restarts the loss timer of an origin's next message if a peer has it but the full log prevented a request. */
+    /**
+     * Handles a pull request that was postponed because the log is full. If a peer has the origin's next in-order
+     * message, restarts the timeout for declaring that message lost.
+     */
     void onRequestDeferred(final Origin origin)
     {
         final long next = origin.window.contiguous() + 1;
@@ -146,8 +153,9 @@ public final class OrderReserve
     }
 
     /**
-     * Returns true if an origin's next message appears to be unobtainable: no live peer advertises it, although it has
-     * been missing for a while or peers advertise later messages.
+     * Returns true if an origin's next in-order message appears to be unobtainable. Two conditions must hold. First,
+     * the message cannot be requested from any live peer. Second, an advertisement is overdue: either the wait for it
+     * has timed out, or peers already advertise later messages.
      */
     public boolean isUnobtainable(final Origin origin)
     {
@@ -166,8 +174,8 @@ public final class OrderReserve
     }
 
     /**
-     * Returns true if a client uses ordered delivery and the origin is not waiting for messages that predate this
-     * node's join.
+     * Returns true if log space must be reserved for an origin's missing messages. This is the case if any client uses
+     * ordered delivery, except while messages from before this node joined are still being recovered.
      */
     private boolean isOrdered(final Origin origin)
     {

@@ -3,13 +3,17 @@ package io.hearsay.internal.core.pull;
 import io.hearsay.internal.core.origin.Origin;
 
 /**
- * Receives notifications that invalidate the delivery position of an origin.
+ * Receives notifications when an origin's receive window is moved or reset. Components that track the next sequence to
+ * deliver from that origin must then update their state.
  */
 public interface OriginHandler
 {
-    /** Called when the base of an origin's receive window has been raised or lowered. */
+    /** Called when the lower bound of an origin's receive window has been raised or lowered. */
     void onBaseMoved(Origin origin);
 
-    /** Called when an origin index is reset or reassigned, so that any state stored for the index must be discarded. */
+    /**
+     * Called when an origin is reset or its index in the origin table is assigned to another origin. The handler must
+     * discard any state that it stores for the index.
+     */
     void onReset(int originIndex);
 }

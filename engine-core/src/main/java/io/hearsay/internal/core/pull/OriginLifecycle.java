@@ -17,22 +17,29 @@ import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 
 /**
- * Creates origins, runs loss detection on their holes, and evicts idle origins. A few origins are checked each
- * millisecond in round-robin order.
+ * Creates origins (per-publisher message streams), runs loss detection on their missing messages, and evicts idle
+ * origins. A few origins are checked each millisecond in round-robin order.
  */
 public final class OriginLifecycle
 {
     private static final int ORIGINS_PER_SCAN = 64;
 
     /**
-     * Minimum number of earlier messages that a new window covers, because the first messages may arrive out of order.
+     * A new receive window starts at least this many sequences before the first message received, because earlier
+     * messages may have been reordered and still be in flight.
      */
     private static final long MIN_HISTORY = 64;
 
-    /** Upper bound on the number of messages that a publisher can have in flight when its first message arrives. */
+    /**
+     * The maximum number of a publisher's earlier messages that can still be in flight when this node first receives a
+     * message from that publisher.
+     */
     private static final int MAX_IN_FLIGHT = 1 << 18;
 
-    /** Length of the join phase in periodic sync intervals, enough for a new node to discover almost every origin. */
+    /**
+     * Duration of the join phase, measured in periodic sync intervals. During this phase, a new node recovers only the
+     * recent messages of each publisher that it discovers. The duration is enough to discover almost every publisher.
+     */
     private static final int JOIN_INTERVALS = 300;
 
     private static final long SCAN_INTERVAL_NS = CycleClock.MS_NS;
@@ -81,7 +88,9 @@ public final class OriginLifecycle
         joinHistory = settings.get(EngineOption.JOIN_HISTORY);
         joinNs = JOIN_INTERVALS * settings.get(EngineOption.SYNC_INTERVAL);
         originLingerNs = settings.get(EngineOption.ORIGIN_LINGER);
-        hasSeenPeer = store.journal() == null; // With a journal, loss detection waits for first contact with a peer.
+        // Missing messages found during a journal restore cannot be requested until a peer is known. With a journal,
+        // loss detection therefore starts only at first contact with a peer.
+        hasSeenPeer = store.journal() == null;
         gapStepNs = Formulas.gapStepNs(settings.get(EngineOption.GAP_TIMEOUT));
     }
 
@@ -90,15 +99,19 @@ public final class OriginLifecycle
         originHandler = handler;
     }
 
-    /** Resets the delivery positions of the origin slot that this node's new ID has taken. */
+    /**
+     * Handles a change of this node's ID. The new local stream may reuse the table index of an evicted origin, so any
+     * delivery state stored for that index is discarded.
+     */
     public void onRenewal()
     {
         originHandler.onReset(localNode.origin().index());
     }
 
     /**
-     * Skips the join phase after a restore from the journal. Unknown origins may have started during the downtime, so
-     * all of their messages are required.
+     * Called after a restore from the journal. Disables the join phase, in which a new node skips old messages. A
+     * publisher that is not in the journal may have started while this node was down, so all of that publisher's
+     * messages must be recovered.
      */
     public void onRestored()
     {
@@ -106,9 +119,11 @@ public final class OriginLifecycle
     }
 
     /**
-     * Returns the origin of received messages, creating it if necessary.
+     * Returns the origin (the publisher's stream state) for a range of received messages, creating the origin if
+     * necessary.
      *
-     * @return null if the origin's tombstone marks the messages as duplicates or the origin table is full.
+     * @return null if the origin table is full, or if the origin was evicted and its tombstone shows that the messages
+     *     are duplicates.
      */
     public Origin findOrAdd(final long id, final long first, final long last)
     {
@@ -127,8 +142,8 @@ public final class OriginLifecycle
     }
 
     /**
-     * Returns the origin of a range that a peer advertised, like {@link #findOrAdd}. The advertised messages become
-     * required, so their loss is reported as a gap.
+     * Finds or creates the origin for a range that a peer advertised, like {@link #findOrAdd}. From then on, clients
+     * are notified of a gap if the advertised messages cannot be recovered.
      */
     public Origin findOrAddAdvertised(final long id, final long first, final long last)
     {
@@ -153,9 +168,10 @@ public final class OriginLifecycle
     }
 
     /**
-     * Returns a point-to-point stream from or to this node, creating it if necessary.
+     * Returns a point-to-point stream from or to this node, creating the stream if necessary.
      *
-     * @return null if the stream's tombstone marks the messages as duplicates or the origin table is full.
+     * @return null if the origin table is full, or if the stream was evicted and its tombstone shows that all messages
+     *     up to <code>last</code> are duplicates.
      */
     public Origin findOrAddPointToPoint(final long from, final long to, final long last)
     {
@@ -172,8 +188,9 @@ public final class OriginLifecycle
     }
 
     /**
-     * Returns true if the window base is probably too high: it came from an advertisement whose messages never arrived,
-     * and a peer now advertises only lower sequences.
+     * Returns true if a receive window probably starts at too high a sequence. This is assumed if the window was
+     * positioned by an advertisement whose messages never arrived, and the latest advertised range is entirely below
+     * the window.
      */
     private boolean isBaseImplausible(final Origin origin, final long last)
     {
@@ -182,9 +199,9 @@ public final class OriginLifecycle
     }
 
     /**
-     * Handles a pushed message at or below the window base. Resets the window if its base came only from
-     * advertisements. Otherwise lowers the base if the publisher sent the message directly, which shows that the
-     * message is recent.
+     * Handles a pushed message whose sequence is below the receive window. If the window was positioned only by peers'
+     * advertisements, it is reset around the message. Otherwise, the window is extended backward only if the message
+     * came directly from its publisher, because a direct push shows that the message is recent.
      */
     public void onPushedBelow(final Origin origin, final long first, final boolean isFromOrigin)
     {
@@ -195,15 +212,15 @@ public final class OriginLifecycle
         }
         else if (isFromOrigin && origin.window.beginEarlier(first, MAX_IN_FLIGHT, clock.nowNs()))
         {
-            // Subtract the messages that were counted as skipped but are now inside the window.
+            // The receive window was extended backward, so stop counting the added messages as skipped.
             counters.add(CounterDescriptor.HISTORY_SKIPPED, origin.window.base() - base);
             originHandler.onBaseMoved(origin);
         }
     }
 
     /**
-     * Lowers the window base to the start of an authenticated batch that straddles it. The authenticator covers the
-     * whole batch, so a partial batch could not be served to peers.
+     * Extends the receive window backward to include all of an authenticated batch that starts below the window. The
+     * batch must be stored whole: its MACs cover all of its messages, so peers could not verify a partial copy.
      */
     public void onBatchAcrossBase(final Origin origin, final long first, final long last)
     {
@@ -211,14 +228,15 @@ public final class OriginLifecycle
         if (last > base && origin.window.nextMissing(base + 1) == base + 1 && origins.holes().freeCount() > 0)
         {
             origin.window.addHistory(first - 1, clock.nowNs());
-            // Subtract the messages that were counted as skipped but are now inside the window.
+            // The receive window was extended backward, so stop counting the added messages as skipped.
             counters.add(CounterDescriptor.HISTORY_SKIPPED, first - 1 - base);
         }
     }
 
     /**
-     * Handles messages that this node cannot authenticate because they were published before it was added to the trust
-     * list. During the join phase, these and all earlier messages are skipped.
+     * Handles messages that were published before this node was added to the trust list. Such messages carry no MAC for
+     * this node and cannot be authenticated. If this node has joined recently, it skips these messages and all earlier
+     * messages of the same origin.
      */
     public void onTooOld(final Origin origin, final long first, final long last, final boolean isFromOrigin)
     {
@@ -236,7 +254,8 @@ public final class OriginLifecycle
             counters.add(CounterDescriptor.HISTORY_SKIPPED, origin.skipHistory(last));
             if (isFromOrigin)
             {
-                // Otherwise the publisher's old member entry would be requested again after every sync.
+                // Prevent later advertisements from resetting the receive window. Each reset would cause the skipped
+                // messages, such as the publisher's old member entry, to be requested again.
                 window.confirmBase();
             }
             originHandler.onBaseMoved(origin);
@@ -264,15 +283,16 @@ public final class OriginLifecycle
     private void resetWindow(
         final Origin origin, final long first, final long known, final long history, final boolean isAdvertised)
     {
-        // Subtract the messages that the previous window counted as skipped.
+        // Undo the old receive window's contribution to the counter of skipped messages.
         counters.add(CounterDescriptor.HISTORY_SKIPPED, -origin.window.base());
         originHandler.onReset(origin.index());
         begin(origin, first, known, history, isAdvertised);
     }
 
     /**
-     * Initializes an origin's receive window. Normally all messages from sequence 1 are required. During the join
-     * phase, the window covers only recent messages, and those before <code>first</code> are optional.
+     * Initializes an origin's receive window. Normally, every message from sequence 1 must be received or reported as
+     * lost. If this node has joined recently, the window covers only recent messages, and messages before
+     * <code>first</code> may be skipped without a loss report.
      *
      * @param first the lowest sequence that was received or advertised.
      * @param known the sequence that the publisher is known to have reached.
@@ -328,8 +348,9 @@ public final class OriginLifecycle
     }
 
     /**
-     * Requests missing messages directly from their publisher if no peer has advertised them within a millisecond. This
-     * applies to the start of a broadcast stream and to any hole in a point-to-point stream.
+     * Requests missing messages directly from their publisher if no peer has advertised them within a millisecond. For
+     * a broadcast stream, only messages at the start of the receive window are requested this way. For a point-to-point
+     * stream, all missing messages are requested.
      */
     private void requestFromPublisher(final Origin origin)
     {
@@ -353,8 +374,8 @@ public final class OriginLifecycle
     }
 
     /**
-     * Schedules a request for point-to-point messages that the full log rejected, because periodic syncs do not
-     * advertise them.
+     * Schedules a pull request for point-to-point messages that did not fit into the log. Periodic anti-entropy covers
+     * only broadcasts and would never trigger this request.
      */
     public void onRejected(final Origin origin, final long first, final long last)
     {
@@ -365,7 +386,8 @@ public final class OriginLifecycle
     }
 
     /**
-     * Restarts all loss timers if this node has made first contact with a peer. Returns false if it has no peer yet.
+     * Returns true if this node has made contact with a peer. In that case, also restarts the timeouts for declaring
+     * missing messages lost, because the messages could not be requested earlier.
      */
     private boolean checkFirstContact()
     {

@@ -10,32 +10,41 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class PendingResponse
 {
-    /** Space for 64 ranges, the most that this implementation puts in a request. Additional ranges are ignored. */
+    /**
+     * Buffer length for 64 sequence ranges, the most that this implementation sends in one pull request. Any further
+     * ranges in a received request are ignored.
+     */
     private static final int MAX_LENGTH = 64 * RangeFlyweight.LENGTH;
 
     final UnsafeBuffer ranges = new UnsafeBuffer(new byte[MAX_LENGTH]);
     int length;
 
-    /** Offset of the range being served. It equals the total length when all ranges have been served. */
+    /**
+     * Byte offset in <code>ranges</code> of the requested range that is being served. It equals <code>length</code>
+     * when all ranges have been served.
+     */
     int at;
 
     /** The next sequence to send from the current range, or 0 at the start of a range. */
     long sequence;
     boolean hasMissing;
 
-    /** The requesting peer, or null if this slot is free. */
+    /** The peer that sent the pull request, or null if this pooled instance is not in use. */
     Peer peer;
 
-    /** Bytes sent to the peer since this slot was assigned to it. */
+    /** Bytes sent to the requesting peer since this pooled instance was assigned to that peer. */
     long sentLength;
 
-    /** Bytes remaining in the peer's round-robin quantum. An overshoot is deducted from its next quantum. */
+    /**
+     * Bytes that may still be sent to the peer in its current round-robin turn. If a turn exceeds its allowance, the
+     * excess is deducted from the peer's next turn.
+     */
     int turnLength;
 
-    /** Token of the journal read that must complete before this response can continue. */
+    /** ID of the journal read that must complete before this pull response can continue. */
     long readToken = JournalResponder.NONE;
 
-    /** True while the journal is rejecting the read for the current range. */
+    /** True if the journal was too busy to accept a read for this response, so the read must be retried. */
     boolean isRejected;
     long rejectedNs;
 
@@ -50,8 +59,8 @@ final class PendingResponse
     }
 
     /**
-     * Switches to a newer request, starting at the range that overlaps the pending journal read. Earlier ranges of the
-     * request are moved to the end.
+     * Replaces the requested ranges with those of a newer pull request from the same peer. The new ranges are rotated,
+     * so that the range that overlaps the journal read in progress is served first.
      *
      * @return false, without changing anything, if no range overlaps the read.
      */

@@ -17,9 +17,10 @@ import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.table.TableStore;
 
 /**
- * Drives anti-entropy by advertising the table digest and the available message ranges to a random peer every
- * <code>syncInterval</code>. Origins with missing messages have priority, followed by changed origins, and then the
- * others in round-robin order. A new peer receives a sync immediately.
+ * Drives anti-entropy by sending a sync packet to a random peer every <code>syncInterval</code>. The packet contains
+ * the digest of the replicated table and the sequence ranges that this node can provide. Origins with missing messages
+ * are listed first, then origins with new messages, and then the others in round-robin order. A new peer receives a
+ * sync immediately.
  */
 public final class PeriodicSync
 {
@@ -118,7 +119,10 @@ public final class PeriodicSync
         return 1;
     }
 
-    /** Sends the table digest and the local message range to a new peer without waiting for the next periodic sync. */
+    /**
+     * Sends a new peer the digest of the replicated table and the available sequence ranges of this node's broadcasts,
+     * without waiting for the next periodic sync.
+     */
     private void sendInitialSync(final int address)
     {
         writer.begin();

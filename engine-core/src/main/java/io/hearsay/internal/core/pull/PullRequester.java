@@ -23,12 +23,13 @@ import io.hearsay.internal.core.wire.RangeFlyweight;
 import org.agrona.collections.IntArrayQueue;
 
 /**
- * Requests missing messages from the peers that advertised them. Each origin and each peer has at most one pending
- * request, which avoids duplicate responses. The estimated size of all pending responses is limited by the pull budget.
+ * Requests missing messages from the peers that advertised them. To avoid duplicate responses, each origin and each
+ * peer has at most one pending request. {@link #PULL_BUDGET} limits the estimated size of all pending responses.
  * <p>
  * A request ends when all its messages have arrived, the peer reports them as unavailable, or it times out. Each
- * response datagram restarts the timeout. Once the last requested message has arrived, the timeout only allows for
- * reordering. Consecutive timeouts cause exponential backoff ({@link Formulas#backOffNs}).
+ * response datagram restarts the timeout. After the final message of the request arrives, the timeout drops to half an
+ * RTT, because only reordered datagrams can still follow. Consecutive timeouts cause exponential backoff
+ * ({@link Formulas#backOffNs}).
  */
 public final class PullRequester
 {
@@ -125,7 +126,8 @@ public final class PullRequester
     }
 
     /**
-     * Handles a response to a request that has already timed out: raises the peer's timeout and resumes requests to it.
+     * Handles a pull response that arrived after its request timed out. Increases the request timeout for the
+     * responding peer and resumes requests to that peer.
      */
     private void onLateResponse(final Peer peer, final long originId)
     {
@@ -149,7 +151,7 @@ public final class PullRequester
             peer.minRequestTimeoutNs(), Formulas.requestTimeoutNs(rtt.rttNs(peer), isShort, ackTimeoutNs));
     }
 
-    /** Ends the pending request to a peer if its latest sync shows that it has none of the outstanding messages. */
+    /** Ends the pending pull request to a peer if the peer no longer advertises any of the outstanding messages. */
     public void onSyncRead(final Peer peer)
     {
         if (peer.session() == Peer.NONE)
@@ -251,8 +253,8 @@ public final class PullRequester
     }
 
     /**
-     * Returns true if the log has space for a response. A nearly full log may still accept a message that unblocks
-     * ordered delivery.
+     * Returns true if the log has space for the messages that a pull request would fetch. Less free space is required
+     * if the request is for a missing message that blocks ordered delivery.
      */
     private boolean hasCapacity(final Origin origin)
     {
@@ -297,8 +299,8 @@ public final class PullRequester
     }
 
     /**
-     * Returns true if a range may be requested now. The peer's backoff applies only to ranges that have timed out
-     * before.
+     * Returns true if an advertised range may be requested from a peer. If an earlier request for the range timed out,
+     * the backoff delay for that peer must have elapsed.
      */
     private boolean isRequestableNow(final AdvertisedRange range, final Peer peer)
     {
@@ -323,8 +325,9 @@ public final class PullRequester
             {
                 continue;
             }
-            // Request one message beyond the receive window. It will be rejected, but its arrival shows that the
-            // earlier messages exist and lets loss detection advance the window.
+            // If the peer has only messages beyond the receive window, request one of them. Although that message will
+            // be rejected, its arrival proves that the earlier messages were published. They can then be declared
+            // lost, which advances the window.
             final boolean isBeyond = missing > windowEnd && origin.window.highest() < windowEnd;
             final long end = isBeyond && missing <= range.last() ?
                 missing : Math.min(range.last(), windowEnd);

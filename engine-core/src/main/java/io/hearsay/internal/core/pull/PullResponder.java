@@ -23,15 +23,18 @@ import org.agrona.DirectBuffer;
  * request replaces its previous request. If some messages are unavailable, the peer also receives a sync that lists the
  * available ranges.
  * <p>
- * Peers are served round-robin with a quantum of {@link #QUANTUM_LENGTH} bytes, so small requests do not wait for large
- * requests. When all {@link #MAX_RESPONSES} slots are in use, the peer that has received the most data loses its slot,
- * starting with peers that discovery does not list. If no slot can be freed, the request is counted in
- * <code>requests-rejected</code>.
+ * Peers are served round-robin, {@link #QUANTUM_LENGTH} bytes at a time, so small requests do not wait for large
+ * requests. At most {@link #MAX_RESPONSES} responses can be in progress. At that limit, a new request cancels the
+ * response that has sent the most data. Responses to peers that are not listed by discovery are canceled first. If no
+ * response can be canceled, the new request is dropped (counter <code>requests-rejected</code>).
  */
 public final class PullResponder
 {
     private static final int MAX_RESPONSES = 64;
-    /** Enough datagrams to serve a typical request in one duty cycle, so that pulling can keep up with pushing. */
+    /**
+     * Maximum number of response datagrams per duty cycle. A typical pull request is served within one cycle, which
+     * lets a peer fetch missing messages as fast as new messages are pushed.
+     */
     private static final int MAX_PACKETS_PER_CYCLE = 16;
     /** Limits the datagrams served from the journal, so that requests served from the log are not starved. */
     private static final int MAX_STORED_PACKETS_PER_CYCLE = 8;
@@ -143,7 +146,8 @@ public final class PullResponder
                 response.sentLength += length;
                 if (!responseWriter.sendTo(response.peer))
                 {
-                    // The anti-amplification limit was reached. The peer will retry after its address is verified.
+                    // The peer's address is unverified and has reached its anti-amplification limit. Drop the response;
+                    // the peer will send its request again.
                     close(response);
                     break;
                 }
@@ -283,8 +287,11 @@ public final class PullResponder
     }
 
     /**
-     * Tries to free a response slot by evicting the peer that has received the most data. A peer that has received
-     * nothing is evicted only if discovery lists the new requester but not that peer.
+     * Tries to cancel a pull response in progress, so that a new request can be served. Selects the response that has
+     * sent the most data, preferring responses to unlisted peers (peers that discovery did not return).
+     * <p>
+     * A listed peer can always displace an unlisted peer, but never the reverse. Between peers of the same kind, a
+     * response is canceled only if it has already sent some data.
      */
     private boolean freeSlot(final boolean isForDiscovered)
     {

@@ -13,13 +13,17 @@ import io.hearsay.internal.core.wire.PacketValidator;
 import org.agrona.DirectBuffer;
 
 /**
- * Packs message batches into a PullResponse packet and sends it. Peers that discovery does not list share a rate limit
- * of 16 MB/s, because any holder of the cluster key could otherwise saturate this node's uplink.
+ * Packs message batches into a PullResponse packet and sends the packet. Responses to peers that are not listed by
+ * discovery share a rate limit of 16 MB/s. Without the limit, any holder of the cluster key could saturate this node's
+ * uplink by sending pull requests.
  */
 final class ResponseWriter
 {
     private static final long UNLISTED_NS_PER_BYTE = 60;
-    /** The burst size of the rate limit for unlisted peers, expressed as time. It corresponds to about 256 KB. */
+    /**
+     * The maximum idle time for which the response rate limiter accumulates credit. At 16 MB/s, this allows a burst of
+     * about 256 KB.
+     */
     private static final long MAX_SAVED_NS = 16_000_000;
 
     private final CycleClock clock;
@@ -44,7 +48,7 @@ final class ResponseWriter
         unlistedDueNs = clock.nowNs();
     }
 
-    /** Returns true if the rate limit allows a response to a peer. Peers that discovery lists are not limited. */
+    /** Returns true if the rate limit allows a pull response to a peer. Peers listed by discovery are exempt. */
     boolean isWithinRateLimit(final Peer peer)
     {
         return unlistedDueNs - clock.nowNs() <= 0 || peers.isDiscovered(peer.address());

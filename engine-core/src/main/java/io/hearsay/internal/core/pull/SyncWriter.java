@@ -14,8 +14,9 @@ import io.hearsay.internal.core.wire.RangeFlyweight;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Writes PullSync packets, which advertise the messages available from this node's log and journal. For each origin, a
- * sync lists the lowest available range and then a series of successive ranges in ascending order.
+ * Writes PullSync packets, which advertise the messages available from this node's log and journal. For each origin,
+ * the packet lists the lowest available sequence range, followed by later ranges in ascending order. If not all ranges
+ * fit, some may be omitted directly after the lowest range or at the end of the list.
  */
 public final class SyncWriter
 {
@@ -66,7 +67,7 @@ public final class SyncWriter
         share = Math.max(2, capacity / RangeFlyweight.LENGTH / 2);
     }
 
-    /** Returns true if the sync has space for another origin. */
+    /** Returns true if the sync packet has space for the sequence ranges of another origin. */
     public boolean hasCapacity()
     {
         return end - at >= 2 * RangeFlyweight.LENGTH;
@@ -77,7 +78,7 @@ public final class SyncWriter
         return at - start;
     }
 
-    /** Returns true if the sync already advertises the given origin. */
+    /** Returns true if the sync packet being written already lists the given origin. */
     boolean contains(final Origin origin)
     {
         for (int i = start; i < at; i += RangeFlyweight.LENGTH)
@@ -122,8 +123,10 @@ public final class SyncWriter
         if (count > 0 && count < max && lowest < lowestEnd &&
             retainedRanges.next(origin, lowestEnd + 1, firsts[from]) == firsts[from])
         {
-            // Receivers treat sequences between two ranges as unavailable, except between the first and second range.
-            // Splitting the lowest range in two therefore reports the sequences after it as unavailable.
+            // A receiver treats the sequences between two listed ranges as unavailable. The exception is between the
+            // first and second range, where a sender may omit ranges to save space. Nothing was omitted here, so write
+            // the lowest range as two adjacent ranges. The unavailable sequences then follow the second range, where
+            // the receiver recognizes them.
             put(origin.wireId(), lowest, lowest);
             put(origin.wireId(), lowest + 1, lowestEnd);
         }
@@ -139,13 +142,17 @@ public final class SyncWriter
         return true;
     }
 
-    /** Adds the digest of the whole table to the sync. The packet must have space for it. */
+    /** Adds the digest of the whole replicated table to the sync packet. The packet must have space for the digest. */
     public void addTable()
     {
         addBuckets(0, TableStore.BUCKET_COUNT - 1);
     }
 
-    /** Adds the digest of a range of table buckets to the sync. The packet must have space for it. */
+    /**
+     * Adds a digest of part of the replicated table to the sync packet. Table keys are hashed into buckets, and the
+     * digest covers the buckets from <code>first</code> to <code>last</code>. The packet must have space for the
+     * digest.
+     */
     public void addBuckets(final int first, final int last)
     {
         put(table.digest(first, last), RangeFlyweight.FIRST_BUCKET + first, RangeFlyweight.FIRST_BUCKET + last);

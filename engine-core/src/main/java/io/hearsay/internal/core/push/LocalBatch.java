@@ -15,12 +15,12 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Builds a batch of locally published messages in place at the head of the log. Opening the batch frees space for a
- * full datagram. Messages are then written consecutively, and {@link #publish()} commits them together. No other record
- * may be appended in between.
+ * Builds a batch of locally published messages directly in the log buffer, at the head of the log. Opening a batch
+ * evicts old records to free space for one datagram of messages. The messages are then written consecutively, and
+ * {@link #publish()} commits them together. No other record may be appended between opening and publishing.
  * <p>
- * A published batch can grow until a log reader consumes it. With origin authentication it cannot grow, because the
- * authenticator follows the last message.
+ * More messages can be added to a published batch until a log reader consumes the batch. This is not possible with
+ * origin authentication, because publishing then writes the batch's MACs directly after its last message.
  */
 final class LocalBatch
 {
@@ -63,7 +63,7 @@ final class LocalBatch
         this.reserve = reserve;
     }
 
-    /** Returns the log offset of the batch's record, or -1 if none of its messages has been published. */
+    /** Returns the log offset of the batch, or -1 if no message of the batch has been published. */
     int publishedOffset()
     {
         return publishedCount > 0 ? offset : -1;
@@ -87,8 +87,8 @@ final class LocalBatch
     }
 
     /**
-     * Returns true if a message fits into the open batch and has the same stream, topic and flags. The length includes
-     * the entry header.
+     * Returns true if a message fits into the open batch and has the same stream, topic and flags as the batch.
+     * <code>entryLength</code> is the length of the message plus its per-message header.
      */
     boolean canAdd(final Origin messageStream, final int messageTopic, final int recordFlags, final int entryLength)
     {
@@ -113,7 +113,8 @@ final class LocalBatch
         close();
         final int firstLength = ENTRIES_OFFSET + entryLength + authenticatorLength();
         final int wantedLength = Math.max(firstLength, longest());
-        // This call relocates unacknowledged records that would otherwise stop the batch from growing.
+        // Called for its side effect: it frees space for a full batch, moving unacknowledged records out of the way.
+        // Records cannot be moved once the batch is open.
         log.hasCapacity(wantedLength, 0);
         final int claimed = store.claim(
             firstLength, wantedLength / BatchFlyweight.ENTRY_HEADER_LENGTH, reserve.length());
@@ -138,14 +139,15 @@ final class LocalBatch
     {
         final UnsafeBuffer logBuffer = log.buffer();
         final int entry = offset + length;
-        // Copy before changing any state, because reading the client's shared memory can fail.
+        // Reading the client's shared memory can throw. Copy the message first, so that a failure leaves the batch's
+        // length and count unchanged.
         logBuffer.putBytes(entry + BatchFlyweight.ENTRY_HEADER_LENGTH, buffer, index, messageLength);
         BatchFlyweight.entryLength(logBuffer, entry, messageLength);
         length += BatchFlyweight.ENTRY_HEADER_LENGTH + messageLength;
         count++;
     }
 
-    /** Removes the last message, which must not be published yet. */
+    /** Removes the last message from the batch. That message must not have been published. */
     void removeLast(final int messageLength)
     {
         length -= BatchFlyweight.ENTRY_HEADER_LENGTH + messageLength;
@@ -159,8 +161,8 @@ final class LocalBatch
     }
 
     /**
-     * Marks the last added message as a fragment. The fragment header is rewritten from validated values, because the
-     * client can modify its copy concurrently.
+     * Marks the most recently added message as a fragment, and overwrites its fragment header with validated values.
+     * The header copied from shared memory is not trusted, because the client could have changed it after validation.
      */
     void markFragment(final int messageLength, final int distance, final int offsetInMessage, final int wholeLength)
     {
@@ -169,7 +171,7 @@ final class LocalBatch
         BatchFlyweight.markFragment(log.buffer(), payload - BatchFlyweight.ENTRY_HEADER_LENGTH);
     }
 
-    /** Commits the added messages to the log, the log index and the stream's window. */
+    /** Commits the added messages to the log, indexes them, and advances the stream's highest sequence. */
     void publish()
     {
         final long first = stream.window.highest() + 1;
@@ -228,8 +230,9 @@ final class LocalBatch
     }
 
     /**
-     * Closes the batch if it can no longer grow: it was read or released, another record follows it, or its millisecond
-     * timestamp is out of date.
+     * Closes the batch if no more messages can be added. This is the case once the batch has been read from the log,
+     * has left the retransmit buffer, or is followed by another record. All messages of a batch share one timestamp, so
+     * the batch also closes when the current millisecond ends.
      */
     void closeIfPassed()
     {
@@ -239,7 +242,9 @@ final class LocalBatch
         {
             close();
         }
-        capacity = 0; // Force the capacity to be recomputed, because the reserved log space may have changed.
+        // Force the batch's capacity to be recomputed, because the amount of log space reserved for missing messages
+        // may have changed.
+        capacity = 0;
     }
 
     void close()
@@ -263,7 +268,7 @@ final class LocalBatch
         final int spare = reserve.length();
         if (spare > 0)
         {
-            // While log space is reserved for missing messages, a batch may only grow into free space.
+            // Some of the free log space is reserved for missing messages. Limit the batch to the rest.
             final int free = log.freeLength() + (publishedCount > 0 ? publishedLength : 0) - spare;
             longest = Math.min(longest, free);
         }

@@ -27,12 +27,16 @@ import io.hearsay.internal.core.wire.FragmentFlyweight;
 import org.agrona.DirectBuffer;
 
 /**
- * Appends the messages that clients offer to the broadcast stream or to a point-to-point stream. The messages are
- * grouped into batches ({@link LocalBatch}), which wait in the log until they are pushed.
+ * Accepts messages from local clients and appends each message to this node's broadcast stream or to a point-to-point
+ * stream. The messages are grouped into batches ({@link LocalBatch}), which wait in the log until they are pushed to
+ * peers.
  */
 public final class Publisher
 {
-    /** Maximum number of datagrams with fragments that may be queued ahead of a short message. */
+    /**
+     * Limit on the unsent fragments of large messages, measured in datagrams. It bounds how long a short message has to
+     * wait in the same send queue.
+     */
     private static final int MAX_QUEUED_DATAGRAMS = 8;
 
     private final CycleClock clock;
@@ -51,7 +55,7 @@ public final class Publisher
     /** The client that published the open batch. Point-to-point batches never mix messages of different clients. */
     private long batchClientId;
 
-    /** Number of queued bytes up to and including the last queued fragment. */
+    /** Number of bytes in the send queue, up to and including the last fragment of a large message. */
     private long lengthUntilLastFragment;
     private long queuedFragmentsLength;
     private long unsentLength;
@@ -85,7 +89,7 @@ public final class Publisher
         tableWriter = new TableWriter(table, settings.get(EngineOption.MAX_CLOCK_SKEW));
     }
 
-    /** Returns true if the congestion window is full, which blocks both reliable and best-effort messages. */
+    /** Returns true if the congestion window is full. A full window blocks both reliable and best-effort messages. */
     public boolean isCongested()
     {
         return !congestionWindow.admits(unsentLength + batch.unpublishedLength());
@@ -151,14 +155,17 @@ public final class Publisher
         return true;
     }
 
-    /** Applies the last appended message, a table entry or a fragment of an entry, to the local table. */
+    /**
+     * Applies the most recently appended message to this node's copy of the replicated table. The message must contain
+     * a table entry or a fragment of a table entry.
+     */
     public TableWriter.Result storeEntry(final int length)
     {
         final int at = batch.lastMessage(length) - BatchFlyweight.ENTRY_HEADER_LENGTH;
         return tableWriter.write(log.buffer(), at, lastNumber(), localNode.id(), clock.nowUs());
     }
 
-    /** Returns true if the table entry that begins in the last appended message is a member entry. */
+    /** Returns true if the most recently appended message starts a table entry that describes a cluster member. */
     public boolean isMemberEntry(final int length)
     {
         final int payload = batch.lastMessage(length);
@@ -185,7 +192,10 @@ public final class Publisher
         return batch.stream().window.highest() + batch.unpublishedCount();
     }
 
-    /** Returns the receipt number of the most recent broadcast; see {@link Receipts#numberOf}. */
+    /**
+     * Returns the number that identifies the most recent broadcast in delivery confirmations; see
+     * {@link Receipts#numberOf}.
+     */
     public long lastNumber()
     {
         final int unpublished = batch.stream() == localNode.origin() ? batch.unpublishedCount() : 0;
@@ -196,7 +206,8 @@ public final class Publisher
     public void markFragment(final int length, final int distance, final int offsetInMessage, final int messageLength)
     {
         batch.markFragment(length, distance, offsetInMessage, messageLength);
-        if (!batch.stream().isPointToPoint() || batch.stream().isOutbound()) // Messages to this node are never pushed.
+        // Count only fragments that will be sent. A message that this node addresses to itself is never sent.
+        if (!batch.stream().isPointToPoint() || batch.stream().isOutbound())
         {
             queuedFragmentsLength += length;
             lengthUntilLastFragment = unsentLength + batch.unpublishedLength();
@@ -245,7 +256,7 @@ public final class Publisher
         batch.close();
     }
 
-    /** Subtracts local messages from the unsent backlog after they were pushed or skipped. */
+    /** Reduces the count of unsent bytes after locally published messages were pushed to peers or skipped. */
     void onSent(final int entriesLength)
     {
         unsentLength -= entriesLength;

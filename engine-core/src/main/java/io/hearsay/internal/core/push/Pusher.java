@@ -28,8 +28,10 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Reads new messages from the log, packs them into datagrams, and pushes them to peers. Each datagram is encrypted once
- * and sent to a few random peers, or to all peers in a full mesh, using multicast where possible. Messages that have
- * already traveled <code>eagerHops</code> hops are advertised in syncs instead.
+ * and sent to a few random peers. In a full mesh, it is sent to all peers, by multicast where possible.
+ * <p>
+ * Messages that have already traveled <code>eagerHops</code> hops are not pushed further. They are advertised through
+ * anti-entropy, so that peers can request them.
  */
 public final class Pusher
 {
@@ -125,8 +127,10 @@ public final class Pusher
     }
 
     /**
-     * Retransmits local messages whose ACKs are overdue. Anti-entropy cannot replace this: if an ACK was lost and the
-     * peer has since evicted the message, its syncs no longer show that it received the message.
+     * Retransmits locally published messages whose ACKs are overdue.
+     * <p>
+     * A peer also confirms a message by advertising it during anti-entropy, but only until the peer evicts the message.
+     * If the ACK was lost and the message has been evicted, only a retransmission can obtain a new confirmation.
      */
     private int retransmitOverdue()
     {
@@ -247,8 +251,8 @@ public final class Pusher
     }
 
     /**
-     * Returns true if a point-to-point record is outbound and its destination is live. If the destination is down, the
-     * record is retransmitted when it recovers.
+     * Returns true if a point-to-point record is addressed to another node and that node is live. If the destination is
+     * down, the record is retransmitted after the destination recovers.
      */
     private boolean shouldPushPointToPoint(final UnsafeBuffer logBuffer, final int record)
     {
@@ -268,8 +272,9 @@ public final class Pusher
     }
 
     /**
-     * Adds the rest of the current batch to the packet and returns the number of bytes added. A batch that does not fit
-     * waits for the next packet. It is split only if it exceeds an empty packet and has no authenticator.
+     * Adds the unsent messages of the current batch to the packet and returns the number of bytes added. A batch that
+     * does not fit waits for the next packet. A batch that is too large even for an empty packet is split, unless it
+     * has an authenticator, which is valid only for the whole batch.
      */
     private int addBatch(final UnsafeBuffer logBuffer, final int record, final int length)
     {
@@ -319,8 +324,8 @@ public final class Pusher
     }
 
     /**
-     * Selects the destinations of the packet and returns their number. Excludes a peer that published or forwarded all
-     * messages in the packet.
+     * Selects the destinations of the packet and returns their number. If all messages in the packet were published by,
+     * or received from, the same peer, that peer already has them and is not selected.
      */
     private int select()
     {
@@ -419,8 +424,8 @@ public final class Pusher
         ackWindows.open(packetNumber, content, expectedPeers, expectedCount, needsAllAcks, clock.nowNs(), timeoutNs);
         if (content.localLength() > 0)
         {
-            // Retransmissions do not count against the congestion window, so an unresponsive peer does not slow down
-            // traffic to the other peers.
+            // Do not count retransmissions against the congestion window. All peers share the window, so
+            // retransmissions to one unresponsive peer would otherwise slow down traffic to the others.
             congestionWindow.onSent(content.isRetransmission() ? 0 : content.localLength());
         }
     }

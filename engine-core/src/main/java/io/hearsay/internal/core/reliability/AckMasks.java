@@ -11,13 +11,14 @@ import io.hearsay.internal.core.peer.Peer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Tracks which peers have acknowledged each local broadcast, using a bit mask in its log record. In a full mesh, all
- * peers that were live at publication must acknowledge. In larger clusters, a majority of the fanout is sufficient once
- * the message has had time to propagate.
+ * Tracks which peers have acknowledged each locally published broadcast, using a bit mask in the message's log record.
+ * In a full mesh, all peers that were live at publication must acknowledge. In larger clusters, a message is pushed to
+ * only <code>fanout</code> peers. ACKs from a majority of those peers are sufficient, once they have had time to
+ * forward the message through the cluster.
  */
 final class AckMasks
 {
-    /** A peer mask with all bits set, including unassigned bits. */
+    /** The bit mask that stands for all peers. Every bit is set, even bits that are not assigned to a peer. */
     static final long ALL_PEERS = -1L;
 
     private final Topology topology;
@@ -27,8 +28,9 @@ final class AckMasks
     private final AwaitedPeers awaitedPeers;
     private final UnackedStream broadcast;
     /**
-     * For each peer bit, the sequence up to which the peer has confirmed all buffered messages. Processing of the
-     * peer's next sync starts there.
+     * The sequence up to which each peer has confirmed all messages in the retransmit buffer, indexed by
+     * {@link Peer#bit()}. When the peer next advertises the messages that it has, only later sequences need to be
+     * checked.
      */
     private final long[] confirmedTo = new long[Long.SIZE];
 
@@ -48,12 +50,13 @@ final class AckMasks
         this.broadcast = broadcast;
     }
 
-    /** Initializes the set of outstanding ACKs for a record that was just published or extended. */
+    /** Records which peers must acknowledge a batch. Called when the batch is published or gains more messages. */
     void onPublished(final int record)
     {
         if (awaitedPeers.includesAll())
         {
-            // Clear the bits of removed peers first, because new peers in this record's mask may have reused them.
+            // Clear the ACK mask bits of removed peers before writing this record's mask. A new peer may have reused
+            // such a bit, and clearing the bit afterward would end the wait for that peer's ACK.
             clearStaleBits();
             log.buffer().putShort(record + RecordDescriptor.EXPECTED_ACKS_OFFSET, RecordDescriptor.ALL_PEERS);
             log.buffer().putLong(record + RecordDescriptor.HOLDERS_OFFSET, awaitedPeers.live());
@@ -108,8 +111,8 @@ final class AckMasks
     }
 
     /**
-     * Returns the peers that have not acknowledged a record, as a bit mask. All bits are set if there is no ACK yet or
-     * if the record needs only a majority.
+     * Returns the peers that have not acknowledged a log record, as a bit mask. Returns a mask with all bits set if no
+     * peer has acknowledged the record, or if the record needs ACKs from only a majority of its recipients.
      */
     long unackedPeers(final int record)
     {
@@ -129,7 +132,7 @@ final class AckMasks
         confirmedTo[peer.bit()] = sequence;
     }
 
-    /** Resets the confirmed sequences after this node has changed its ID. */
+    /** Resets the highest confirmed sequence of every peer, because sequences restart when this node changes its ID. */
     void onRenewal()
     {
         Arrays.fill(confirmedTo, 0);
@@ -145,7 +148,10 @@ final class AckMasks
         return log.buffer().getShort(record + RecordDescriptor.EXPECTED_ACKS_OFFSET) == RecordDescriptor.ALL_PEERS;
     }
 
-    /** Clears the bits of removed peers from all buffered records, because new peers may have reused those bits. */
+    /**
+     * Clears the bits of removed peers from the ACK masks of all unacknowledged records. Otherwise, a new peer that is
+     * assigned the same bit would inherit the removed peer's ACK state.
+     */
     private void clearStaleBits()
     {
         if (staleBits.mask() == 0)

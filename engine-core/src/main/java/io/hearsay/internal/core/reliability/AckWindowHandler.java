@@ -13,7 +13,9 @@ public interface AckWindowHandler
     /** Called when a peer signals back pressure because it could not accept the pushed messages. */
     void onBackPressure();
 
-    /** Called for the origin of each batch in a push that too few peers accepted. */
+    /**
+     * Called when too few peers accepted a push, once per batch in the packet, with the index of the batch's origin.
+     */
     void onNoMajority(int originIndex);
 
     /** Called when a peer has acknowledged all messages of a batch. */

@@ -8,12 +8,13 @@ import org.agrona.BitUtil;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
- * Tracks pushes that are waiting for ACKs, with one ACK window per packet. When <code>ackWindows</code> windows are
- * open, further pushes wait (counter <code>pushes-delayed</code>).
+ * Tracks pushed packets that are waiting for ACKs. The tracking state of one packet is called an ACK window. The
+ * <code>ackWindows</code> option limits the number of open windows. At the limit, further pushes wait (counter
+ * <code>pushes-delayed</code>).
  * <p>
- * Windows are opened and freed in packet number order, so their data is stored in ring buffers. A window completes
- * exactly once, when its outcome is known or its deadline expires. Late ACKs still confirm messages, so a completed
- * window is kept until all ACKs arrive, <code>ackTimeout</code> expires, or its slot is needed.
+ * Windows are stored in ring buffers, and are opened and freed in packet number order. A window completes exactly once,
+ * when enough peers have responded or its deadline expires. Late ACKs still confirm messages, so a completed window is
+ * kept until all ACKs arrive, <code>ackTimeout</code> expires, or a new push needs the space.
  */
 public final class AckWindows
 {
@@ -101,7 +102,10 @@ public final class AckWindows
         batchMessages = new int[batches];
     }
 
-    /** Returns true if another push of any size can be tracked. Frees expired windows if necessary. */
+    /**
+     * Returns true if there is space to track the ACKs of another push of any size. If necessary, frees space by
+     * discarding the state of pushes whose ACK deadline has passed.
+     */
     public boolean hasCapacity()
     {
         while (!hasFreeWindow())
@@ -143,7 +147,7 @@ public final class AckWindows
         long deadline = nowNs + timeoutNs;
         if (openPosition > duePosition)
         {
-            // Keep the deadlines in ascending order, so that only the oldest window has to be checked for expiry.
+            // Keep the ACK deadlines in ascending order, so that only the oldest push has to be checked for expiry.
             final long before = deadlineNs[(int)(openPosition - 1) & slotMask];
             deadline = before - deadline > 0 ? before : deadline;
         }
@@ -221,7 +225,10 @@ public final class AckWindows
         return true;
     }
 
-    /** Times out overdue pushes and frees old windows. Returns the number of deadlines that expired. */
+    /**
+     * Times out pushes whose ACKs are overdue, and discards the tracking state of old pushes. Returns the number of ACK
+     * deadlines that expired.
+     */
     public int onCycle(final long nowNs)
     {
         int result = 0;

@@ -9,8 +9,10 @@ import io.hearsay.internal.core.peer.PeerTable;
 
 /**
  * Computes the set of peers whose ACKs the retransmit buffer waits for, as a bit mask of {@link Peer#bit()}. The set is
- * refreshed every millisecond and when the peer count changes. With more than {@value #MAX_PEERS} peers all bits are
- * set, so only <code>deliveryTimeout</code> ends the wait for a failed peer.
+ * refreshed every millisecond and when the peer count changes.
+ * <p>
+ * With more than {@value #MAX_PEERS} peers, the mask cannot identify individual peers and all its bits are set. A
+ * failed peer then cannot be removed from the set, so a wait for its ACK ends only after <code>deliveryTimeout</code>.
  */
 final class AwaitedPeers
 {
@@ -51,8 +53,9 @@ final class AwaitedPeers
     }
 
     /**
-     * Returns the live peers that acknowledge pushes of the given body length, as a bit mask. A peer is excluded after
-     * three consecutive timeouts, once the first of them is <code>ackTimeout</code> old.
+     * Returns a bit mask of the live peers that are expected to acknowledge a push of the given body length. The length
+     * matters because a network path may drop only large packets. A peer is excluded once it has missed three
+     * consecutive ACKs and <code>ackTimeout</code> has passed since the first miss.
      */
     long responsive(final int bodyLength)
     {

@@ -4,16 +4,17 @@ package io.hearsay.internal.core.reliability;
  * Congestion control for locally published messages. The window limits the unacknowledged bytes in flight, so that the
  * slowest peer stays busy but its socket buffer does not overflow.
  * <p>
- * The window is adjusted at most once per RTT, including queueing delay, by the first rule that applies:
+ * The window is adjusted at most once per round trip, by the first of the following rules that applies. The <em>safe
+ * size</em> is the number of bytes that every peer's socket buffer can hold.
  * <ol>
- * <li>It is halved if a peer signaled back pressure or more than a quarter of the pushes timed out.</li>
- * <li>It shrinks by an eighth if even the fastest push had a long queueing delay, but not below the size that any
- * socket buffer can absorb.</li>
- * <li>It grows if it was full and either the queueing delay is short or the window is below that size. It doubles up to
- * the slow start threshold and grows linearly above it.</li>
+ * <li>The window is halved if a peer signaled back pressure or more than a quarter of the pushes timed out.</li>
+ * <li>The window shrinks by an eighth if every push had a long queueing delay, but never below the safe size.</li>
+ * <li>A full window grows if the queueing delay is short or the window is below the safe size. The window doubles up to
+ * the slow start threshold and then grows linearly.</li>
  * </ol>
- * The threshold is the size to which the window was last reduced. During an outage it remains at half of the window
- * before the first loss, as in TCP (RFC 5681, section 3.1), so recovery takes only a few RTTs.
+ * The slow start threshold is normally the size to which the window was last reduced. During an outage, only the first
+ * loss lowers the threshold, as in TCP (RFC 5681, section 3.1). After the outage, the window can therefore grow back
+ * to half of its original size within a few round trips.
  */
 public final class CongestionWindow
 {
@@ -46,11 +47,15 @@ public final class CongestionWindow
     private long nowNs;
     private long slowStartThreshold = Long.MAX_VALUE;
 
-    /** True from a window reduction caused by loss until a push sent after that reduction is acknowledged. */
+    /**
+     * True during loss recovery. Recovery starts when packet loss shrinks the congestion window, and ends when a push
+     * sent after that reduction is acknowledged.
+     */
     private boolean isInRecovery;
 
     /**
-     * Timeouts of pushes sent before this time belong to the same congestion event and do not shrink the window again.
+     * The time at which the last congestion event ended. The loss of any earlier push is attributed to that event and
+     * does not shrink the congestion window again.
      */
     private long lossEndNs = Long.MIN_VALUE / 2;
 
@@ -121,11 +126,13 @@ public final class CongestionWindow
     }
 
     /**
-     * Adjusts the congestion window if a round trip has passed and new feedback has arrived.
+     * Adjusts the congestion window if a round trip has passed and there are new ACKs, timeouts or back pressure
+     * signals.
      *
      * @param rttNs the recent minimum RTT, or 0 if unknown.
-     * @param pullBudget the number of bytes that a peer can pull per RTT. It caps the window, because a peer that
-     *     relies on pulling would otherwise fall behind until the messages are evicted everywhere.
+     * @param pullBudget the number of bytes that a peer can fetch with pull requests per RTT. The window never exceeds
+     *     this value. Otherwise, a peer that relies on pull requests could not keep up, and messages would be evicted
+     *     from every node before that peer fetched them.
      */
     public void onCycle(final long cycleNs, final long rttNs, final long pullBudget)
     {

@@ -42,7 +42,6 @@ public final class PushContent
         localLength += localBytes;
     }
 
-    /** Marks the packet as a retransmission. */
     public void markRetransmission()
     {
         isRetransmission = true;

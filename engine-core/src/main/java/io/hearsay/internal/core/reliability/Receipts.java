@@ -8,11 +8,11 @@ import io.hearsay.internal.core.node.StalePeerBits;
 
 /**
  * Tracks delivery confirmation for reliable broadcasts. A message is <em>settled</em> once it is either confirmed or
- * reported as unconfirmed. Messages are identified by receipt numbers, which, unlike sequences, continue across node ID
- * changes.
+ * reported as unconfirmed. Messages are identified by receipt numbers. Sequences restart when this node changes its ID,
+ * whereas receipt numbers keep increasing.
  * <p>
- * The retransmit buffer stops waiting for an unresponsive peer, but receipts keep waiting until that peer confirms the
- * messages, the peer fails, or <code>deliveryTimeout</code> expires.
+ * The retransmit buffer may release a message without the ACK of an unresponsive peer. This class keeps such a message
+ * unsettled until that peer confirms the message, the peer fails, or <code>deliveryTimeout</code> expires.
  */
 public final class Receipts
 {
@@ -23,8 +23,8 @@ public final class Receipts
     private final long deliveryTimeoutNs;
 
     /**
-     * ACKs for messages older than this are not trusted, because a peer also acknowledges messages that it has declared
-     * lost.
+     * The message age after which an ACK no longer proves delivery. By then, a peer may have declared the message lost.
+     * Such a peer acknowledges a late copy as a duplicate without delivering it.
      */
     private final long lossTimeoutNs;
 
@@ -33,8 +33,8 @@ public final class Receipts
     private long lastUnconfirmed;
 
     /**
-     * Bit mask of the live peers that have not acknowledged some messages already released from the retransmit buffer.
-     * The arrays below store the range of those messages for each peer.
+     * Bit mask of the live peers whose ACKs are still outstanding for messages that have already left the retransmit
+     * buffer. <code>firstUnacked</code> and <code>lastUnacked</code> store the range of those messages for each peer.
      */
     private long unackedPeers;
     private final long[] firstUnacked = new long[Long.SIZE];
@@ -57,7 +57,10 @@ public final class Receipts
         lossTimeoutNs = gapTimeoutNs - Formulas.gapStepNs(gapTimeoutNs);
     }
 
-    /** Converts the sequence of a local broadcast to its receipt number, which continues across node ID changes. */
+    /**
+     * Converts the sequence of a local broadcast to its receipt number, which identifies the message in delivery
+     * confirmations. Unlike sequences, receipt numbers do not restart when this node changes its ID.
+     */
     public long numberOf(final long sequence)
     {
         return formerCount + sequence;
@@ -89,8 +92,8 @@ public final class Receipts
     /**
      * Records that a range of messages was released from the retransmit buffer.
      *
-     * @param unconfirmed the bit mask of peers that have not acknowledged the range. The receipt waits for those that
-     *     are live.
+     * @param unconfirmed the bit mask of peers that have not acknowledged the range. Delivery is not confirmed until
+     *     the live peers in this mask have acknowledged the range.
      */
     void onReleased(final long ageNs, final long unconfirmed, final long first, final long last)
     {

@@ -28,8 +28,8 @@ import org.agrona.ErrorHandler;
  * Keeps reliable local messages in the log until enough peers acknowledge them or <code>deliveryTimeout</code> expires.
  * An undeliverable point-to-point message is reported to the client that sent it.
  * <p>
- * Unacknowledged records may use half of the log, and point-to-point records a quarter. Each point-to-point stream may
- * use only as much of that quarter as remains free, so a stalled destination cannot block messages to other nodes.
+ * Unacknowledged records may fill half of the log. Point-to-point records have a quota of a quarter of the log. Each
+ * destination must leave as much of the quota free as it uses, so a stalled destination cannot exhaust the quota.
  */
 public final class RetransmitBuffer
 {
@@ -56,7 +56,7 @@ public final class RetransmitBuffer
     private final AwaitedPeers awaitedPeers;
     private final AckMasks ackMasks;
     private final Receipts receipts;
-    /** The broadcast stream at index 0, followed by reusable entries for point-to-point streams. */
+    /** Retransmission state per stream. Index 0 is for broadcasts, and the rest are for point-to-point streams. */
     private final ArrayList<UnackedStream> streams = new ArrayList<>();
     private final long deliveryTimeoutNs;
     private final long ackTimeoutNs;
@@ -64,8 +64,8 @@ public final class RetransmitBuffer
     private long lastBackPressureNs = Long.MIN_VALUE / 2;
     private boolean isIsolated;
     /**
-     * Number of reliable messages that were published while no peer was live. It is reset when a peer advertises the
-     * last of them.
+     * Number of reliable messages that were not kept for retransmission because no peer was live at publication. The
+     * count is reset when a peer advertises that it has the newest of these messages.
      */
     private long unbufferedCount;
     private long lastUnbuffered;
@@ -106,10 +106,7 @@ public final class RetransmitBuffer
         ackTimeoutNs = settings.get(EngineOption.ACK_TIMEOUT);
     }
 
-    /**
-     * Returns true if the reliable messages of a stream must be buffered, because another node is expected to receive
-     * them.
-     */
+    /** Returns true if another node is expected to receive and acknowledge the reliable messages of a stream. */
     public boolean needsAck(final Origin stream)
     {
         return stream.isPointToPoint() ? stream.isOutbound() :
@@ -165,8 +162,8 @@ public final class RetransmitBuffer
     }
 
     /**
-     * Returns true if this node is the whole cluster, so that its messages need no ACK. Always returns false while this
-     * node is leaving, because it then marks peers as departed although they keep running.
+     * Returns true if this node is the only cluster member, in which case its messages need no ACK. Returns false
+     * during shutdown: a leaving node marks its running peers as departed, so it only appears to be alone.
      */
     private boolean isOnlyMember()
     {
@@ -197,8 +194,8 @@ public final class RetransmitBuffer
     }
 
     /**
-     * Handles a peer's ACK for a range of messages. Only an ACK for a whole record confirms the record. A record that
-     * was split to fit the path MTU is confirmed by a later sync instead.
+     * Handles a peer's ACK for a range of messages. The ACK confirms a log record only if it covers the whole record. A
+     * record that was split across packets is confirmed later, when the peer advertises that it has the messages.
      */
     public void onAckedBy(final Peer peer, final int originIndex, final long first, final int count)
     {
@@ -215,7 +212,8 @@ public final class RetransmitBuffer
     }
 
     /**
-     * Treats a range of local messages that a peer advertised in a sync as acknowledged. The stream is null if unknown.
+     * Treats locally published messages as acknowledged by a peer, because the peer has advertised that it has them.
+     * Does nothing if <code>stream</code> is null.
      */
     public void onAdvertised(final Peer peer, final Origin stream, final long first, final long last)
     {
@@ -306,8 +304,8 @@ public final class RetransmitBuffer
     }
 
     /**
-     * Returns true if a record should be retransmitted to a peer. Until <code>ackTimeout</code> expires, peers that
-     * have been silent since the publication are skipped, because they may have failed.
+     * Returns true if a record should be retransmitted to a peer. A peer that has sent nothing since the record was
+     * published may have failed. Such a peer is skipped until the record's age reaches <code>ackTimeout</code>.
      */
     public boolean shouldRetransmitTo(final Peer peer, final int record)
     {
@@ -329,7 +327,7 @@ public final class RetransmitBuffer
         return advance(broadcast) + (pending.length > 0 && pending != broadcast ? advance(pending) : 0);
     }
 
-    /** Releases records that had enough ACKs and were only waiting for the propagation time to pass. */
+    /** Releases broadcasts that have enough ACKs and are old enough to have been gossiped through the cluster. */
     private void releaseSpread()
     {
         int record = broadcast.length == 0 || awaitedPeers.includesAll() ?
@@ -345,7 +343,7 @@ public final class RetransmitBuffer
         }
     }
 
-    /** Advances the start of a stream past the records that are confirmed or can be abandoned. */
+    /** Releases a stream's oldest records from the retransmit buffer, up to the first that must still await ACKs. */
     private int advance(final UnackedStream pending)
     {
         final Origin stream = pending.stream;
@@ -375,7 +373,7 @@ public final class RetransmitBuffer
         return broadcast.ageNs(record) >= deliveryTimeoutNs && clock.nowNs() - lastBackPressureNs >= deliveryTimeoutNs;
     }
 
-    /** Abandons an unacknowledged record. Returns false if the log is too full to notify the client. */
+    /** Stops retransmitting a record. Returns false if the log is too full to report the failure to the sender. */
     private boolean abandon(final UnackedStream pending, final int record, final long last)
     {
         if (pending != broadcast)
@@ -388,7 +386,7 @@ public final class RetransmitBuffer
                 pending.stream.markReported(reported);
                 return false;
             }
-            // Look up the record again, because appending the notification may have moved it in the log.
+            // Appending the failure report to the log may have relocated the record, so look up its offset again.
             pending.release(retainedIndex.get(pending.stream.index(), last));
             return true;
         }
@@ -398,7 +396,8 @@ public final class RetransmitBuffer
         receipts.onUnconfirmed(last);
         if (!ackMasks.isAny(record) && !isIsolated && peers.expectsOtherNodes())
         {
-            markIsolated(); // This also suppresses the error below until a peer acknowledges a message.
+            // Marking this node as isolated suppresses further "no ACK" errors until a peer acknowledges a message.
+            markIsolated();
             errorHandler.onError(new IllegalStateException(NO_ACK_ERROR));
         }
         return true;
@@ -415,7 +414,7 @@ public final class RetransmitBuffer
         return isReported;
     }
 
-    /** Releases all unacknowledged point-to-point messages of a client without reporting them. */
+    /** Discards all unacknowledged point-to-point messages of a client without reporting them as undeliverable. */
     public void discard(final long clientId)
     {
         for (final UnackedStream pending : streams)
@@ -431,7 +430,7 @@ public final class RetransmitBuffer
         }
     }
 
-    /** Stops buffering broadcasts for peers that have not appeared yet. The next ACK from any peer undoes this. */
+    /** Stops keeping new broadcasts for retransmission while no peer is known. Any later ACK cancels this mode. */
     public void markIsolated()
     {
         isIsolated = true;

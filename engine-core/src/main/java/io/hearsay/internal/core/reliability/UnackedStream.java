@@ -32,8 +32,8 @@ final class UnackedStream
     private static final long NO_DESTINATION = -1;
 
     /**
-     * Number of RTOs before a broadcast is retransmitted. Anti-entropy starts after one RTO and usually repairs the
-     * loss first.
+     * Number of retransmission timeouts (RTOs) to wait before retransmitting a broadcast. Anti-entropy starts after one
+     * RTO and usually delivers the lost message within this wait.
      */
     private static final int RETRANSMIT_RTOS = 4;
 
@@ -108,7 +108,10 @@ final class UnackedStream
         return recordFrom(RecordDescriptor.last(log.buffer(), record) + 1);
     }
 
-    /** Returns the record that contains a sequence, or the next record of the stream if that record was evicted. */
+    /**
+     * Returns the offset of the log record that contains a sequence. If that record was evicted, returns the offset of
+     * the stream's next record, or {@link #NONE}.
+     */
     int recordFrom(final long sequence)
     {
         final long highest = stream.window.highest();
@@ -145,9 +148,9 @@ final class UnackedStream
     }
 
     /**
-     * Returns the next record to retransmit, or {@link #NONE}. The oldest overdue records are returned in bursts. The
-     * next burst follows once the previous burst is acknowledged; otherwise the same burst is retried with exponential
-     * backoff.
+     * Returns the log offset of the next record to retransmit, or {@link #NONE}. Overdue records are retransmitted in
+     * bursts, oldest first. Each burst is retried with exponential backoff until it is acknowledged. Only then does the
+     * next burst start.
      *
      * @param pushed the log position up to which all records have been pushed once.
      */
@@ -203,8 +206,8 @@ final class UnackedStream
     }
 
     /**
-     * Returns the delay before a retransmission. The delay is longer outside a full mesh, because a retransmission to
-     * random peers mostly sends duplicates.
+     * Returns the delay before a retransmission. The delay is longer if the cluster is not a full mesh. Retransmissions
+     * then go to random peers, most of which already have the message.
      */
     private long retransmitDelayNs()
     {
