@@ -15,7 +15,8 @@ import io.hearsay.internal.core.reliability.CongestionWindow;
 import io.hearsay.internal.core.spi.MessageJournal;
 
 /**
- * Refreshes the gauge counters and the status tables of peers, origins and clients once per millisecond.
+ * Refreshes the monitoring data once per millisecond: the gauge counters, and the status tables that list peers,
+ * origins and clients.
  */
 final class Gauges
 {
@@ -31,7 +32,7 @@ final class Gauges
     private final CongestionWindow congestionWindow;
     private final AckWindows ackWindows;
     private final ClientSessions clients;
-    /** Null if journaling is disabled. */
+    /** Copies records from the in-memory message log to the journal. Null if journaling is disabled. */
     private final JournalCursor journalCursor;
     private final StatusTables tables;
     private long updatedNs;
@@ -67,7 +68,8 @@ final class Gauges
         if (clock.nowNs() - updatedNs >= INTERVAL_NS)
         {
             updatedNs = clock.nowNs();
-            // Update the status tables before the gauges, so that every counted peer already has a row.
+            // Update the status tables before the gauges, so that a monitoring tool that reads the new peer count also
+            // finds a status row for each peer.
             tables.onCycle();
             update();
             clients.updateStatus();

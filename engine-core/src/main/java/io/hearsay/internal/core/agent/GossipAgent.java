@@ -80,7 +80,7 @@ public final class GossipAgent implements Agent
     private final RetransmitBuffer retransmitBuffer;
     private final AckWindows ackWindows;
     private final OriginLifecycle lifecycle;
-    /** Null if all nodes encrypt with the shared cluster key. */
+    /** Exchanges per-node encryption keys with peers. Null if all nodes encrypt with the shared cluster key. */
     private final KeyExchange keyExchange;
     private final TrustListDistributor trustListDistributor;
     private final Prober prober;
@@ -88,7 +88,7 @@ public final class GossipAgent implements Agent
     private final MulticastProber multicastProber;
     private final ClientSessions clients;
     private final Departure departure;
-    /** Null if journaling is disabled. */
+    /** Copies records from the in-memory message log to the journal. Null if journaling is disabled. */
     private final JournalCursor journalCursor;
     private final Gauges gauges;
     private final DutyStep[] steps;
@@ -97,9 +97,10 @@ public final class GossipAgent implements Agent
     private boolean isClosed;
 
     /**
-     * Creates and connects the protocol components, and restores state from the journal if there is one.
+     * Creates and connects the protocol components, and restores state from the journal if journaling is enabled.
      *
-     * @param self the initial member entry of this node, which is published as its first message.
+     * @param self the initial member entry, which describes this node to the cluster and is the first message that the
+     *     node publishes.
      */
     public GossipAgent(final GossipContext context, final MemberEntry self)
     {
@@ -220,7 +221,8 @@ public final class GossipAgent implements Agent
             new StatusTables(
                 node.clock, node.localNode, node.store.origins(), node.peers, node.sender, node.counters, transport));
         steps = Stream.of(
-            // Apply discovery first, so that the very first messages are retained for the discovered nodes.
+            // Add newly discovered addresses before publishing, so that even the first messages are kept for
+            // retransmission to the nodes at those addresses.
             (DutyStep)addressBook::onCycle,
             this::publish, // Publish before receiving, so that a message is not delayed by polling the socket.
             pusher::onCycle,
@@ -236,8 +238,9 @@ public final class GossipAgent implements Agent
             periodicSync::onCycle,
             // Append messages to the journal before delivering them.
             journalCursor == null ? null : (DutyStep)journalCursor::onCycle,
-            clients::deliver, // Delivery also detects slow clients that caused the log to fill up in this cycle.
-            // Send ACKs after delivery, so that the system call does not add to delivery latency.
+            // The delivery step also detects clients that read so slowly that the message log is full.
+            clients::deliver,
+            // Send ACKs after delivering to clients, so that the send system call does not delay delivery.
             ackCollector::onCycle,
             this::flush).filter(Objects::nonNull).toArray(DutyStep[]::new);
         if (node.store.journal() != null &&
@@ -258,7 +261,8 @@ public final class GossipAgent implements Agent
     }
 
     /**
-     * Submits the latest discovery result, which is applied in the next duty cycle. May be called from any thread.
+     * Submits the latest list of node addresses from discovery. The agent applies the list in the next duty cycle. May
+     * be called from any thread.
      *
      * @param rawAddresses the addresses as <code>host:port</code>. The array is not copied and must not be modified
      *     afterward.
@@ -268,7 +272,10 @@ public final class GossipAgent implements Agent
         addressBook.discovered(rawAddresses);
     }
 
-    /** Replaces this node's member entry in the next duty cycle. May be called from any thread. */
+    /**
+     * Replaces the member entry that describes this node to the cluster. The change takes effect in the next duty
+     * cycle. May be called from any thread.
+     */
     public void describe(final MemberEntry entry)
     {
         members.describe(entry);
@@ -286,9 +293,10 @@ public final class GossipAgent implements Agent
     }
 
     /**
-     * Detaches a client. Messages that the client has already offered are still published, however long that takes, and
-     * then {@link ClientPort#onClosed} is called. A ring buffer claim that is not committed within
-     * <code>clientLivenessTimeout</code> is skipped. Returns false if the client is unknown.
+     * Detaches a client. The agent first publishes all messages that the client has already offered, with no time
+     * limit, and then calls {@link ClientPort#onClosed}. If the client claimed ring buffer space for a message but does
+     * not commit the message within <code>clientLivenessTimeout</code>, that message is skipped. Returns false if the
+     * client is unknown.
      */
     public boolean detach(final long clientId)
     {
@@ -296,9 +304,9 @@ public final class GossipAgent implements Agent
     }
 
     /**
-     * Detaches a client whose heartbeat has timed out. Its committed messages are still published, and uncommitted ring
-     * buffer claims are skipped and counted. Then {@link ClientPort#onClosed} reports the timeout, unless the client
-     * had already detached. Returns false if the client is unknown.
+     * Detaches a client whose heartbeat has timed out. Messages that the client committed to its ring buffer are still
+     * published. Messages that it did not finish writing are skipped and counted. Then {@link ClientPort#onClosed}
+     * reports the timeout, unless the client had already detached. Returns false if the client is unknown.
      */
     public boolean abandon(final long clientId)
     {
@@ -376,7 +384,8 @@ public final class GossipAgent implements Agent
     }
 
     /**
-     * Closes the agent immediately and counts unconfirmed messages. Call {@link #leave()} first to avoid losing them.
+     * Closes the agent immediately. Messages that peers have not yet acknowledged may be lost, and are added to the
+     * <code>close-abandoned</code> counter. For a graceful shutdown, call {@link #leave()} first.
      */
     @Override
     public void onClose()
@@ -409,7 +418,10 @@ public final class GossipAgent implements Agent
         }
     }
 
-    /** Appends the remaining log records to the journal, for as long as the journal accepts them without waiting. */
+    /**
+     * Copies the remaining records from the in-memory log to the journal. Stops early if the journal cannot accept more
+     * records without blocking.
+     */
     private void drainToJournal()
     {
         int work = journalCursor == null ? 0 : 1;

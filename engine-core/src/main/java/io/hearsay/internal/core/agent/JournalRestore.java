@@ -13,14 +13,14 @@ import io.hearsay.internal.core.spi.MessageJournal;
 import org.agrona.collections.LongArrayList;
 
 /**
- * Rebuilds the receive windows from the journal before the first duty cycle. Each origin with journaled messages gets a
- * window, with holes between the journaled ranges. Messages before the first range may have been in flight at shutdown,
- * so they are requested too. The node ID changes at every start, so messages that this node published earlier are
- * restored like those of a remote origin.
+ * Rebuilds the receive window of each origin (message stream) from the journal at startup. Messages that lie between
+ * the journaled sequence ranges are marked as missing, so that they are requested from peers. So are messages just
+ * before the first range, which may have been in flight at shutdown. A node gets a new ID at every start, and therefore
+ * treats the messages that it published before the restart as another node's messages.
  * <p>
- * Restored origins may use at most half of the origin table and half of the hole pool. Beyond those limits, the least
- * recently written origins are reduced to tombstones, and the oldest holes are skipped (counter
- * <code>history-skipped</code>).
+ * Restored state may fill at most half of the origin table and half of the pool that tracks holes (ranges of missing
+ * messages). If there are more origins, the least recently written origins keep only a tombstone with their highest
+ * sequence. If there are more holes, the oldest holes are not repaired (counter <code>history-skipped</code>).
  */
 public final class JournalRestore
 {
@@ -34,7 +34,10 @@ public final class JournalRestore
     private int excessCount;
     private int restoredCount;
     private boolean isBegun;
-    /** True if the oldest holes of the origin being restored were skipped because the hole pool ran low. */
+    /**
+     * True if the origin being restored has too many ranges of missing messages to track. The oldest of these ranges
+     * are then never requested from peers.
+     */
     private boolean isTruncated;
     private long id;
     private long highest;
@@ -55,10 +58,14 @@ public final class JournalRestore
         spareHoles = origins.holes().freeCount() / 2;
     }
 
-    /** Restores the sequence ranges recorded in the journal. Returns false if the journal has no valid range. */
+    /**
+     * Marks the messages recorded in the journal as already received. Returns false if the journal contains no valid
+     * range of sequence numbers.
+     */
     public boolean restore()
     {
-        // Collect all ranges first, because the journal can only be queried after its restore has finished.
+        // Collect all sequence ranges before processing them. Processing a range queries the journal, and the journal
+        // allows queries only after journal.restore() has returned.
         final LongArrayList ranges = new LongArrayList();
         journal.restore((id, first, last) ->
         {
@@ -77,7 +84,8 @@ public final class JournalRestore
     }
 
     /**
-     * Computes how many origins exceed the limit. The journal lists the oldest origins first, and those are skipped.
+     * Computes how many journaled origins do not fit into the space allowed for them in the origin table. The restore
+     * skips that many origins, starting with the least recently written.
      */
     private void count(final LongArrayList ranges)
     {
@@ -116,7 +124,8 @@ public final class JournalRestore
         counters.add(
             CounterDescriptor.HISTORY_SKIPPED,
             origin != null ? restore(first, last) :
-                // A tombstone cannot track missing messages, so they are counted as skipped.
+                // Only the highest sequence of this origin is restored, so its missing messages cannot be requested
+                // later. Count them as skipped.
                 isNew ? first - 1 : first - 1 - highest);
         highest = last;
     }
@@ -172,8 +181,9 @@ public final class JournalRestore
     }
 
     /**
-     * Marks the messages before the first journaled range as missing, because they may have been in flight at shutdown.
-     * The history limit is measured from the newest message, so repeated restarts do not reach ever further back.
+     * Marks the messages that precede an origin's first journaled message as missing, because they may have been in
+     * flight at shutdown. Only the origin's latest <code>joinHistory</code> sequence numbers are considered. Otherwise
+     * each restart would request even older messages.
      */
     private void addHistory()
     {

@@ -22,8 +22,8 @@ import io.hearsay.internal.core.table.TableStore;
 import org.agrona.ErrorHandler;
 
 /**
- * Creates the stateful components that the protocol classes of one node share. Only the wiring in this package and
- * tests use this holder; every other class receives the individual components that it needs.
+ * Creates and holds the stateful components that the protocol classes of one node share. This holder is used only by
+ * tests and by the code that constructs the agent. Every other class receives just the components that it needs.
  */
 public final class NodeComponents
 {
@@ -37,9 +37,9 @@ public final class NodeComponents
     public final PacketSender sender;
     public final TableStore table;
     public final EntryReceiver entryReceiver;
-    /** Null if all nodes encrypt with the shared cluster key. */
+    /** The per-node encryption keys, or null if all nodes encrypt with the shared cluster key. */
     public final SenderKeys keys;
-    /** Null if origin authentication is disabled. */
+    /** Computes and verifies the MACs that prove who sent a message. Null if origin authentication is disabled. */
     public final OriginAuthenticator authenticator;
     public final RandomGenerator random;
     public final Settings settings;

@@ -14,13 +14,16 @@ import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.PacketTransport;
 
 /**
- * Publishes peer and origin statistics for monitoring tools. Only a few rows are refreshed at a time, in round-robin
- * order, to bound the work per duty cycle. Rows are indexed by address handle or origin index, and entries beyond the
- * last row are omitted.
+ * Writes statistics for monitoring tools to two status tables, with one row per peer or origin. Only a few rows are
+ * refreshed at a time, in round-robin order, to bound the work per duty cycle. The row number is the peer's integer
+ * address handle or the origin's index. A peer or origin whose number exceeds the table size is not shown.
  */
 final class StatusTables
 {
-    /** Large enough to refresh all rows of a small cluster together, which keeps them consistent with the gauges. */
+    /**
+     * Number of rows of each status table that are refreshed per update. In a small cluster this covers all rows, so
+     * the rows are as current as the gauge counters.
+     */
     private static final int ROWS_PER_UPDATE = 16;
     private static final String LOCAL_LABEL = "local";
     private static final String OUTBOUND_LABEL = "outbound";

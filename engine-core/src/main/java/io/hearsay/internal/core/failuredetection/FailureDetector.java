@@ -21,8 +21,9 @@ public final class FailureDetector<P extends Liveness<P>>
     private static final long US_NS = 1_000L;
     private static final int PROBES_PER_TIMEOUT = 100;
     /**
-     * Each wait for an ACK counts for at most a tenth of <code>peerTimeout</code>. A longer wait means that this node
-     * paused or has too many peers to probe, which must not make a peer appear to have failed.
+     * Limits how much one unacknowledged probe can contribute to a peer's timeout: at most a tenth of
+     * <code>peerTimeout</code>. A longer interval between two probes means that this node was paused or had too many
+     * peers to probe. Such a local delay must not cause the peer to be marked as failed.
      */
     private static final int WAITS_PER_TIMEOUT = 10;
 
@@ -65,7 +66,10 @@ public final class FailureDetector<P extends Liveness<P>>
         healthy.addLast(peer);
     }
 
-    /** Marks a peer that has left as not live. Its address is still probed, in case another node starts there. */
+    /**
+     * Marks a peer as failed after it has left the cluster. The peer's address is still probed, in case another node
+     * starts there.
+     */
     public void onDeparted(final P peer, final long nowNs)
     {
         peer.restartProbeTimer(nowNs);
@@ -77,7 +81,10 @@ public final class FailureDetector<P extends Liveness<P>>
         Liveness.Queue.remove(peer);
     }
 
-    /** Returns a peer that has just become suspect and is due for its first probe, or null if there is none. */
+    /**
+     * Returns a previously healthy peer that has been silent for half of <code>peerTimeout</code>, or null if there is
+     * none. The peer becomes suspect, and the caller should probe it.
+     */
     public P pollHealthy(final long nowNs)
     {
         final P peer = healthy.first();
@@ -85,7 +92,10 @@ public final class FailureDetector<P extends Liveness<P>>
             null : onProbeDue(peer, nowNs - peer.lastSeenNs() - suspectAfterNs, nowNs);
     }
 
-    /** Returns a suspect peer that is due for another probe, or null. Marks the peer as failed if it has timed out. */
+    /**
+     * Returns a suspect (recently silent) peer that is due for another probe, or null if there is none. If the peer has
+     * been silent for <code>peerTimeout</code>, also marks the peer as failed.
+     */
     public P pollSuspect(final long nowNs)
     {
         final P peer = suspect.first();
@@ -112,7 +122,7 @@ public final class FailureDetector<P extends Liveness<P>>
         peer.addWait((int)(Math.min(waitedNs, maxWaitNs) / US_NS));
         if (peer.waitedUs() >= (suspectAfterNs - retryIntervalNs) / US_NS)
         {
-            markFailed(peer); // The next probe would be due only after the peer timeout.
+            markFailed(peer); // Mark the peer as failed, because its timeout will expire before another probe is due.
         }
         else
         {

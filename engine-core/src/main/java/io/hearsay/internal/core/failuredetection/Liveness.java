@@ -1,7 +1,8 @@
 package io.hearsay.internal.core.failuredetection;
 
 /**
- * State that the {@link FailureDetector} keeps for one peer. Peers extend this class, which saves one object per peer.
+ * State that the {@link FailureDetector} keeps for one peer. The peer class inherits this state instead of referencing
+ * it, to avoid a second object per peer.
  *
  * @param <P> the subclass that represents a peer.
  */

@@ -21,25 +21,37 @@ import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.collections.IntArrayQueue;
 
 /**
- * Exchanges sender keys with other nodes when node identities are enabled. Each packet carries the ID of the sender's
- * newest key and of the newest key that it has from the receiver, so both sides can see which key is missing. Requests
- * and offers are retried until both nodes have each other's keys and are live. Responses are not retransmitted.
+ * Exchanges sender keys with other nodes when node identities are enabled. A sender key is the key with which one node
+ * encrypts its packets. Each key exchange packet carries two key IDs: the sender's newest key, and the newest of the
+ * receiver's keys that the sender has. From these IDs, the receiver can see whether either side is missing a key.
+ * <p>
+ * Key requests and offers are retried until both nodes have each other's keys and the other node is a live peer.
+ * Responses are not retransmitted.
  */
 public final class KeyExchange
 {
     private static final long MIN_RETRY_NS = 250_000_000L;
     private static final long MAX_RETRY_NS = 1_000_000_000L;
 
-    /** The interval between key offers to the address of a node that is not on the trust list. */
+    /**
+     * How long this node waits before it tries another key exchange with an address whose node was not on the trust
+     * list.
+     */
     private static final long REJECTION_PAUSE_NS = 60_000_000_000L;
 
-    /** The interval at which the sender key is rotated, which provides forward secrecy for older traffic. */
+    /**
+     * The interval at which this node replaces the key that encrypts its packets. Replacing the key provides forward
+     * secrecy for older traffic.
+     */
     private static final long KEY_ROTATION_NS = 3_600_000_000_000L;
 
-    /** The time after which a new sender key is activated even if some peers have not received it. */
+    /** The maximum time to wait for all peers to receive this node's new encryption key before using the key. */
     private static final long HAND_OVER_NS = 500_000_000L;
 
-    /** Maximum number of concurrent handshake steps. Half are reserved for addresses in the peer table. */
+    /**
+     * Maximum number of asynchronous handshake computations in progress. Half of this capacity is reserved for
+     * addresses in the peer table, so that unknown senders cannot use all of it.
+     */
     private static final int MAX_STEPS = 128;
 
     private final CycleClock clock;
@@ -55,7 +67,10 @@ public final class KeyExchange
     private final IntArrayQueue established = new IntArrayQueue(PacketTransport.NULL_ADDRESS);
     private final SenderKeys.StepHandler stepHandler = this::onStep;
     private final Predicate<Contact> retryOrFinish = this::retryOrFinish;
-    /** Member numbers for which no further "not on the trust list" error is logged. */
+    /**
+     * The members for which the "not on the trust list" error is suppressed, because it was already logged or the
+     * member was removed deliberately. Indexed by member number.
+     */
     private final BitSet reported = new BitSet();
     private String cloneAddress;
     private int stepCount;
@@ -86,7 +101,8 @@ public final class KeyExchange
     }
 
     /**
-     * Offers this node's key to an address. The offer replaces a probe, which a node without the key could not decrypt.
+     * Invites the node at an address to exchange encryption keys. This offer is sent instead of a liveness probe,
+     * because the other node cannot decrypt a probe until it has this node's key.
      */
     public void offer(final int address)
     {
@@ -99,8 +115,9 @@ public final class KeyExchange
     }
 
     /**
-     * Returns true if a silent address may belong to a multi-homed peer, because a node with up-to-date keys recently
-     * responded from some other address.
+     * Returns true if a silent address might belong to a multi-homed peer that sends its responses from another
+     * address. Such responses look like redundant key exchange packets from a node whose keys are already up to date.
+     * This method checks whether a packet of that kind arrived within the last minute.
      */
     public boolean mayRespondFromElsewhere(final int address)
     {
@@ -118,8 +135,8 @@ public final class KeyExchange
     }
 
     /**
-     * Returns and clears the address of a clone that completed a handshake with this node's identity and ID, or returns
-     * null.
+     * Returns the address of another node that proved in a handshake that it has this node's identity and node ID, as a
+     * cloned VM would. Returns null if no such node was detected since the last call.
      */
     public String pollCloneAddress()
     {
@@ -129,7 +146,8 @@ public final class KeyExchange
     }
 
     /**
-     * Handles a valid KeyExchange packet. At this point the sender is only known to have the cluster key.
+     * Handles a well-formed key exchange packet. Decrypting the packet proved that the sender has the shared cluster
+     * key, but the sender's identity has not been authenticated yet.
      *
      * @param keyId the ID of the cluster key that encrypted the packet.
      */
@@ -211,7 +229,8 @@ public final class KeyExchange
     /** Records that a peer was removed from the trust list. Always returns true, for use in a removal predicate. */
     public boolean onRemoved(final long id)
     {
-        // The removal was intentional, so do not log an error when the member's packets are rejected.
+        // The member was deliberately removed from the trust list, so do not log an error when its packets are
+        // rejected.
         reported.set(SenderKeys.memberOf(id));
         contact(peers.find(id).address(), id);
         return true;
@@ -233,7 +252,10 @@ public final class KeyExchange
         }
     }
 
-    /** Schedules a key exchange with a known address after it sent a packet encrypted with an unknown key. */
+    /**
+     * Schedules a key exchange after a packet arrived that is encrypted with a key that this node does not have. Does
+     * nothing unless the packet's source address is in the peer table.
+     */
     public void onUnknownKey(final int address)
     {
         if (peers.contains(address) && !contacts.containsKey(address))
@@ -331,13 +353,15 @@ public final class KeyExchange
         }
         contact.dueNs = clock.nowNs() + contact.intervalNs;
         contact.intervalNs = Math.min(2 * contact.intervalNs, MAX_RETRY_NS);
-        // Further retries for an unresponsive node are left to the regular probe schedule.
+        // Stop retrying if the backoff has reached its maximum and the other node is still not live. The node will
+        // still be offered a key exchange whenever its address is due for a periodic probe.
         return contact.intervalNs == MAX_RETRY_NS && !isLive;
     }
 
     /**
-     * Sends a key offer to a rejected address after a one-minute pause, and returns true once it has done so. The
-     * rejected packet may have been spoofed, so a legitimate member at that address must get another chance.
+     * Retries the key exchange with an address one minute after a packet from that address failed the trust list check.
+     * The packet may have been spoofed, and must not permanently lock out a legitimate member at the address. Returns
+     * true once the retry has been sent.
      */
     private boolean retryRejected(final Contact contact)
     {
@@ -367,7 +391,8 @@ public final class KeyExchange
     }
 
     /**
-     * Returns true if this node has any key of the other node. The other node is responsible for offering newer keys.
+     * Returns true if this node has an encryption key of the other node, even an outdated key. An outdated key is
+     * sufficient here, because the other node starts a new exchange whenever it replaces its key.
      */
     private boolean hasKeyOf(final Contact contact)
     {

@@ -25,10 +25,16 @@ public final class AddressBook
 {
     private static final int MAX_REPORTED = 1_024;
 
-    /** All addresses of a list up to this size are probed together, so their order does not matter. */
+    /**
+     * The number of newly discovered addresses that can be probed in one burst. The probing order matters only for
+     * address lists that are longer than this.
+     */
     private static final int MAX_PROBE_BURST = PeerTable.MAX_PROBES_PER_SECOND;
 
-    /** The time after startup at which a node without peers logs an error. It allows several probes per address. */
+    /**
+     * The time after startup at which a node logs an error if it has not found any peer. The delay is long enough to
+     * probe each discovered address several times.
+     */
     private static final long FIRST_PEER_NS = 10_000_000_000L;
 
     private final CycleClock clock;
@@ -39,7 +45,7 @@ public final class AddressBook
     private final PacketTransport transport;
     private final Members members;
     private final AtomicReference<String[]> discovered = new AtomicReference<>();
-    /** The latest discovery result, or null before the first result. */
+    /** The latest address list from discovery, or null if discovery has not returned a list yet. */
     private String[] discoveryResult;
     private List<String> memberAddresses = List.of();
     private Set<String> reported = Set.of();
@@ -66,12 +72,13 @@ public final class AddressBook
     }
 
     /**
-     * Submits a discovery result, which must not be modified afterward. Any thread may call this method, but calls must
-     * not overlap.
+     * Submits the latest address list from discovery. The array must not be modified afterward. Any thread may call
+     * this method, but calls must not overlap.
      */
     public void discovered(final String[] rawAddresses)
     {
-        // Parsing addresses allocates, so an unchanged result is only applied again to retry rejected addresses.
+        // Skip an unchanged address list, to avoid the allocations of parsing it again. The exception is a list with
+        // addresses that could not be added last time and need a retry.
         if (!areAllApplied || !Arrays.equals(rawAddresses, latestSubmitted))
         {
             latestSubmitted = Objects.requireNonNull(rawAddresses);
@@ -102,9 +109,9 @@ public final class AddressBook
     }
 
     /**
-     * Updates the peer table and returns the number of added and removed addresses. Addresses are probed in insertion
-     * order, so each node starts a long list at an offset derived from its ID. Otherwise all nodes would probe the same
-     * addresses first.
+     * Applies an address list to the peer table, and returns the number of added and removed addresses. Addresses are
+     * probed in the order in which they are added. To keep all nodes from probing the same addresses first, each node
+     * starts adding a long list at an offset derived from its node ID.
      */
     private int apply(final String[] rawAddresses)
     {

@@ -35,7 +35,10 @@ public final class Departure
     private static final int NOTIFYING = 3;
     private static final int LEFT = 4;
 
-    /** Maximum number of leave notifications per peer. A peer that misses all of them detects a failure instead. */
+    /**
+     * Maximum number of times that each peer is notified that this node is leaving. A peer that misses all
+     * notifications eventually reports this node as failed.
+     */
     private static final int MAX_NOTIFICATIONS = 5;
     /** Number of probe rounds without a response after which a leaving node concludes that it has no peers. */
     private static final int MAX_PROBE_ROUNDS = 3;
@@ -134,7 +137,8 @@ public final class Departure
         final boolean hasNoRecipient = (!isPublished || log.unackedLength() > 0) && isIsolated();
         if (hasNoRecipient)
         {
-            // Otherwise unacknowledged messages could fill the log and block the clients' remaining messages.
+            // No peer exists to acknowledge messages, so stop keeping them for retransmission. They could otherwise
+            // fill the log and prevent the clients' remaining messages from being published.
             retransmitBuffer.markIsolated();
         }
         if (isPublished && (log.unackedLength() == 0 || hasNoRecipient) || isExpired())
@@ -150,8 +154,9 @@ public final class Departure
     }
 
     /**
-     * Returns true if no other node has responded. Discovered addresses are first probed again, because earlier probes
-     * may be in flight or lost.
+     * Returns true if this node has no peers and has stopped waiting for any to respond. Before reaching that
+     * conclusion, this method probes newly discovered addresses a few more times, because earlier probes may have been
+     * lost.
      */
     private boolean isIsolated()
     {
@@ -201,8 +206,8 @@ public final class Departure
     }
 
     /**
-     * Resends this node's member entry if it was published recently. A peer that is missing the entry cannot deliver
-     * the later messages in order.
+     * Resends the message that contains this node's member entry, if the message was published recently. A peer that
+     * missed that message has a gap in this node's stream, which blocks ordered delivery of all later messages.
      */
     private void resendMemberEntry()
     {
@@ -244,7 +249,8 @@ public final class Departure
     }
 
     /**
-     * Probes the next few addresses. If the probe has the LEAVING flag, its ACK confirms that the peer was notified.
+     * Probes the next few addresses in the peer table, and returns the number of probes sent. In the last phase of a
+     * shutdown, probes carry the LEAVING flag, and an ACK confirms that the peer knows that this node is leaving.
      */
     private int probeNext()
     {

@@ -22,8 +22,10 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
- * Looks up members for delivery. A publisher's messages can outlive its table entry, and a full table cannot store the
- * entry at all. Such entries are kept with the publisher's streams, which bounds their number and lifetime.
+ * Looks up the member entry that describes a message's publisher when the message is delivered to clients. The entry
+ * normally comes from the replicated table. However, the entry may already have been removed, or may have been rejected
+ * because the table was full. For these cases, a copy is stored with the state of the publisher's message streams, and
+ * is discarded together with that state.
  */
 public final class MemberLookup implements MemberSource
 {

@@ -38,8 +38,8 @@ import org.agrona.collections.Long2ObjectHashMap;
 public final class Members
 {
     /**
-     * A member's entry is removed after it has been absent this long. A member that was only partitioned republishes
-     * its entry.
+     * How long a member may be absent before its entry is removed from the replicated table. A member that returns
+     * after a longer partition publishes its entry again.
      */
     private static final long EXPIRY_NS = 3_600_000_000_000L;
 
@@ -63,7 +63,7 @@ public final class Members
     private final AtomicReference<MemberEntry> described = new AtomicReference<>();
     private final Long2ObjectHashMap<Member> memberById = new Long2ObjectHashMap<>();
     private final ArrayList<Member> members = new ArrayList<>();
-    /** Members that are checked in the next duty cycle, ahead of the round-robin scan. */
+    /** Members whose liveness is checked in the next duty cycle, without waiting for the periodic scan. */
     private final ArrayDeque<Member> urgent = new ArrayDeque<>();
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(1_024);
 
@@ -111,7 +111,7 @@ public final class Members
         table.onMembers(this::onEntry);
     }
 
-    /** Replaces this node's member entry in the next duty cycle. May be called from any thread. */
+    /** Replaces the entry that describes this node, effective in the next duty cycle. Any thread may call this. */
     public void describe(final MemberEntry entry)
     {
         described.set(entry);
@@ -142,8 +142,8 @@ public final class Members
     }
 
     /**
-     * Returns the advertised addresses of the other members, or null if nothing changed since the last call. Members
-     * that have left or are live at a different address are omitted.
+     * Returns the advertised addresses of the other members, or null if nothing changed since the last call. Omits
+     * members that have left, and members that are reachable at an address other than the advertised address.
      */
     List<String> changedAddresses()
     {
@@ -166,7 +166,7 @@ public final class Members
         return addresses;
     }
 
-    /** Schedules a refresh of the member addresses, because the trust list now admits different members. */
+    /** Schedules a rebuild of the list of member addresses to contact. Called when the trust list changes. */
     void onTrustChanged()
     {
         areAddressesChanged = true;
@@ -177,14 +177,15 @@ public final class Members
         return address.equals(transport.describe(peer.address()));
     }
 
-    /** Offers this node's entry for publication if the entry or the node ID changed. Returns true if it did. */
+    /** Queues this node's member entry for broadcast if the entry or the node ID changed. Returns true if queued. */
     public boolean announce()
     {
         final MemberEntry entry = described.get() == null ? null : described.getAndSet(null);
         if (entry != null)
         {
             localEntry = sharedOptions.addTo(entry);
-            isReachabilityChanged = true; // The list of unreachable members must be added to the new entry.
+            // This node's new member entry does not yet list the members that this node cannot reach.
+            isReachabilityChanged = true;
             isAnnouncementDue = true;
         }
         if (announcedId == localNode.id() && (!isAnnouncementDue || clock.nowNs() - announcedNs < CHECK_INTERVAL_NS))
@@ -226,7 +227,7 @@ public final class Members
         }
     }
 
-    /** Lists the unreachable members in this node's member entry, which helps operators to locate a partition. */
+    /** Updates this node's member entry with the members that it cannot reach, to help operators find partitions. */
     private void updateUnreachable()
     {
         final String unreachable = members.stream()
@@ -241,8 +242,8 @@ public final class Members
     }
 
     /**
-     * Stores the buffered member entry in the local table without publishing it. Every node derives the same entry and
-     * version, so the tables converge without an exchange.
+     * Writes a member's departure or removal to the local copy of the replicated table. No broadcast is needed, because
+     * every node that observes the same event writes an identical entry with the same version.
      */
     private void storeLocally(final long id, final int length, final long version)
     {
@@ -282,7 +283,8 @@ public final class Members
         member.isLeft = !entry.get(MemberEntry.LEFT).isEmpty();
         member.address = entry.get(MemberEntry.ADDRESS);
         member.unreachableCount = entry.unreachable().size();
-        // Report the departure of a previous member at the same address before the new member's join.
+        // If a new member reuses an old member's address, check the old member first, so that clients see the old
+        // member leave before the new member joins.
         if (known == null)
         {
             members.stream().filter(old -> old.isPresent && old.address.equals(member.address)).forEach(urgent::add);
@@ -325,12 +327,12 @@ public final class Members
         }
         else if (peer != null && peer.hasDeparted() && !member.hasLeft())
         {
-            // Record the departure in the table, so that nodes that join later do not treat it as a failure.
+            // Mark the member's entry as left, so that nodes that join later do not report the member as failed.
             storeLocally(
                 member.id, member.entry.with(MemberEntry.LEFT, "1").put(buffer, 0, member.id), member.version + 1);
         }
         writeStatus(member, peer);
-        // Update the member count last, so that a reader who sees the new count also finds the status row.
+        // Update the member count last, so that a monitoring tool finds a status row for every counted member.
         counters.set(CounterDescriptor.MEMBERS, presentCount);
     }
 
@@ -340,7 +342,7 @@ public final class Members
         return keys == null || keys.isAdmitted(member.id);
     }
 
-    /** Returns true if a member has left according to its entry or its packets, or was removed from the trust list. */
+    /** Returns true if a member has announced its departure, is marked as left, or is not on the trust list. */
     private boolean hasLeft(final Member member, final Peer peer)
     {
         return member.hasLeft() || peer != null && peer.hasDeparted() || !isAdmitted(member);
@@ -368,8 +370,8 @@ public final class Members
             return !peer.hasDeparted();
         }
 
-        // An unreachable member remains present while other nodes relay its new messages. Relayed messages do not
-        // revive a failed member, because they may be old.
+        // A member that is not directly reachable still counts as alive while other nodes relay its new messages. Once
+        // the member is reported as failed, relayed messages do not revive it, because they may be old.
         return member.isPresent && !member.hasLeft() && clock.nowNs() - member.lastMessageNs < peerTimeoutNs;
     }
 

@@ -8,8 +8,8 @@ import io.hearsay.internal.core.table.MemberEntry;
 import org.agrona.ErrorHandler;
 
 /**
- * Detects configuration mismatches. Each node lists the options that should be identical across the cluster in its
- * member entry, and compares them with the entries of the other members.
+ * Detects configuration mismatches in options that should be identical on all nodes. Each node publishes its values in
+ * its member entry, and compares them with the values that the other members published.
  */
 final class SharedOptions
 {

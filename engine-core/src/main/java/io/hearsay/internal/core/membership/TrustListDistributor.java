@@ -18,13 +18,17 @@ import org.agrona.ErrorHandler;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
- * Distributes the trust list through the replicated table and applies newer versions immediately. Removed members are
- * dropped, and this node rotates its sender key so that they cannot decrypt its traffic. An older list is never
- * applied, even if a member writes it to the table.
+ * Distributes the trust list (the list of nodes admitted to the cluster) through the replicated table, and applies
+ * newer versions immediately. This node then drops the peers that are no longer listed, and replaces its encryption key
+ * so that those peers cannot decrypt its future traffic. An older list is never applied, even if a member writes it to
+ * the table.
  */
 public final class TrustListDistributor
 {
-    /** Maximum random delay before replacing an outdated trust list, so that usually only one node publishes it. */
+    /**
+     * Maximum random delay before this node overwrites an outdated trust list in the replicated table. With random
+     * delays, one node usually publishes the current list first, and the other nodes no longer need to.
+     */
     private static final long MAX_DELAY_NS = 1_000_000_000L;
 
     private final CycleClock clock;
@@ -105,7 +109,9 @@ public final class TrustListDistributor
 
     private void onAdopted()
     {
-        // Also reset departed peers, because a removed member could have forged their leave notifications.
+        // Remove the peers that are no longer on the trust list. An untrusted member could have forged leave
+        // notifications for other peers. Therefore also remove the peers that are marked as having left, so that they
+        // can reconnect if they are still running.
         peers.removeIf(id -> keys.isAdmitted(id) ? topology.isGone(id) : keyExchange.onRemoved(id));
         members.onTrustChanged();
         keyExchange.rotateKey();

@@ -8,7 +8,10 @@ public final class CycleClock
 {
     public static final long MS_NS = 1_000_000L;
 
-    /** Monotonic time at which every engine starts. It is one day, so a timestamp of 0 is always far in the past. */
+    /**
+     * The value of the engine's monotonic clock at startup. The clock starts at one day instead of 0, so that an unset
+     * timestamp of 0 always appears to be far in the past.
+     */
     public static final long START_NS = 86_400_000_000_000L;
 
     private long nowNs;

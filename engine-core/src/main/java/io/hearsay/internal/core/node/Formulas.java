@@ -22,8 +22,8 @@ public final class Formulas
 
     /**
      * Returns the number of hops for which a message is pushed before anti-entropy takes over. Pushing reaches about
-     * <code>fanout^h</code> nodes in h hops. The last hop is omitted because it would mostly send duplicates (Karp et
-     * al. 2000).
+     * <code>fanout^h</code> nodes in h hops. The returned count is one hop less than needed to cover the cluster,
+     * because the final hop would mostly reach nodes that already have the message (Karp et al. 2000).
      */
     public static int eagerHops(final int clusterSize, final int fanout)
     {
@@ -32,8 +32,9 @@ public final class Formulas
     }
 
     /**
-     * Returns <code>⌈ln n⌉ + 3</code> for a cluster of n nodes. This is the number of sync rounds that advertise a new
-     * message, and the number of peers that must report a message as unavailable before it is declared lost.
+     * Returns <code>⌈ln n⌉ + 3</code> for a cluster of n nodes. A node advertises each new message in this many
+     * anti-entropy rounds. Also, this many peers must report a missing message as unavailable before the message is
+     * declared lost.
      */
     public static int rounds(final int clusterSize)
     {
@@ -47,8 +48,8 @@ public final class Formulas
     }
 
     /**
-     * Returns how long to wait for some peer to advertise a missing message: twice the duration of all sync rounds,
-     * plus the ACK timeout.
+     * Returns how long to wait for any peer to advertise a message that this node is missing. The timeout is twice the
+     * time for which a node advertises a new message, plus the ACK timeout.
      */
     public static long advertisementTimeoutNs(final int rounds, final long syncIntervalNs, final long ackTimeoutNs)
     {
@@ -56,8 +57,8 @@ public final class Formulas
     }
 
     /**
-     * Returns the time that sync rounds need to advertise a message to almost all nodes, capped at
-     * <code>ackTimeout</code>.
+     * Returns the estimated time for anti-entropy to advertise a new message to almost all nodes. The estimate is
+     * capped at <code>ackTimeout</code>.
      */
     static long spreadNs(final int rounds, final long syncIntervalNs, final long ackTimeoutNs)
     {
@@ -65,7 +66,8 @@ public final class Formulas
     }
 
     /**
-     * Returns the shorter sync interval that follows an interval without new messages: one RTT, and at least 100 µs.
+     * Returns the interval between anti-entropy rounds that applies once new messages have stopped arriving. The
+     * interval is one RTT instead of the usual two, and at least 100 µs.
      */
     static long quietSyncIntervalNs(final long rttNs)
     {
@@ -101,7 +103,10 @@ public final class Formulas
         return doublings < 0 ? 0 : MIN_REQUEST_TIMEOUT_NS << doublings;
     }
 
-    /** Returns the period within which consecutive missing messages are merged into one hole with one timeout. */
+    /**
+     * Returns the time window for grouping missing messages. Consecutive messages that are found to be missing within
+     * this window are tracked as one range and time out together.
+     */
     public static long gapStepNs(final long gapTimeoutNs)
     {
         return gapTimeoutNs / GAP_STEPS;

@@ -3,8 +3,8 @@ package io.hearsay.internal.core.node;
 import io.hearsay.internal.core.origin.Origin;
 
 /**
- * Identity of this node: its ID, the origin under which it broadcasts, and the sequences of its latest member entry.
- * The ID and the origin can change at run time, so callers must not cache them.
+ * Holds this node's ID and the origin (message stream) to which its broadcasts belong. Both can change at run time, so
+ * callers must not cache them. Also tracks which broadcasts contain the latest member entry that describes this node.
  */
 public final class LocalNode
 {
@@ -29,7 +29,10 @@ public final class LocalNode
         return origin;
     }
 
-    /** Adopts the node ID of the given origin and publishes all later broadcasts under that origin. */
+    /**
+     * Switches this node's broadcasts to a new origin (message stream). The publisher ID of that origin becomes this
+     * node's ID.
+     */
     public void switchTo(final Origin newOrigin)
     {
         origin = newOrigin;
@@ -37,8 +40,8 @@ public final class LocalNode
     }
 
     /**
-     * Records that the engine published a table entry or a fragment of an entry, in order to track which sequences
-     * contain the local member entry.
+     * Tracks which messages contain this node's member entry. Called for each message in which the engine publishes an
+     * entry of the replicated table, or a fragment of an entry.
      */
     public void onEntryPublished(final long sequence, final boolean isBeginning, final boolean beginsMemberEntry)
     {
@@ -47,13 +50,13 @@ public final class LocalNode
         entryLast = isPublishingMemberEntry ? sequence : entryLast;
     }
 
-    /** Returns the first sequence of the latest local member entry. */
+    /** Returns the sequence number of the message with the first fragment of this node's latest member entry. */
     public long entryFirst()
     {
         return entryFirst;
     }
 
-    /** Returns the last sequence of the latest local member entry, which can have several fragments. */
+    /** Returns the sequence number of the message with the last fragment of this node's latest member entry. */
     public long entryLast()
     {
         return entryLast;

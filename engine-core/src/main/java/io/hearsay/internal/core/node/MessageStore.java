@@ -80,7 +80,10 @@ public final class MessageStore implements EvictionHandler
         return journal;
     }
 
-    /** Returns the most severe reason for which the log rejected a record in the current duty cycle. */
+    /**
+     * Returns whether and why the message log rejected a record in the current duty cycle. If there were several
+     * reasons, {@link Shortage#FULL} takes precedence.
+     */
     public Shortage shortage()
     {
         return shortage;
@@ -109,7 +112,11 @@ public final class MessageStore implements EvictionHandler
         return offset;
     }
 
-    /** Records that the log could not accept a record while keeping <code>spare</code> bytes free. */
+    /**
+     * Records that the message log rejected a record for lack of space.
+     *
+     * @param spare the number of bytes that had to remain free after the record, or 0 if no space was reserved.
+     */
     public void onRejected(final int spare)
     {
         if (spare == 0)
@@ -122,21 +129,26 @@ public final class MessageStore implements EvictionHandler
         }
     }
 
-    /** Records that a message was rejected only because the free space of the log is reserved for missing messages. */
+    /**
+     * Records that the message log rejected a message although it has free space. That space is reserved for missing
+     * messages on which ordered delivery is waiting.
+     */
     public void onReserved()
     {
         shortage = shortage == Shortage.NONE ? Shortage.RESERVED : shortage;
     }
 
     /**
-     * Ensures that the origin table has a free slot by evicting an idle origin. If no origin is idle, evicts the oldest
-     * log records until an origin becomes idle. Returns false if no slot could be freed.
+     * Ensures that the origin table can accept another origin (message stream). If the table is full, evicts an origin
+     * that has no log records and no pending repairs. If there is no such origin, first evicts the oldest log records
+     * until an origin qualifies. Returns false if the table remains full.
      */
     public boolean ensureOriginCapacity()
     {
         while (origins.isFull() && evictIdleOrigin())
         {
-            // A node ID change can overfill the origin table, so several evictions may be needed.
+            // One eviction may not be enough. When this node changes its ID, it adds an origin even if the origin table
+            // is full, so the table can be above its capacity.
         }
 
         final long lapEnd = log.head();
@@ -164,8 +176,9 @@ public final class MessageStore implements EvictionHandler
     }
 
     /**
-     * Returns true if an origin can be evicted: it is not the local origin, and has no log records, missing messages or
-     * pending requests. After eviction, its journaled messages are no longer served to peers.
+     * Returns true if an origin (message stream) can be evicted from the origin table. The origin must have no log
+     * records, missing messages or pending requests, and must not be this node's broadcast stream. After an eviction,
+     * peers can no longer fetch the origin's messages from this node's journal.
      */
     public boolean isEvictable(final Origin origin)
     {
@@ -181,7 +194,7 @@ public final class MessageStore implements EvictionHandler
     }
 
     /**
-     * Appends a gap notification for one client to the log. Returns false if the log is full.
+     * Appends a log record that notifies one client of a gap (lost messages). Returns false if the log is full.
      *
      * @param nodeId the ID of the node that the notification concerns.
      * @param cause one of the gap causes in {@link DeliveryDescriptor}.
@@ -201,12 +214,14 @@ public final class MessageStore implements EvictionHandler
     }
 
     /**
-     * Protects the newest locally published message from eviction. Otherwise a peer that missed the message could not
-     * detect the loss until this node publishes again.
+     * Returns true if a log record must not be evicted. This node's newest broadcast is always kept, so that
+     * anti-entropy continues to advertise it. Otherwise a peer that missed the broadcast could not detect the loss
+     * until this node publishes again.
      * <p>
-     * Also protects the local member entry while the message after it is unacknowledged, so that a peer that receives
-     * that message late sees no gap before it. Keeping the entry longer would advertise the stream from its start, and
-     * new nodes would wait for all the evicted messages in between.
+     * The message with this node's member entry is kept until the next message is acknowledged, so that a lagging peer
+     * can still receive both messages without a gap. The entry is not kept longer, because it is usually the first
+     * message of the stream. A new node that saw the entry advertised would wait for the whole stream, including
+     * messages that were evicted long ago.
      */
     @Override
     public boolean isKept(final int offset)
@@ -274,8 +289,9 @@ public final class MessageStore implements EvictionHandler
     }
 
     /**
-     * Evicts the next idle origin in round-robin order. Each duty cycle scans the table at most once, plus a second
-     * time for origins that still have messages in the journal.
+     * Evicts the next unused origin from the origin table in round-robin order, and returns false if none is found. The
+     * first pass over the table skips origins that have messages in the journal, and a second pass includes them. Each
+     * pass runs at most once per duty cycle.
      */
     private boolean evictIdleOrigin()
     {
@@ -321,7 +337,8 @@ public final class MessageStore implements EvictionHandler
         {
             throw new IllegalArgumentException(
                 "The log buffer has " + memory.capacity() + " bytes, but a log of " + logLength +
-                " bytes requires exactly " + (logLength + MessageLog.TRAILER_LENGTH) + ".");
+                " bytes requires exactly " + (logLength + MessageLog.TRAILER_LENGTH) +
+                " bytes, including its trailer.");
         }
 
         return memory;

@@ -35,7 +35,7 @@ public final class PacketSender
     private long nodeId;
     private final PacketTransport transport;
     private final PacketProtection protection;
-    /** Null if origin authentication is disabled. */
+    /** Computes the MACs that prove who sent a packet. Null if origin authentication is disabled. */
     private final OriginAuthenticator authenticator;
     private final PeerTable peers;
     private final EngineCounters counters;
@@ -77,8 +77,9 @@ public final class PacketSender
     /**
      * Sets the datagram length limits found by path MTU discovery.
      *
-     * @param shared the smallest path MTU among the paths that support the protocol's minimum datagram length.
-     * @param shortest the smallest path MTU among all peers.
+     * @param shared the smallest path MTU to any peer, ignoring paths whose MTU is below the protocol's required
+     *     minimum.
+     * @param shortest the smallest path MTU to any peer, without exceptions.
      */
     public void updatePathMtus(final int shared, final int shortest)
     {
@@ -98,7 +99,10 @@ public final class PacketSender
         return capacity(sharedPathMtu);
     }
 
-    /** Returns the maximum body length of a sync or pull request, which must fit the smallest path MTU. */
+    /**
+     * Returns the maximum body length of a sync packet or a pull request. These packets must fit the smallest path MTU
+     * to any peer.
+     */
     public int syncCapacity()
     {
         return capacity(minPathMtu);
@@ -144,7 +148,7 @@ public final class PacketSender
         return interfaceLength;
     }
 
-    /** Returns the smallest path MTU among the paths that support the protocol's minimum datagram length. */
+    /** Returns the smallest path MTU to any peer, ignoring paths whose MTU is below the protocol's required minimum. */
     public int sharedPathMtu()
     {
         return sharedPathMtu;
@@ -168,7 +172,10 @@ public final class PacketSender
         return Long.compareUnsigned(packetNumber, nextPacketNumber) < 0;
     }
 
-    /** Returns true if the packet numbers of this node ID are exhausted. Wrapping around would reuse a nonce. */
+    /**
+     * Returns true if this node has used all packet numbers under its current node ID. Packet numbers serve as
+     * encryption nonces, so they must not wrap around under the same ID.
+     */
     public boolean isExhausted()
     {
         return nextPacketNumber == LAST_PACKET_NUMBER;
@@ -192,7 +199,10 @@ public final class PacketSender
         return hasLeavingFlag(nextPacketNumber);
     }
 
-    /** Clears the NEW flag on all later packets, which indicates that the initial table sync has finished. */
+    /**
+     * Stops setting the NEW flag on outgoing packets. The absence of the flag shows peers that this node has finished
+     * its initial sync of the replicated table.
+     */
     public void onInitialSyncComplete()
     {
         isNew = false;
@@ -212,7 +222,8 @@ public final class PacketSender
     }
 
     /**
-     * Resumes sending under a new node ID. Packet numbers are not reset, so a late ACK cannot match the wrong packet.
+     * Resumes sending under a new node ID. Packet numbering continues instead of restarting, so that a late ACK for an
+     * old packet cannot be mistaken for the ACK of a new packet.
      */
     public void renewId(final long id)
     {
@@ -221,7 +232,10 @@ public final class PacketSender
         isHalted = false;
     }
 
-    /** Retries the pending packet, if any. Returns true if the packet buffer is free for a new packet. */
+    /**
+     * Returns true if the packet buffer is free for a new packet. If the previous packet is still waiting because the
+     * socket was full, first tries again to send that packet.
+     */
     public boolean isReady(final long nowNs)
     {
         if (isHalted || isExhausted())
@@ -243,7 +257,7 @@ public final class PacketSender
             }
             else
             {
-                // The address was removed from the peer table, so its handle is no longer valid.
+                // Abandon the retry, because the destination address has been removed from the peer table.
                 counters.increment(CounterDescriptor.SEND_ABANDONED);
             }
         }
@@ -267,7 +281,11 @@ public final class PacketSender
             type, hasDestinationId ? packet.getLong(PacketFlyweight.BODY_OFFSET, BIG_ENDIAN) : 0, bodyLength, 0, nowUs);
     }
 
-    /** Builds and encrypts a probe, and returns its packet number. An ID of 0 means any node at the destination. */
+    /**
+     * Builds and encrypts a probe, and returns its packet number.
+     *
+     * @param id the node ID of the intended recipient, or 0 for whichever node is at the destination address.
+     */
     public long sealProbe(final long id, final int paddingLength, final long nowUs)
     {
         return seal(PacketFlyweight.PUSH_MESSAGE, id, 0, paddingLength, nowUs);
@@ -298,8 +316,9 @@ public final class PacketSender
     }
 
     /**
-     * Sends the encrypted packet to an address, or queues it for a retry. Returns false if the packet is withheld
-     * because it exceeds the anti-amplification limit of an unverified address or is too long for multicast.
+     * Sends the encrypted packet to an address, or queues the packet for a retry if the socket is full. Returns false
+     * without sending in two cases: the packet exceeds the anti-amplification limit of an unverified address, or it is
+     * a multicast packet that exceeds the path MTU.
      */
     public boolean sendTo(final int address, final long nowNs)
     {
@@ -342,7 +361,8 @@ public final class PacketSender
         if (result == PacketTransport.BACK_PRESSURED)
         {
             counters.increment(CounterDescriptor.SEND_BACK_PRESSURED);
-            // Only addresses in the peer table can be retried, because other handles expire with the duty cycle.
+            // Retry only if the destination is in the peer table. For any other address, the transport's handle becomes
+            // invalid at the end of this duty cycle.
             if (waitingCount < MAX_WAITING && isKept(address))
             {
                 waiting[waitingCount++] = address;
@@ -367,7 +387,10 @@ public final class PacketSender
         }
     }
 
-    /** Appends the pairwise MAC for one node, or for all nodes if the ID is 0. Returns the new packet length. */
+    /**
+     * Appends the MAC with which the destination node authenticates this node as the sender. If the destination ID is
+     * 0, appends one MAC per member. Returns the new packet length.
+     */
     private int putMacs(final long id)
     {
         final int count = id == 0 ? authenticator.length() / Long.BYTES : 1;

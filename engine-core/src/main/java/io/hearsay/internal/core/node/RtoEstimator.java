@@ -9,7 +9,10 @@ public final class RtoEstimator
     private long meanNs;
     private long deviationNs;
 
-    /** Adds the latency of one ACK to the estimate. Late ACKs are included. */
+    /**
+     * Updates the retransmission timeout (RTO) estimate with the latency of one ACK. ACKs that arrived after the
+     * timeout also count as samples.
+     */
     public void onSample(final long sampleNs)
     {
         if (meanNs == 0)

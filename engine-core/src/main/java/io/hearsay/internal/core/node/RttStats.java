@@ -67,7 +67,8 @@ public final class RttStats
     public void onRttSample(final Peer peer, final long sampleNs)
     {
         peer.onRttSample(sampleNs, clock.nowNs());
-        // Cap the RTT sample, so that one late ACK after a process pause does not slow down all syncs.
+        // Cap the RTT sample. The anti-entropy interval is derived from the smoothed RTT, so one very late ACK after a
+        // process pause would otherwise slow down anti-entropy with all peers.
         final long smallest = rttNs == 0 ? peer.rttNs() : Math.min(peer.rttNs(), 8 * rttNs);
         rttNs = rttNs == 0 ? smallest : Math.max(1, rttNs + (smallest - rttNs) / 8);
     }

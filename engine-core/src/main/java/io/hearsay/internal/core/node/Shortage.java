@@ -7,7 +7,7 @@ public enum Shortage
 {
     NONE,
 
-    /** The log has free space, but the space is reserved for missing messages that block ordered delivery. */
+    /** The log has free space, but the space is reserved for missing messages on which ordered delivery is waiting. */
     RESERVED,
 
     FULL

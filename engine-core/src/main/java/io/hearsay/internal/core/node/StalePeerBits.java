@@ -5,8 +5,10 @@ import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerHandler;
 
 /**
- * Invalidates the bit of a failed or removed peer in the 64-bit peer sets, because another peer may reuse the bit.
- * Holes are updated immediately, and log records lazily by the retransmit buffer.
+ * Clears outdated bits from the 64-bit masks that represent sets of peers, so that a peer that reuses a bit does not
+ * inherit old state. Each range of missing messages has a mask of the peers that cannot supply the range. A failed or
+ * removed peer is cleared from these masks immediately. Unacknowledged log records also have peer masks, from which the
+ * retransmit buffer clears removed peers later.
  */
 public final class StalePeerBits implements PeerHandler
 {
@@ -18,7 +20,10 @@ public final class StalePeerBits implements PeerHandler
         this.holes = holes;
     }
 
-    /** Returns the bits of removed peers that still have to be cleared from unacknowledged log records. */
+    /**
+     * Returns a mask with one bit for each recently removed peer. The retransmit buffer must clear these bits from the
+     * peer masks that it stores with unacknowledged messages.
+     */
     public long mask()
     {
         return mask;

@@ -59,7 +59,7 @@ public final class Topology
         return isFullMesh() ? Math.max(fanout, peers.candidateCount()) : fanout;
     }
 
-    /** Returns the number of peers that receive the first sync advertising a new message. */
+    /** Returns the number of peers to which a new message is advertised in its first anti-entropy round. */
     public int syncFanout()
     {
         return fanout;

@@ -6,8 +6,8 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 
 /**
- * Applies discovery results to the peer table. New addresses are scheduled for probing, and addresses that are no
- * longer listed are released.
+ * Updates the peer table with the address list from discovery. New addresses are scheduled for probing, and addresses
+ * that are no longer listed are released.
  */
 public final class DiscoveredAddresses
 {
@@ -17,7 +17,7 @@ public final class DiscoveredAddresses
     private final ProbeSchedule probes;
     private final EngineCounters counters;
     private final int maxPeers;
-    /** The addresses of the discovery result that is currently being applied. */
+    /** The addresses passed to {@link #discover} since the last call to {@link #beginUpdate}. */
     private final BitSet listed = new BitSet();
     private boolean hasConclusiveResult;
 
@@ -37,7 +37,10 @@ public final class DiscoveredAddresses
         this.maxPeers = maxPeers;
     }
 
-    /** Starts applying a discovery result. Call {@link #discover} for each address, and then {@link #endUpdate}. */
+    /**
+     * Starts updating the peer table with a new address list from discovery. Call {@link #discover} for each address,
+     * and then {@link #endUpdate}.
+     */
     public void beginUpdate(final int maxCount)
     {
         listed.clear();
@@ -45,7 +48,8 @@ public final class DiscoveredAddresses
     }
 
     /**
-     * Adds an address from the discovery result. The transport must already retain the address handle.
+     * Adds a discovered address to the peer table. The address is given as a transport handle, which must already be
+     * retained so that it stays valid after this duty cycle.
      *
      * @return false if the peer table is full.
      */
@@ -78,9 +82,10 @@ public final class DiscoveredAddresses
     }
 
     /**
-     * Finishes applying a discovery result, and removes the addresses that it no longer lists.
+     * Finishes updating the peer table with a new address list from discovery. Removes the previously discovered
+     * addresses that are absent from the new list.
      *
-     * @param isConclusive false if discovery has returned no result yet, or a result with unusable addresses.
+     * @param isConclusive false if discovery has not returned a list yet, or if the list contains unusable addresses.
      * @return the number of removed addresses.
      */
     public int endUpdate(final boolean isConclusive)
@@ -102,7 +107,8 @@ public final class DiscoveredAddresses
     }
 
     /**
-     * Handles an address that discovery no longer lists. If the address has a peer, it stays until the peer times out.
+     * Removes an address that discovery no longer lists. If a peer is known at the address, the address stays in the
+     * peer table until that peer times out.
      */
     void undiscover(final int address)
     {
@@ -116,7 +122,7 @@ public final class DiscoveredAddresses
         }
     }
 
-    /** Returns true if discovery has returned a result in which all addresses are valid. */
+    /** Returns true if discovery has returned an address list and all addresses in the latest list are valid. */
     public boolean hasConclusiveResult()
     {
         return hasConclusiveResult;

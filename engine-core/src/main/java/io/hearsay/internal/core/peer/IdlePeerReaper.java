@@ -41,7 +41,8 @@ final class IdlePeerReaper
         while (leftCount > 0 && addresses.peerCount() > 0)
         {
             leftCount--;
-            // Scan backward, because removing a peer moves the last peer of the array into its slot.
+            // Scan the peer array backward. Removing a peer moves the last element into the freed position, and a
+            // forward scan would skip that element.
             next = (next > 0 ? Math.min(next, addresses.peerCount()) : addresses.peerCount()) - 1;
             final Peer peer = addresses.peerAtIndex(next);
             if (!addresses.isDiscovered(peer.address()) &&

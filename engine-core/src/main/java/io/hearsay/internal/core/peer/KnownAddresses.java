@@ -7,8 +7,9 @@ import java.util.random.RandomGenerator;
 import org.agrona.collections.Int2ObjectHashMap;
 
 /**
- * Stores per-address state and peers, indexed by transport handle. Discovery may list many addresses that never
- * respond, so an address without a peer uses only about six bytes, and arrays grow by an eighth.
+ * Stores the state and the peer of each address in arrays, indexed by the integer handle that the transport assigns to
+ * the address. The layout is compact because discovery may list many addresses that never respond. An address without a
+ * peer uses about six bytes, and a full array grows by only an eighth.
  * <p>
  * Peers are also stored in a dense array with the live peers first. A partial shuffle of this array selects random
  * peers without bias or allocation.
@@ -19,15 +20,15 @@ final class KnownAddresses
     private static final int GROWTH_SHIFT = 3;
     private static final int BYTES_PER_HANDLE = Integer.BYTES + Byte.BYTES;
 
-    /** The addresses in the latest discovery result. */
+    /** The addresses that discovery currently lists. */
     final BitSet discovered = new BitSet();
 
     /** Number of unacknowledged probes for each address that has no known peer. */
     private byte[] unackedProbes = new byte[MIN_LENGTH];
 
     /**
-     * Discovered addresses that belong to a peer known at another address. They are still probed in case a different
-     * node takes them over.
+     * Maps the secondary addresses of multi-homed peers to those peers. A secondary address is still probed, in case a
+     * different node takes it over.
      */
     final Int2ObjectHashMap<Peer> aliases = new Int2ObjectHashMap<>();
 
@@ -86,7 +87,10 @@ final class KnownAddresses
         return peerCount;
     }
 
-    /** Returns a peer by array index, with live peers first. Every random selection reorders the array. */
+    /**
+     * Returns the peer at an index of the peer array, in which live peers come first. Indexes are not stable, because
+     * {@link #select} shuffles the array.
+     */
     Peer peerAtIndex(final int index)
     {
         return peers[index];
@@ -109,7 +113,10 @@ final class KnownAddresses
         }
     }
 
-    /** Removes a peer without changing whether its address counts toward the cluster size. */
+    /**
+     * Removes a peer. If the peer's address counts toward the estimated cluster size, it continues to count until
+     * {@link #removeCandidate} is called.
+     */
     void remove(final Peer peer)
     {
         if (peer.index() < candidatePeerCount)

@@ -7,20 +7,23 @@ import org.agrona.collections.IntArrayList;
 import org.agrona.collections.LongArrayList;
 
 /**
- * Tracks discovered addresses that turned out to belong to this node, so that they are not probed. Each entry expires
- * after ten seconds and cannot be extended, because an attacker could reflect this node's packets from another node's
- * address.
+ * Tracks which discovered addresses belong to this node, so that the node does not probe itself. An address is
+ * considered local when a packet that this node sent comes back from the address. An attacker could fake such a packet
+ * to hide another node. Each entry therefore expires after ten seconds and cannot be extended.
  */
 final class LocalAddresses
 {
     private static final long DURATION_NS = 10_000_000_000L;
 
-    /** The local addresses in order of expiry. */
+    /** The addresses that are temporarily marked as belonging to this node, ordered by when the mark expires. */
     private final IntArrayList addresses = new IntArrayList(4, PacketTransport.NULL_ADDRESS);
     private final LongArrayList untilNs = new LongArrayList(4, Long.MIN_VALUE);
     private final BitSet everLocal = new BitSet();
 
-    /** Returns whether an address was added and not removed, even if it has expired. */
+    /**
+     * Returns true if an address was marked as belonging to this node, even if the mark has expired. Returns false
+     * after {@link #remove} is called for the address.
+     */
     boolean wasLocal(final int address)
     {
         return everLocal.get(address);
@@ -57,7 +60,10 @@ final class LocalAddresses
         }
     }
 
-    /** Removes and returns an expired address, or returns {@link PacketTransport#NULL_ADDRESS} if there is none. */
+    /**
+     * Removes and returns an address that is due to be checked again for whether it belongs to this node. Returns
+     * {@link PacketTransport#NULL_ADDRESS} if no address is due.
+     */
     int pollExpired(final long nowNs)
     {
         if (addresses.isEmpty() || untilNs.getLong(0) - nowNs >= 0)

@@ -3,24 +3,29 @@ package io.hearsay.internal.core.peer;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 
 /**
- * The state of path MTU discovery for one peer, based on RFC 8899. Lengths are UDP payload lengths. A padded probe that
- * is not acknowledged promptly is followed by a small control probe. If only the control probe is acknowledged, the
- * padded probe counts as lost, and three losses mean that its length exceeds the path MTU.
+ * The state of path MTU discovery for one peer, based on RFC 8899. Lengths are UDP payload lengths. A length is tested
+ * with a probe padded to that length. If no ACK arrives promptly, a small control probe checks that the peer is
+ * reachable at all. If only the control probe is acknowledged, the padded probe counts as lost. Three such losses mean
+ * that the tested length exceeds the path MTU.
  * <p>
- * A search tries the previous result plus one byte, then the previous result, and then uses binary search. If the
- * result is below the protocol's minimum datagram length, the minimum is probed again with more attempts.
+ * Discovery first checks whether the previous MTU estimate still holds, by testing the estimate plus one byte and then
+ * the estimate itself. If the MTU has changed, a binary search finds the new value. If that value is below the datagram
+ * length that the protocol requires, the required length is tested again with more attempts.
  */
 public final class PathMtu
 {
     /** The UDP payload that every path supports: 576 bytes (RFC 1122 §3.3.2) minus the longest IP and UDP headers. */
     public static final int MIN_LENGTH = 508;
 
-    /** Returned by {@link #next()} when the search has finished. */
+    /** Returned by {@link #next()} instead of a probe length when the path MTU has been determined. */
     public static final int FOUND = 0;
 
     private static final int MAX_MISSES = 3;
 
-    /** The protocol's minimum datagram length gets extra probe attempts, because a failure is logged as an error. */
+    /**
+     * Number of lost probes after which a path's MTU is considered to be below the protocol's required minimum. The
+     * number is high so that random packet loss does not cause a false error report.
+     */
     private static final int MAX_BASE_MISSES = 12;
     private static final long NOT_SENT = -1;
 
@@ -42,7 +47,12 @@ public final class PathMtu
     private boolean isProbeAcked;
     private boolean isControlAcked;
 
-    /** Starts a search with the local interface's limit as the estimate. The limit must exceed {@link #MIN_LENGTH}. */
+    /**
+     * Starts path MTU discovery for a peer.
+     *
+     * @param interfaceLength the longest UDP payload that the local interface can send, which is the initial estimate
+     *     of the path MTU. Must exceed {@link #MIN_LENGTH}.
+     */
     public PathMtu(final int interfaceLength, final long nowNs)
     {
         max = interfaceLength;
@@ -67,7 +77,10 @@ public final class PathMtu
         return isSearching;
     }
 
-    /** Returns true the first time it is called after the path MTU was found to be below the protocol's minimum. */
+    /**
+     * Returns true if the path MTU was found to be below the protocol's required minimum. Returns true only once, so
+     * that the caller logs the problem only once.
+     */
     public boolean pollBelowMinimum()
     {
         final boolean shouldReport = isBelowMinimum && !isReported;
@@ -87,19 +100,25 @@ public final class PathMtu
         misses = 0;
     }
 
-    /** Returns the time since the last probe was sent, or since the search started if no probe was sent yet. */
+    /**
+     * Returns the time since the last path MTU probe was sent. Before the first probe, returns the time since path MTU
+     * discovery started.
+     */
     public long ageNs(final long nowNs)
     {
         return nowNs - probedNs;
     }
 
-    /** Returns true if the next probe can be sent, because no earlier probe is waiting for its outcome. */
+    /** Returns true if the next path MTU probe can be sent, because the outcome of any previous probe is known. */
     public boolean isReady()
     {
         return probed == 0 || isProbeAcked || isControlAcked;
     }
 
-    /** Returns true if the last padded probe has not yet been followed by a small control probe. */
+    /**
+     * Returns true if no control probe has been sent since the last path MTU probe. A control probe is a small packet
+     * that distinguishes an oversized MTU probe from an unreachable peer.
+     */
     public boolean isControlDue()
     {
         return controlNumber == NOT_SENT;
@@ -110,7 +129,10 @@ public final class PathMtu
         controlNumber = packetNumber;
     }
 
-    /** Evaluates the last probe and returns the length of the next probe, or {@link #FOUND} if the search is over. */
+    /**
+     * Updates the path MTU estimate with the outcome of the last probe. Returns the datagram length to probe next, or
+     * {@link #FOUND} if the path MTU has been determined.
+     */
     public int next()
     {
         if (isProbeAcked)

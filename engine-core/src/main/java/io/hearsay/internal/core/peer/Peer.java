@@ -10,16 +10,25 @@ import io.hearsay.internal.core.failuredetection.Liveness;
  */
 public final class Peer extends Liveness<Peer>
 {
-    /** The slot index of a peer that has no pending ACK batch, pull request or pull response. */
+    /**
+     * The index value that means "not assigned", used when a peer has no pending ACK batch, pull request or pull
+     * response.
+     */
     public static final int NONE = -1;
 
     private static final long RTT_PERIOD_NS = 1_000_000_000L;
     private static final long MS_NS = 1_000_000L;
     private static final int MAX_TIMEOUTS = 3;
     private static final int MAX_MULTICAST_TIMEOUTS = 2;
-    /** Each timely response reduces the minimum request timeout by one sixteenth. */
+    /**
+     * Controls how quickly the timeout for pull requests to a slow peer returns to normal. Each response that arrives
+     * in time reduces the lower bound of the timeout by one sixteenth.
+     */
     private static final int TIMEOUT_DECAY_DIVISOR = 16;
-    /** A response that takes longer than this multiple of <code>ackTimeout</code> is not attributed to the request. */
+    /**
+     * How long a pull request may remain without a response before it is considered lost, as a multiple of
+     * <code>ackTimeout</code>. The peer's response time is then measured from the next request instead.
+     */
     private static final int MAX_LATE_TIMEOUTS = 10;
 
     private final long id;
@@ -48,9 +57,9 @@ public final class Peer extends Liveness<Peer>
     private byte quickAcks;
     /** Index of the batch that collects delayed ACKs for this peer, or {@link #NONE}. */
     private byte ackBatch = NONE;
-    /** Index of the pull request that is waiting for this peer's response, or {@link #NONE}. */
+    /** Index of the entry that tracks this node's outstanding pull request to this peer, or {@link #NONE}. */
     private byte session = NONE;
-    /** Send time of the oldest request that has had no response, or 0 if there is no such request. */
+    /** Send time of the oldest pull request to which this peer has not responded, or 0 if there is none. */
     private long requestedNs;
     private long retryAtNs;
     private long minRequestTimeoutNs;
@@ -62,7 +71,7 @@ public final class Peer extends Liveness<Peer>
     private boolean isNew;
     /** True if the peer receives the datagrams that this node sends to the multicast group. */
     private boolean isMulticastReachable;
-    /** The state of path MTU discovery, or null until packet loss has triggered the first search. */
+    /** The state of path MTU discovery for this peer. Null until a lost packet first triggers path MTU discovery. */
     private PathMtu pathMtu;
 
     /** Number of messages received from this peer, including duplicates. */
@@ -94,7 +103,10 @@ public final class Peer extends Liveness<Peer>
         return address;
     }
 
-    /** Returns this peer's position in 64-bit peer sets. With more than 64 peers, some peers share a position. */
+    /**
+     * Returns the index of this peer's bit in the 64-bit masks that represent sets of peers. With more than 64 peers,
+     * some peers share a bit.
+     */
     public int bit()
     {
         return bit;
@@ -110,8 +122,10 @@ public final class Peer extends Liveness<Peer>
     }
 
     /**
-     * Returns the push length at or above which no ACK is expected from this peer. The limit is set after three
-     * consecutive ACK timeouts, and drops to 0 after three more timeouts of shorter pushes.
+     * Returns the size limit, in bytes, at or above which a push to this peer is not expected to be acknowledged.
+     * Normally there is no limit. After three consecutive ACK timeouts, the path may be dropping large datagrams, so
+     * the limit becomes the size of the smallest push that timed out. If three smaller pushes also time out, the limit
+     * becomes 0, and no ACKs are expected at all.
      */
     public int ackLengthLimit()
     {
@@ -120,9 +134,9 @@ public final class Peer extends Liveness<Peer>
     }
 
     /**
-     * Returns the push length at or above which the retransmit buffer stops waiting for this peer. The limit of
-     * {@link #ackLengthLimit()} applies only after <code>timeoutNs</code> without an ACK, so that a short pause is not
-     * treated as a failure.
+     * Returns the size limit, in bytes, at or above which pushes are presumed not to reach this peer and are not kept
+     * for retransmission to it. There is no limit until pushes have gone unacknowledged for <code>timeoutNs</code>, so
+     * that a brief pause is not treated as a failure. After that time, the limit is {@link #ackLengthLimit()}.
      */
     public int retentionLengthLimit(final long nowNs, final long timeoutNs)
     {
@@ -156,12 +170,16 @@ public final class Peer extends Liveness<Peer>
         lastTimeoutMs = (int)(nowNs / MS_NS);
         if (isMulticastReachable && consecutiveTimeouts == MAX_MULTICAST_TIMEOUTS)
         {
-            isMulticastReachable = false; // Multicast may have failed rather than the peer, so fall back to unicast.
+            // The peer may be alive but no longer receiving multicast, so fall back to unicast.
+            isMulticastReachable = false;
             consecutiveTimeouts = 0;
         }
     }
 
-    /** Records a timely or late ACK for a push. Other packets do not show that the path delivers pushes. */
+    /**
+     * Records that this peer acknowledged a push of the given length. Even a late ACK counts, because it proves that
+     * datagrams of that length reach the peer.
+     */
     public void onPushAck(final int length)
     {
         consecutiveTimeouts = length >= shortestTimeoutLength ? 0 : (byte)Math.min(consecutiveTimeouts, MAX_TIMEOUTS);
@@ -174,7 +192,8 @@ public final class Peer extends Liveness<Peer>
         credit += length;
         if (unackedProbes() > 0)
         {
-            // The peer is back after a silence. If it missed pushes, multicast reachability must be probed again.
+            // The peer is responding again after a silence. If pushes to the peer timed out in the meantime, use
+            // unicast until a new probe confirms that the peer receives multicast.
             isMulticastReachable &= consecutiveTimeouts == 0;
             consecutiveTimeouts = 0;
         }
@@ -249,7 +268,7 @@ public final class Peer extends Liveness<Peer>
         lastSyncSentNs = nowNs;
     }
 
-    /** Returns the time at which a push that arrives from this peer now should be acknowledged. */
+    /** Returns the deadline for acknowledging a push that has just arrived from this peer. */
     public long ackDueNs(final long nowNs, final long ackDelayNs)
     {
         return quickAcks > 0 ? nowNs : Math.max(nowNs, lastAckSentNs + ackDelayNs);
@@ -312,7 +331,7 @@ public final class Peer extends Liveness<Peer>
         responseSlot = NONE;
     }
 
-    /** Returns the minimum request timeout, which is raised when the peer responds late. */
+    /** Returns the lower bound of the timeout for pull requests to this peer. Late responses raise the bound. */
     public long minRequestTimeoutNs()
     {
         return minRequestTimeoutNs;
@@ -357,7 +376,7 @@ public final class Peer extends Liveness<Peer>
         requestedNs = 0;
     }
 
-    /** Counts a request timeout and returns the number of consecutive timeouts. */
+    /** Records that a pull request to this peer timed out, and returns the number of consecutive timeouts. */
     public int onRequestTimeout()
     {
         requestTimeouts += (byte)(requestTimeouts < Byte.MAX_VALUE ? 1 : 0);
@@ -380,7 +399,10 @@ public final class Peer extends Liveness<Peer>
         return isNew;
     }
 
-    /** Records whether the latest packet from this peer had the NEW flag, which marks an incomplete table. */
+    /**
+     * Records whether the latest packet from this peer had the NEW flag. A node sets the flag until it has finished its
+     * initial sync of the replicated table.
+     */
     public void onNewFlag(final boolean isSet)
     {
         isNew = isSet;

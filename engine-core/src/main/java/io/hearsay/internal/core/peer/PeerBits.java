@@ -1,8 +1,8 @@
 package io.hearsay.internal.core.peer;
 
 /**
- * Assigns each peer a position in 64-bit peer sets. With more than 64 peers, some peers share a position and cannot be
- * distinguished in a set.
+ * Assigns each peer a bit in the 64-bit masks that represent sets of peers. With more than 64 peers, some peers share a
+ * bit and cannot be distinguished in a mask.
  */
 final class PeerBits
 {
@@ -22,7 +22,10 @@ final class PeerBits
         return bit;
     }
 
-    /** Makes a bit available to the next new peer, even if another peer still shares the bit. */
+    /**
+     * Frees the bit that represented a removed peer in 64-bit peer masks. The bit can then be assigned to a new peer,
+     * even if an existing peer also uses it.
+     */
     void release(final int bit)
     {
         free |= 1L << bit;

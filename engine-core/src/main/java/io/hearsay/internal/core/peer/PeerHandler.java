@@ -6,14 +6,14 @@ package io.hearsay.internal.core.peer;
 public interface PeerHandler
 {
     /**
-     * Called when a peer has failed or left. Its reports of unavailable messages must be discarded, because it may have
-     * those messages when it returns.
+     * Called when a peer has failed or left. If the peer reported earlier that it cannot supply certain messages, the
+     * handler must discard those reports. The peer may have obtained the messages by the time it returns.
      */
     void onNotLive(Peer peer);
 
     /**
-     * Called when a peer is removed, for example because another node replaced it. Its {@link Peer#bit() bit} will be
-     * reused.
+     * Called when a peer is removed from the peer table, for example because another node took over its address. The
+     * {@link Peer#bit() bit} that represented the peer in peer masks may then be assigned to another peer.
      */
     void onRemoved(Peer peer);
 }

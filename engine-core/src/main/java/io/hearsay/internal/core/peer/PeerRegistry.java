@@ -31,11 +31,14 @@ final class PeerRegistry
     private final PeerBits bits = new PeerBits();
     private final Long2ObjectHashMap<Peer> peerById = new Long2ObjectHashMap<>();
     /**
-     * Addresses of newly verified peers that should receive an initial sync. If the queue is full, further peers wait
-     * for a periodic sync.
+     * Addresses of newly verified peers that are waiting for their first anti-entropy sync from this node. A peer that
+     * does not fit into this queue has to wait for a periodic sync instead.
      */
     private final IntArrayQueue newcomers = new IntArrayQueue(2 * MAX_NEWCOMERS, PacketTransport.NULL_ADDRESS);
-    /** Reference counts of the address handles that handshakes in progress are using. */
+    /**
+     * For each address, the number of handshake operations in progress. The transport's handle for an address is not
+     * released while the count is above 0.
+     */
     private final Int2IntCounterMap pinCounts = new Int2IntCounterMap(0);
 
     PeerRegistry(
@@ -175,7 +178,10 @@ final class PeerRegistry
         counters.table(CounterScope.PEER).free(address);
     }
 
-    /** Retains an address for a new owner and removes the previous peer. Returns true if that peer was verified. */
+    /**
+     * Prepares an address for use by a different node, by removing any peer that is registered at the address. Returns
+     * true if a peer was removed and its address had been verified.
+     */
     private boolean takeOver(final int address)
     {
         addresses.ensureLimit(address + 1);
@@ -184,7 +190,9 @@ final class PeerRegistry
         final Peer before = addresses.peer(address);
         if (before != null)
         {
-            openProbes.removeAll(address); // A late probe ACK must not restore the replaced peer.
+            // Discard pending probes to this address. Otherwise a late ACK from the old peer would register that peer
+            // at the address again.
+            openProbes.removeAll(address);
             remove(before);
         }
 
@@ -197,7 +205,8 @@ final class PeerRegistry
         if (addresses.isDiscovered(address))
         {
             addresses.addCandidate(address);
-            // Delay the probe, because the same node may be reachable at both its old and its new address.
+            // Do not probe the vacated address immediately. A peer that moved may still respond there, and its ACK
+            // would move the peer straight back to the old address.
             probes.add(address, false);
         }
         else

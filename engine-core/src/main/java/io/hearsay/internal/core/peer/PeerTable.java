@@ -75,7 +75,8 @@ public final class PeerTable
     }
 
     /**
-     * Returns the number of candidates: live peers, plus discovered addresses whose first probes have not timed out.
+     * Returns the number of addresses that count toward the cluster size. These are the addresses of live peers, plus
+     * newly discovered addresses whose first probes have not yet timed out.
      */
     public int candidateCount()
     {
@@ -106,8 +107,12 @@ public final class PeerTable
     }
 
     /**
-     * Returns true if other nodes may exist: a known peer has not left, discovery has no conclusive result, or
-     * discovery lists other addresses and no seed is known to have left.
+     * Returns true if the cluster may contain other nodes. Any of these conditions is sufficient:
+     * <ul>
+     * <li>A known peer has not announced its departure.</li>
+     * <li>Discovery has not returned a fully valid address list.</li>
+     * <li>Discovery lists remote addresses, and no node at a listed address has announced its departure.</li>
+     * </ul>
      */
     public boolean expectsOtherNodes()
     {
@@ -145,7 +150,8 @@ public final class PeerTable
     /**
      * Returns a live peer by index, or null if the index stands for a discovered address that has not responded yet.
      *
-     * @param index an index below {@link #candidateCount()}. Every random selection changes the order.
+     * @param index an index below {@link #candidateCount()}. Indexes are not stable, because {@link #select} shuffles
+     *     the peers.
      */
     public Peer candidatePeer(final int index)
     {
@@ -175,7 +181,10 @@ public final class PeerTable
         return addresses.isDiscovered(address);
     }
 
-    /** Returns true if an address is in this table, which keeps its transport handle valid across duty cycles. */
+    /**
+     * Returns true if an address is in the peer table. The transport's handle for such an address remains valid after
+     * the current duty cycle.
+     */
     public boolean contains(final int address)
     {
         return registry.contains(address);
@@ -210,7 +219,7 @@ public final class PeerTable
         return localAddresses.contains(address);
     }
 
-    /** Returns whether an address of this node is being probed to check that no other node has taken it over. */
+    /** Returns true if an address previously belonged to this node and is being probed to check that it still does. */
     public boolean isRecheckingLocal(final int address)
     {
         return localAddresses.wasLocal(address) && isCandidate(address);
@@ -251,7 +260,8 @@ public final class PeerTable
         final Peer before = at(address);
         if (before != null && isCandidate(address))
         {
-            // This credit allows a probe that determines which of the two nodes owns the address.
+            // A new node is sending from the address of a live peer. Raise the anti-amplification limit of the address,
+            // so that a probe can be sent to determine which of the two nodes owns the address.
             before.addCredit(length);
             counters.increment(CounterDescriptor.PEERS_CONTESTED);
             return null;
@@ -304,7 +314,12 @@ public final class PeerTable
         return isVerified || !probes.isVerificationDue(peer, nowNs) ? null : peer;
     }
 
-    /** Records a sent probe. The peer is the result of {@link #toVerify}, or null for a scheduled probe. */
+    /**
+     * Records a sent probe, so that its ACK can be matched later.
+     *
+     * @param peer the peer whose address the probe verifies, as returned by {@link #toVerify}, or null for a routine
+     *     liveness probe.
+     */
     public void onProbeSent(final int address, final Peer peer, final long packetNumber, final long nowNs)
     {
         openProbes.add(address, packetNumber, nowNs);
@@ -315,10 +330,11 @@ public final class PeerTable
     }
 
     /**
-     * Handles a probe ACK. If the ACK comes from the probed address, binds the sender to that address and replaces any
-     * previous binding.
+     * Handles a probe ACK. If the ACK comes from the probed address, registers the sender as the peer at that address,
+     * replacing any previous peer.
      *
-     * @return the send time of the probe, {@link #LATE} or {@link #NO_PROBE}.
+     * @return the send time of the probe, {@link #LATE} if the ACK is not a valid RTT sample, or {@link #NO_PROBE} if
+     *     no pending probe matches.
      */
     public long onProbeAck(final long sender, final int address, final long packetNumber, final long nowNs)
     {
@@ -353,9 +369,9 @@ public final class PeerTable
     }
 
     /**
-     * Returns true if a probe should be acknowledged to its source address although the sender is not bound to that
-     * address. The address must be verified, and the sender must be unknown (null) or unresponsive at its known
-     * address.
+     * Returns true if the ACK for a probe should go to the probe's source address, although the sender is not
+     * registered at that address. Two conditions must hold. The source address must be verified or listed by discovery.
+     * The sender must be unknown (null), or must have stopped responding at its registered address.
      */
     public boolean shouldAckProbeAt(final Peer sender, final int address)
     {
@@ -371,7 +387,7 @@ public final class PeerTable
         return registry.pollNewcomer();
     }
 
-    /** Marks an address as local after this node received one of its own packets from that address. */
+    /** Marks an address as belonging to this node, after a packet that this node sent came back from that address. */
     public void onReflected(final int address, final long nowNs)
     {
         if (isDiscovered(address) && at(address) == null)
@@ -381,7 +397,10 @@ public final class PeerTable
         }
     }
 
-    /** Marks the target of a reflected probe as local. On a multi-homed host it differs from the probe's source. */
+    /**
+     * Handles a probe that this node sent and then received itself, by marking the probe's destination address as
+     * local. On a multi-homed host, that address can differ from the source address of the received packet.
+     */
     public void onProbeReflected(final long packetNumber, final long nowNs)
     {
         onReflected(openProbes.addressOf(packetNumber), nowNs);

@@ -24,8 +24,8 @@ final class ProbeSchedule
     private static final int MAX_TIMEOUTS = 2;
 
     /**
-     * Number of time slices over which each second's probes are paced. Pacing is suspended while newly discovered
-     * addresses are waiting.
+     * Number of time slices into which each second is divided to spread probes evenly. While newly discovered addresses
+     * await their first probe, the probe budget of the whole second may be used in one burst.
      */
     private static final int SLICES_PER_SECOND = 10;
 
@@ -37,15 +37,15 @@ final class ProbeSchedule
     private final KnownAddresses addresses;
     private final LocalAddresses localAddresses;
     private final FailureDetector<Peer> detector;
-    /** Addresses without a known peer that are probed once per <code>probeInterval</code>. */
+    /** Discovered addresses at which no peer is known. Each address is probed once per <code>probeInterval</code>. */
     private final BitSet unseen = new BitSet();
     /** Newly discovered addresses that are waiting for their first probe. */
     private final BitSet fresh = new BitSet();
-    /** Addresses without a known peer that have not yet been probed in the current round. */
+    /** Discovered addresses that have not responded and still have to be probed in the current probe round. */
     private final BitSet round = new BitSet();
     private final long probeIntervalNs;
     private int nextQueue;
-    /** The address handle at which the search for the next address to probe resumes. */
+    /** The position at which the round-robin scan for the next address to probe resumes. */
     private int cursor;
     private long roundStartNs;
     private long secondStartNs;
@@ -61,13 +61,17 @@ final class ProbeSchedule
         probeIntervalNs = settings.get(PROBE_INTERVAL);
     }
 
-    /** Schedules probes for an address that has no known peer, starting either immediately or with the next round. */
+    /**
+     * Schedules periodic probes for an address at which no peer is known. The first probe is due immediately if
+     * <code>isDueNow</code> is true, and otherwise in the next periodic round of probes.
+     */
     void add(final int address, final boolean isDueNow)
     {
         addresses.unackedProbes(address, 0);
         if (isDueNow && !unseen.get(address))
         {
-            // Probe in insertion order, so that nodes with the same address list can start at different positions.
+            // Start probing at the address that was added first. Each node adds a long address list from a different
+            // starting point, which keeps the nodes from all probing the same address at the same time.
             cursor = fresh.isEmpty() ? address : cursor;
             fresh.set(address);
         }
@@ -78,8 +82,8 @@ final class ProbeSchedule
     }
 
     /**
-     * Returns true if a peer's new address may be probed. This timer is separate from the liveness probes, which
-     * continue at the peer's old address.
+     * Returns true if a probe may be sent to verify a peer's new address. Such probes are limited to one per
+     * <code>probeInterval</code>, independently of the liveness probes that still go to the peer's old address.
      */
     boolean isVerificationDue(final Peer peer, final long nowNs)
     {
@@ -93,7 +97,9 @@ final class ProbeSchedule
             address != PacketTransport.NULL_ADDRESS;
             address = localAddresses.pollExpired(nowNs))
         {
-            addresses.addCandidate(address); // Another node may have taken over this formerly local address.
+            // This address belonged to this node when it was last checked. Probe it again in case another node has
+            // taken it over.
+            addresses.addCandidate(address);
             add(address, true);
         }
 
@@ -135,8 +141,9 @@ final class ProbeSchedule
         int address = pollUnseen(fresh);
         if (address != PacketTransport.NULL_ADDRESS)
         {
-            // If other addresses are scheduled, the next round may start before this probe can be acknowledged. The
-            // probe then does not count toward the limit of unacknowledged probes.
+            // This is the first probe to a new address. If periodic probe rounds are already running for other
+            // addresses, the next round may start before an ACK can arrive. In that case, do not count the first probe
+            // as unacknowledged.
             final boolean isOnlyAddress = unseen.isEmpty();
             addresses.unackedProbes(address, isOnlyAddress ? 1 : 0);
             roundStartNs = isOnlyAddress ? nowNs : roundStartNs;

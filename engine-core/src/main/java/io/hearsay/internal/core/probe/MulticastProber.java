@@ -10,10 +10,10 @@ import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.PacketTransport;
 
 /**
- * Determines which peers are reachable by multicast, by sending a probe to the group and recording the ACKs. The probe
- * is padded to a full datagram, because a network may deliver only short multicast datagrams. It is resent with
- * exponential backoff while any live peer is unreachable by multicast. {@link Peer#onAckTimeout} detects when multicast
- * stops working.
+ * Determines which peers are reachable by multicast, by sending a probe to the multicast group and recording the ACKs.
+ * The probe is padded to the full datagram length, because some networks deliver only short multicast datagrams. The
+ * probe is resent with exponential backoff while any live peer is unreachable by multicast. {@link Peer#onAckTimeout}
+ * detects when multicast stops working.
  */
 public final class MulticastProber
 {
@@ -88,7 +88,8 @@ public final class MulticastProber
         }
 
         peer.onMulticastProbeAck();
-        // Expect ACKs from the peer again, so that a later multicast failure is detected.
+        // Reset the peer's count of consecutive ACK timeouts. The fallback from multicast to unicast is triggered when
+        // that count rises to a threshold, so the count must start from zero.
         peer.onPushAck(Integer.MAX_VALUE);
         intervalNs = minIntervalNs;
         return true;

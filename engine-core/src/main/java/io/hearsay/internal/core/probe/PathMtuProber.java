@@ -36,11 +36,13 @@ public final class PathMtuProber
     private final Prober prober;
     private final long ackTimeoutNs;
 
-    /** Peers that have a reduced path MTU or a search in progress. */
+    /** Peers whose path MTU is being measured, or is known to be smaller than the MTU of the local interface. */
     private final ArrayList<Peer> watched = new ArrayList<>();
 
     /**
-     * For each peer bit, a fingerprint of the peer's last pull request: its first origin ID plus its first sequence.
+     * A fingerprint of each peer's last pull request, used to detect retried requests. The array is indexed by
+     * {@link Peer#bit()}. A fingerprint is the sum of the origin ID and the sequence number of the first requested
+     * message.
      */
     private final long[] lastRequests = new long[Long.SIZE];
     private int next;
@@ -89,8 +91,8 @@ public final class PathMtuProber
     }
 
     /**
-     * Detects a lost pull response by checking whether a peer's request starts with the same range as its previous
-     * request.
+     * Starts path MTU discovery if a peer's pull request begins with the same message as its previous request. Such a
+     * retry suggests that this node's response was lost, possibly because the datagram was too long.
      */
     public void onRequest(final Peer peer, final DirectBuffer buffer, final int ranges, final int length)
     {
@@ -179,7 +181,8 @@ public final class PathMtuProber
         final int length = path.next();
         if (length != PathMtu.FOUND)
         {
-            // Send the probe separately, because datagrams in a GSO batch may be fragmented along the path.
+            // Flush before and after the MTU probe to keep it out of a GSO batch. Datagrams in such a batch may be
+            // fragmented along the path, which would let an oversized probe succeed.
             transport.flush();
             final int padding = sender.probePadding(length, peer.id());
             path.onProbed(length, prober.send(peer.address(), peer.id(), padding), clock.nowNs());
@@ -191,7 +194,9 @@ public final class PathMtuProber
                 BatchFlyweight.ENTRY_HEADER_LENGTH;
             errorHandler.onError(new IllegalStateException(
                 "The peer at " + transport.describe(peer.address()) + " cannot receive messages longer than " +
-                longest + " bytes because the network path drops 1200-byte IP packets. Increase the path MTU."));
+                longest +
+                " bytes because the network path drops 1200-byte IP packets. Increase the path MTU to at least 1200 " +
+                "bytes."));
         }
 
         return 1;

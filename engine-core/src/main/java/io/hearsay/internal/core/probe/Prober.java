@@ -18,7 +18,7 @@ public final class Prober
     private final PeerTable peers;
     private final PacketSender sender;
     private final EngineCounters counters;
-    /** Null if all nodes encrypt with the shared cluster key. */
+    /** Exchanges per-node encryption keys with peers. Null if all nodes encrypt with the shared cluster key. */
     private final KeyExchange keyExchange;
 
     public Prober(
@@ -54,8 +54,8 @@ public final class Prober
                 keyExchange.offer(address);
                 if (keyExchange.mayRespondFromElsewhere(address))
                 {
-                    // Also send a probe, because its ACK identifies the probed address and a key offer's response does
-                    // not.
+                    // Send a probe in addition to the key offer. A multi-homed peer may respond from a different
+                    // address, and only a probe's ACK can be traced back to the address that this node contacted.
                     probe(address, null, 0);
                 }
             }
@@ -100,7 +100,10 @@ public final class Prober
         }
     }
 
-    /** Sends a probe and returns its packet number, so that the caller can match the ACK. The sender must be ready. */
+    /**
+     * Sends a probe and returns its packet number, so that the caller can match the ACK. {@link PacketSender#isReady}
+     * must have returned true.
+     */
     long send(final int address, final long id, final int paddingLength)
     {
         final long packetNumber = sender.sealProbe(id, paddingLength, clock.nowUs());

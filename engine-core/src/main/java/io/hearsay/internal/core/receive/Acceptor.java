@@ -24,8 +24,9 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Deduplicates received messages and appends the new messages to the log. Each batch is checked against its origin's
- * receive window and copied as a whole, unless it contains some duplicates. Rejected messages are counted by cause.
+ * Deduplicates received messages and appends the new messages to the log. Each batch of messages is checked against the
+ * receive window of its origin. A batch without duplicates is copied in one piece. From any other batch, only the new
+ * messages are copied. Rejected messages are counted by cause.
  */
 public final class Acceptor
 {
@@ -122,8 +123,8 @@ public final class Acceptor
         if (isPointToPoint ? id != localNode.id() || last > Origin.MAX_POINT_TO_POINT_SEQUENCE :
             last > Origin.MAX_SEQUENCE)
         {
-            // The sequence is out of range, or the batch is addressed to another node ID, such as a previous
-            // incarnation.
+            // Reject the batch: either its sequence numbers are out of range, or it is addressed to a different node
+            // ID, such as the ID that this node had before a restart.
             reject(CounterDescriptor.REJECTED_BEYOND_WINDOW, count);
             return;
         }
@@ -188,8 +189,9 @@ public final class Acceptor
     }
 
     /**
-     * Verifies the origin authenticator of a batch before the batch changes any state. Verification is skipped if the
-     * batch contains only duplicates, which are common and are discarded.
+     * Verifies the MAC that proves which node published a batch of messages. Must be called before the batch changes
+     * any state. A batch that contains only duplicates will be discarded, so it passes without the cost of
+     * verification.
      */
     private boolean isAuthentic(final int batch, final int batchEnd, final long id, final long first, final long last)
     {
@@ -231,7 +233,8 @@ public final class Acceptor
         final long last = first + count - 1;
         if (origin.window.isBeyondWindow(last, receiveWindow))
         {
-            // Mark the whole receive window as missing, so that repair or loss detection eventually advances it.
+            // The messages are too far ahead to fit into the receive window. Mark all unreceived messages within the
+            // window as missing. They will then be fetched or declared lost, which lets the window advance.
             origin.window.missingUpTo(origin.window.start() + receiveWindow, clock.nowNs(), gapStepNs);
             return reject(CounterDescriptor.REJECTED_BEYOND_WINDOW, count);
         }

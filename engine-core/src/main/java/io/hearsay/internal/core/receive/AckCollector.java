@@ -14,25 +14,35 @@ import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Implements delayed ACKs, which acknowledge several pushes in one datagram. The first push after an idle period is
- * acknowledged in the first duty cycle that receives no further push from the peer. Later ACKs wait for up to
- * <code>ackDelay</code>. If no push arrives in the second half of the delay, the peer is probably waiting for the ACK,
- * so the next ACKs are not delayed.
+ * Implements delayed ACKs, which acknowledge several pushes in one datagram. After an idle period, the first ACK is
+ * sent as soon as a duty cycle passes without another push from the peer. Later ACKs wait for up to
+ * <code>ackDelay</code>. If no push arrives in the second half of that delay, the peer has probably stopped sending to
+ * wait for the ACK. The next few ACKs to that peer are then sent without delay.
  * <p>
- * ACKs are collected in pooled per-peer batches, and are sent immediately if the pool is empty. ACKs that cannot be
- * sent are dropped (counter <code>acks-dropped</code>), and the peer recovers through its retransmission timeout.
+ * Each peer's pending ACKs are collected in a buffer from a shared pool. If no buffer is free, the ACK is sent
+ * immediately. ACKs that cannot be sent are dropped (counter <code>acks-dropped</code>), and the peer recovers through
+ * its retransmission timeout.
  */
 public final class AckCollector
 {
     private static final int MAX_RECORDS = 16;
 
-    /** Number of pending ACKs that are sent without further delay once pushes from the peer stop arriving. */
+    /**
+     * If at least this many ACKs are pending for a peer, they are sent as soon as a duty cycle passes without another
+     * push from that peer.
+     */
     private static final int MIN_RECORDS = 4;
 
-    /** Number of pending ACKs that are sent at the end of a duty cycle even though pushes are still arriving. */
+    /**
+     * If at least this many ACKs are pending for a peer, they are sent at the end of the duty cycle, even if pushes
+     * from that peer are still arriving.
+     */
     private static final int MIN_RECORDS_BUSY = 8;
 
-    /** Number of ACK packets that are sent without delay after a delay failed to collect more ACKs. */
+    /**
+     * Number of ACK packets that are sent to a peer without the usual delay, once the peer appears to have stalled
+     * while waiting for a delayed ACK.
+     */
     private static final int QUICK_ACK_COUNT = 16;
 
     private static final int BATCH_COUNT = 64;

@@ -81,7 +81,10 @@ public final class AckReceiver
         }
     }
 
-    /** Returns true if the sender is the peer registered at an address. Push ACKs from other senders are ignored. */
+    /**
+     * Returns true if the given node is the peer registered at the given address. An ACK for a push is accepted only if
+     * its sender and source address pass this check.
+     */
     private boolean isPeerAt(final long senderId, final int address)
     {
         final Peer peer = peers.at(address);

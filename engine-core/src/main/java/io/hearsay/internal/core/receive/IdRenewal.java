@@ -27,7 +27,8 @@ import org.agrona.ErrorHandler;
 public final class IdRenewal
 {
     /**
-     * The safety margin below the maximum sequence. It exceeds the number of messages that one duty cycle can publish.
+     * The node ID is changed when fewer than this many message sequence numbers remain. The check runs once per duty
+     * cycle, so this margin exceeds the number of messages that one cycle can publish.
      */
     private static final long SEQUENCE_MARGIN = 1L << 31;
 
@@ -35,8 +36,9 @@ public final class IdRenewal
     private static final long MAX_CLOCK_STEP_US = 1_000_000;
 
     /**
-     * The minimum interval between ID changes caused by conflicts, so that forged packets cannot keep this node
-     * isolated.
+     * The minimum interval between node ID changes that are caused by another node using the same ID. Each change
+     * interrupts communication with peers, so without this limit an attacker could isolate this node by forging
+     * conflicts.
      */
     private static final long CONFLICT_PAUSE_NS = 10_000_000_000L;
 
@@ -51,7 +53,7 @@ public final class IdRenewal
     private final RetransmitBuffer retransmitBuffer;
     private final OriginLifecycle lifecycle;
     private final HotOrigins hotOrigins;
-    /** Null if all nodes encrypt with the shared cluster key. */
+    /** Exchanges per-node encryption keys with peers. Null if all nodes encrypt with the shared cluster key. */
     private final KeyExchange keyExchange;
     private final PacketTransport transport;
     private long clockOffsetUs;
@@ -91,8 +93,9 @@ public final class IdRenewal
     }
 
     /**
-     * Handles a packet that carries this node's ID. Either a local packet was reflected or another node has the same
-     * ID. With node identities, a conflict is accepted only after a handshake confirms it.
+     * Handles a received packet whose sender ID equals this node's ID. Either a packet from this node came back, or
+     * another node uses the same ID and this node must change its ID. If node identities are enabled, the ID is changed
+     * only after an authenticated handshake confirms the conflict.
      */
     void onPacketWithLocalId(final int address, final long packetNumber)
     {
@@ -154,7 +157,10 @@ public final class IdRenewal
         cause = reason;
     }
 
-    /** Changes the node ID. Messages published under the old ID remain in the log and are repaired by anti-entropy. */
+    /**
+     * Changes the node ID. Messages published under the old ID remain in the log, where peers that missed them can
+     * still fetch them through anti-entropy.
+     */
     private void renew()
     {
         final Origin before = localNode.origin();
@@ -173,8 +179,9 @@ public final class IdRenewal
     }
 
     /**
-     * Switches to an unused node ID. The new origin is added even if the origin table is full, because a node that has
-     * stopped sending cannot request the messages that would free a slot.
+     * Switches to an unused node ID, and adds an origin (message stream) for that ID even if the origin table is full.
+     * Waiting for free space could deadlock: evicting an origin may require requesting its missing messages first, but
+     * this node cannot send requests until it has the new ID.
      */
     private void changeId()
     {
@@ -183,7 +190,8 @@ public final class IdRenewal
         long id = localNode.id();
         do
         {
-            // A restored VM snapshot repeats the same random numbers, so the current time is mixed in.
+            // Mix the current time into the new node ID, because all VMs that are restored from one snapshot generate
+            // the same random numbers.
             id = (random.nextLong() ^ clock.nowUs()) & ~SenderKeys.MEMBER_MASK | id & SenderKeys.MEMBER_MASK;
         }
         while (id == 0 || origins.find(id) != null || peers.find(id) != null);

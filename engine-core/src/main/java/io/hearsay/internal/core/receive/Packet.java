@@ -9,8 +9,8 @@ import io.hearsay.internal.core.wire.PacketValidator;
 import org.agrona.DirectBuffer;
 
 /**
- * The decoded header and batch offsets of the authenticated packet being processed. One instance is reused for all
- * packets.
+ * Describes the received packet that is being processed: its decoded header fields and the offsets of its message
+ * batches. The packet has already been authenticated. One instance is reused for all packets.
  */
 final class Packet
 {
@@ -28,13 +28,16 @@ final class Packet
 
     int bodyLength;
 
-    /** The sending peer, or null if the peer table is full or another live peer has the source address. */
+    /**
+     * The peer that sent the packet. Null if the sender is new and could not be added, because the peer table is full
+     * or another live peer is registered at the source address.
+     */
     Peer peer;
 
     int batchCount;
     int messageCount;
 
-    /** True if a batch in the packet failed origin authentication. */
+    /** True if the packet contains messages without a valid MAC from the node that supposedly published them. */
     boolean isForged;
 
     private final int[] batchEnds = new int[PacketFlyweight.MAX_PACKET_LENGTH / BatchFlyweight.HEADER_LENGTH];
@@ -63,8 +66,8 @@ final class Packet
     }
 
     /**
-     * Validates the flags and the body, and records where each batch ends so that the messages are scanned only once.
-     * Returns null if the packet is valid, or else the counter for the violation.
+     * Validates the packet's flags and body. Also records where each batch of messages ends, so that later processing
+     * need not parse the body again. Returns null if the packet is valid, or else the error counter to increment.
      */
     CounterDescriptor check()
     {

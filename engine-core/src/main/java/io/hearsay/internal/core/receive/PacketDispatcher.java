@@ -103,8 +103,9 @@ public final class PacketDispatcher
         final int newCount = acceptor.accept(packet);
         if (packet.bodyLength == 0 && peers.shouldAckProbeAt(packet.peer, packet.address))
         {
-            // Acknowledge to the source address. If two nodes restart or move at the same time, each has a stale entry
-            // for the other, and neither could be verified otherwise.
+            // Send the ACK to the probe's source address, although the sender is not registered there. If two nodes
+            // restart or move at the same time, each has outdated information about the other. If ACKs went only to
+            // registered addresses, neither node could ever verify the other's address.
             ackCollector.ackImmediately(packet.sender, packet.address, packet.number, AckFlyweight.PROBE);
         }
         else if (packet.peer != null)

@@ -47,11 +47,11 @@ public final class PacketReceiver implements PacketHandler
     private final UnsafeBuffer hash = new UnsafeBuffer(new byte[OriginAuthenticator.HASH_LENGTH]);
     private final PacketDispatcher dispatcher;
     private final IdRenewal idRenewal;
-    /** Null if all nodes encrypt with the shared cluster key. */
+    /** Exchanges per-node encryption keys with peers. Null if all nodes encrypt with the shared cluster key. */
     private final KeyExchange keyExchange;
     private final Prober prober;
     private final HotOrigins hotOrigins;
-    /** Offset of the pairwise MAC for this node in the packet being decrypted. */
+    /** Offset, in the packet being decrypted, of the MAC that the sender computed for this node. */
     private int macOffset;
 
     public PacketReceiver(
@@ -117,7 +117,8 @@ public final class PacketReceiver implements PacketHandler
         }
 
         packet.wrap(address, buffer, offset, paddedLength);
-        // Handshakes with the local node ID are processed normally, because they detect clones of this node.
+        // A packet with this node's ID as its sender needs special handling, unless it is a handshake. Handshakes
+        // proceed normally, because completing one proves that another node, such as a cloned VM, uses this ID.
         if (packet.sender == localNode.id() && !packet.isHandshake())
         {
             idRenewal.onPacketWithLocalId(address, packet.number);
@@ -159,8 +160,8 @@ public final class PacketReceiver implements PacketHandler
     }
 
     /**
-     * Locates this node's pairwise MAC in the packet trailer. Also restores the header's size field to the value it had
-     * at encryption, before the MACs were appended.
+     * Locates the MAC intended for this node in the packet trailer, which has one MAC per recipient. Also restores the
+     * header's size field to the value it had at encryption, before the sender appended the trailer.
      */
     private void locateMac(
         final MutableDirectBuffer buffer, final int offset, final int sealedLength, final int length)
@@ -172,8 +173,8 @@ public final class PacketReceiver implements PacketHandler
     }
 
     /**
-     * Verifies the pairwise MAC. Any member can encrypt with another member's sender key, so only this MAC
-     * authenticates the sender.
+     * Verifies the packet's MAC, whose key only the sender and this node share. Successful decryption does not
+     * authenticate the sender, because every member has the sender's symmetric encryption key and could have used it.
      */
     private boolean isFromSender(final DirectBuffer buffer, final int offset, final int paddedLength)
     {
@@ -197,7 +198,10 @@ public final class PacketReceiver implements PacketHandler
         return isUnused ? CounterDescriptor.MALFORMED_TYPE : violation;
     }
 
-    /** Starts advertising the messages of a publisher that has left, because it can no longer retransmit them. */
+    /**
+     * Starts advertising a departed publisher's messages to peers. The publisher can no longer retransmit, so peers
+     * that missed a message must fetch it from the remaining nodes.
+     */
     private void onOriginLeft(final long originId)
     {
         final Origin origin = origins.find(originId);

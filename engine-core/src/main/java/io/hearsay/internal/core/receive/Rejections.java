@@ -12,9 +12,9 @@ import org.agrona.ErrorHandler;
 import org.agrona.collections.Long2LongCounterMap;
 
 /**
- * Counts rejected packets by cause. Repeated rejections from an address without a live peer indicate a
- * misconfiguration, which is logged once per address and cause. All addresses that discovery does not list are treated
- * as one, so unknown senders cannot fill the error log.
+ * Counts rejected packets by cause. If packets from an address are rejected repeatedly and no live peer has that
+ * address, a misconfiguration is likely. An error is then logged once per address and cause. For this limit, all
+ * addresses that discovery does not list count as a single address, so that unknown senders cannot fill the error log.
  */
 public final class Rejections
 {
@@ -22,7 +22,10 @@ public final class Rejections
     private static final int VERSION = 0;
     private static final int FLAGS = (1 << CAUSE_BITS) - 1;
 
-    /** Number of rejections before an error is logged. A single packet may simply have been corrupted in transit. */
+    /**
+     * Number of packets from an address that must be rejected for the same cause before an error is logged. One
+     * rejection is not enough, because the packet may simply have been corrupted in transit.
+     */
     private static final int REPORTED_AFTER = 3;
 
     private final PeerTable peers;

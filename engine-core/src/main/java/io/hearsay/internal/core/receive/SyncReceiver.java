@@ -150,8 +150,9 @@ public final class SyncReceiver
     }
 
     /**
-     * Handles the advertised ranges of a point-to-point stream. Outbound ranges act as ACKs, and inbound ranges may
-     * trigger requests.
+     * Handles the sequence ranges that a peer advertises for a point-to-point stream. If this node is the stream's
+     * sender, the ranges show which messages the peer has received, and count as ACKs. If this node is the receiver, it
+     * requests the advertised messages that it is missing.
      */
     private void onPointToPoint(final Peer peer, final long id, final DirectBuffer buffer, final int from, final int to)
     {
@@ -188,7 +189,8 @@ public final class SyncReceiver
         final boolean isOrigin = peer.id() == origin.publisher();
         if (isOrigin)
         {
-            // Only the publisher's advertisement marks messages as missing, because other peers may be wrong.
+            // Mark unreceived messages up to the highest advertised sequence as missing. Only the publisher is trusted
+            // for this, because another peer could advertise messages that were never published.
             origin.window.missingUpTo(
                 Math.min(highest, origin.window.start() + receiveWindow), clock.nowNs(), gapStepNs);
         }
@@ -218,7 +220,8 @@ public final class SyncReceiver
     {
         if (first <= last)
         {
-            // Record reports only from live peers, because reports are cleared at the moment a peer fails.
+            // Record that the peer cannot supply these messages, but only if the peer is live. This information must
+            // not survive a peer's outage, and is cleared only once, at the moment the peer fails.
             if (peers.isCandidate(peer.address()))
             {
                 origin.window.markUnavailable(first, last, peer.bit(), isOrigin);
@@ -260,7 +263,8 @@ public final class SyncReceiver
 
     private void reply(final Peer peer)
     {
-        // Send the table digest to a joining peer, so that its initial sync need not wait for a periodic sync.
+        // Include the digest of the replicated table in the reply to a joining peer. The peer can then start
+        // downloading the table without waiting for the next periodic anti-entropy round.
         final boolean includesTableDigest = peer.isNew() && table.isComplete() && !table.isEmpty();
         if (replyOrigins.isEmpty() && !includesTableDigest ||
             clock.nowNs() - peer.lastSyncSentNs() < rtt.syncIntervalNs() ||

@@ -21,9 +21,10 @@ import org.agrona.concurrent.ringbuffer.RingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 
 /**
- * Publishes table entries on behalf of the engine: entries that peers request, as point-to-point messages, and this
- * node's member entry and trust list, as broadcasts. It attaches as an internal client, so it reuses the normal
- * retransmission, fragmentation and flow control. Requesting peers are served round-robin.
+ * Publishes entries of the replicated table on behalf of the engine. Entries that a peer requests are sent as
+ * point-to-point messages, and requesting peers are served round-robin. This node's member entry and the trust list are
+ * broadcast. This class attaches to the engine as an internal client, in order to reuse the retransmission,
+ * fragmentation and flow control of client messages.
  */
 public final class TablePublisher implements ClientPort
 {
@@ -46,14 +47,15 @@ public final class TablePublisher implements ClientPort
     private long to;
     private int written;
 
-    /** The publication ring buffer, which is allocated on first use. */
+    /** The ring buffer that passes table entries to the engine for publication. It is allocated on first use. */
     private ManyToOneRingBuffer ring;
     private boolean isClosed;
 
     /**
      * Creates a publisher that attaches itself to the engine on first use.
      *
-     * @param clients attaches a client port, and returns false if the engine is shutting down.
+     * @param clients a callback that attaches this publisher to the engine as a client. The callback returns false if
+     *     the engine is shutting down.
      */
     public TablePublisher(
         final Topology topology,
@@ -67,7 +69,7 @@ public final class TablePublisher implements ClientPort
         this.clients = clients;
     }
 
-    /** Schedules the table entries in a range of hash buckets to be sent to a peer. */
+    /** Schedules a transfer to a peer of all table entries whose keys hash into the given range of buckets. */
     void add(final Peer peer, final int firstBucket, final int lastBucket)
     {
         final Transfer transfer = isClosed ? null : find(peer.id());
@@ -174,7 +176,8 @@ public final class TablePublisher implements ClientPort
 
         ring.buffer().putInt(index + PublicationDescriptor.TOPIC_OFFSET, BatchFlyweight.TABLE_TOPIC);
         ring.buffer().putInt(index + PublicationDescriptor.FLAGS_OFFSET, flags);
-        // For a broadcast, the payload overwrites this destination field.
+        // Write the destination node ID unconditionally. A broadcast has no destination field, so its payload starts at
+        // this offset and overwrites the ID.
         ring.buffer().putLong(index + PublicationDescriptor.PAYLOAD_OFFSET, to);
         ring.buffer().putBytes(index + payloadOffset, buffer, offset, length);
         ring.commit(index);
@@ -196,7 +199,9 @@ public final class TablePublisher implements ClientPort
     @Override
     public RingBuffer delivery()
     {
-        return ring; // This client subscribes to no topics, so its delivery ring is never written.
+        // The publication ring buffer serves as a placeholder. This client subscribes to no topics, so the engine never
+        // delivers messages to it.
+        return ring;
     }
 
     @Override
@@ -218,8 +223,8 @@ public final class TablePublisher implements ClientPort
     }
 
     /**
-     * The progress of sending requested buckets to one peer. Buckets requested during a table scan wait for the next
-     * scan.
+     * The progress of sending table entries to one peer. The table is scanned for entries whose keys hash into the
+     * buckets that the peer requested. Requests that arrive during a scan are served by the next scan.
      */
     private static final class Transfer
     {
@@ -230,7 +235,10 @@ public final class TablePublisher implements ClientPort
         private long position;
         private long end;
 
-        /** Continues the table scan. Returns true once all requested entries have been queued for the peer. */
+        /**
+         * Continues scanning the table for the entries that a peer requested. Returns true once all of them have been
+         * queued for sending.
+         */
         private boolean advance(final TableStore table, final EntryConsumer consumer)
         {
             final boolean isNext = position >= end && hasRequest;
@@ -240,7 +248,8 @@ public final class TablePublisher implements ClientPort
                 Arrays.fill(requested, 0);
                 hasRequest = false;
             }
-            // Restart the scan, because compaction may have moved unsent entries to the head of the table.
+            // Scan the table from the beginning for a new request. Also start over if compaction has passed the scan
+            // position, because compaction may have moved unsent entries beyond the range being scanned.
             if (isNext || position < table.tail())
             {
                 position = table.tail();

@@ -19,22 +19,27 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Anti-entropy for the replicated table, based on a hierarchy of digests over hash buckets. Periodic syncs carry the
- * digest of the whole table. A node with a different digest requests the digests of 16 subranges, then those of single
- * buckets, and finally the entries of the buckets that differ ({@link TablePublisher}). It syncs with one peer at a
- * time, so a new node downloads the table only once.
+ * Runs anti-entropy for the replicated table. Entries are grouped into buckets by key hash, and nodes compare digests
+ * of bucket ranges, as in a Merkle tree. Periodic sync packets carry the digest of the whole table. A node whose digest
+ * differs requests the digests of 16 subranges, then the digests of single buckets, and finally the entries of the
+ * buckets that differ. {@link TablePublisher} sends those entries. A node syncs with one peer at a time, so that a new
+ * node downloads the table only once.
  */
 public final class TableSync
 {
     private static final int SUBRANGE_COUNT = 16;
     private static final int LAST_BUCKET = TableStore.BUCKET_COUNT - 1;
 
-    /** The idle time after which a table sync with one peer is considered over and another peer may be used. */
+    /**
+     * A node syncs its replicated table with one peer at a time. After this long without sync activity, the node may
+     * switch to another peer.
+     */
     private static final long IDLE_TIMEOUT_NS = 200 * CycleClock.MS_NS;
 
     /**
-     * The score at which a bucket's initial sync is complete. A matching digest reaches the score immediately. Each
-     * request for the bucket adds one, so a bucket that is written continuously also completes.
+     * The score that each hash bucket of the replicated table must reach to complete the initial table sync. A bucket
+     * gets the full score when its digest matches a peer's digest. A bucket also gains one point each time its entries
+     * are requested, because the digest of a continuously updated bucket might never match.
      */
     private static final int COMPARED = 3;
 
@@ -51,11 +56,14 @@ public final class TableSync
     private int wantedLength;
     private long syncPeerId;
 
-    /** The time at which the last table request was sent or requested entries last arrived. */
+    /** The last time at which this node sent a table sync request or received table entries in response. */
     private long activeNs;
     private long receivedCount;
 
-    /** The initial sync score of each bucket, up to {@link #COMPARED}. Null unless the initial sync is in progress. */
+    /**
+     * The progress of the initial table sync, as one score per hash bucket of the table. A bucket is synced when its
+     * score reaches {@link #COMPARED}. Null unless the initial sync is in progress.
+     */
     private byte[] comparisons;
     private int comparedCount;
 
@@ -81,7 +89,10 @@ public final class TableSync
         this.tablePublisher = tablePublisher;
     }
 
-    /** Compares a digest from a peer with the local table, and queues a request for the bucket range if they differ. */
+    /**
+     * Compares a peer's digest for a range of the table's hash buckets with the local digest of the same range. If the
+     * digests differ, queues a request to the peer for that range.
+     */
     public void onDigest(final Peer peer, final DirectBuffer buffer, final int at)
     {
         table.correctFutureVersions(localNode.id(), clock.nowUs());
@@ -96,7 +107,8 @@ public final class TableSync
         {
             if ((first == last || table.digest(first, last) == 0) && !table.isFull())
             {
-                // The peer will respond to this request with entries rather than more digests.
+                // The requested part of the table is a single hash bucket or is empty locally, so the peer will send
+                // entries instead of finer digests. Count the request as progress of the initial table sync.
                 onCompared(peer, first, last, 1);
             }
             RangeFlyweight.put(
@@ -110,8 +122,8 @@ public final class TableSync
     }
 
     /**
-     * Records progress of the initial table sync. Buckets complete individually, because concurrent writes may prevent
-     * all digests from matching at the same time.
+     * Records progress of the initial table sync for a range of the table's hash buckets. Progress is tracked per
+     * bucket, because under concurrent writes the digest of the whole table might never match a peer's digest.
      */
     private void onCompared(final Peer peer, final int first, final int last, final int weight)
     {
@@ -135,7 +147,8 @@ public final class TableSync
     }
 
     /**
-     * Returns true if a live peer has a complete table, or a discovered node that has not yet responded might have one.
+     * Returns true if another node may have a complete copy of the replicated table. This is the case if a live peer
+     * has finished its initial table sync, or if a newly discovered address has not responded yet.
      */
     private boolean mayHaveSyncedPeer()
     {
@@ -152,8 +165,8 @@ public final class TableSync
     }
 
     /**
-     * Returns true if a bucket range may be requested from a peer. While a sync is in progress, only subranges from the
-     * same peer are requested.
+     * Returns true if a range of the table's hash buckets may be requested from a peer. While a table sync is in
+     * progress, requests may go only to the peer of that sync, and may not start over with the whole table.
      */
     private boolean mayRequest(final Peer peer, final int first, final int last)
     {
@@ -166,7 +179,10 @@ public final class TableSync
         return clock.nowNs() - activeNs >= IDLE_TIMEOUT_NS || peer.id() == syncPeerId && last - first < LAST_BUCKET;
     }
 
-    /** Requests the bucket ranges whose digests differed in the PullSync packet that was just processed. */
+    /**
+     * Called after a peer's sync packet has been processed. Requests the ranges of the replicated table for which the
+     * digests in the packet differed from the local digests.
+     */
     public void onSyncRead(final Peer peer)
     {
         if (wantedLength > 0 && sendRequest(peer, wantedLength))
@@ -177,7 +193,10 @@ public final class TableSync
         wantedLength = 0;
     }
 
-    /** Requests the entries of one bucket from a peer, without waiting for its next digest. */
+    /**
+     * Requests the entries in one hash bucket of the replicated table from a peer, without waiting for periodic
+     * anti-entropy to detect a difference.
+     */
     public void request(final Peer peer, final int bucket)
     {
         final long sequence = RangeFlyweight.FIRST_BUCKET + bucket;
@@ -202,8 +221,9 @@ public final class TableSync
     }
 
     /**
-     * Handles a request for bucket ranges. For each range whose digest differs, sends either finer digests or the
-     * entries.
+     * Handles a peer's request for ranges of the table's hash buckets. Ranges with the same digest on both nodes are
+     * skipped. If a range is a single bucket or is empty on the peer, this node sends its entries. For any other range,
+     * this node sends the digests of smaller subranges.
      */
     public void onRequest(final Peer peer, final DirectBuffer buffer, final int offset, final int length)
     {
@@ -226,7 +246,7 @@ public final class TableSync
         }
     }
 
-    /** Returns true if the digest in a range record differs from the local digest of the same buckets. */
+    /** Returns true if a peer's digest for a range of the table's hash buckets differs from the local digest. */
     private boolean isDifferent(final DirectBuffer buffer, final int at, final int first, final int last)
     {
         return RangeFlyweight.origin(buffer, at) != table.digest(first, last);

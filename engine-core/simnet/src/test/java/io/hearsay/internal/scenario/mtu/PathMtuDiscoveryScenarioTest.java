@@ -108,7 +108,7 @@ class PathMtuDiscoveryScenarioTest
         assertEquals(1, node.errors().size());
         assertEquals(
             "The peer at 10.0.0.3:7400 cannot receive messages longer than 974 bytes because the network path drops " +
-            "1200-byte IP packets. Increase the path MTU.",
+            "1200-byte IP packets. Increase the path MTU to at least 1200 bytes.",
             node.errors().get(0).getMessage());
         assertTrue(node.counter(CounterDescriptor.SEND_TOO_LONG) > 0);
     }
