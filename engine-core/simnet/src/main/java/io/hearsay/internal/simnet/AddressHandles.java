@@ -3,8 +3,8 @@ package io.hearsay.internal.simnet;
 import java.util.Arrays;
 
 /**
- * Maps addresses to the handles of one {@link SimulatedTransport}. An entry uses only 8 to 16 bytes, because the total
- * number of entries grows with the square of the cluster size. The most recently released handle is reused first.
+ * Maps addresses to the handles of one {@link SimulatedTransport}. Every simulated node has an entry for every peer, so
+ * entries are kept small (8 to 16 bytes) to support large clusters. The most recently released handle is reused first.
  * <pre>
  *  table       hash of an address → handle + 1, or 0; linear probing
  *  addresses   handle → address, or −2 − the next free handle

@@ -5,9 +5,9 @@ import java.util.Arrays;
 /**
  * The pending events of a {@link SimulatedNetwork}, ordered by time and then by insertion order.
  * <p>
- * A large cluster has millions of datagrams in flight, so the queue is an array-based 4-ary heap that stores both sort
- * keys next to each other to reduce cache misses. Events that are due at the current time, such as most duty cycles,
- * bypass the heap and wait in a ring buffer.
+ * A large cluster queues millions of events, so cache misses are significant. To reduce them, the queue is an
+ * array-based 4-ary heap that stores each event's two sort keys next to each other. Events that are due at the current
+ * time bypass the heap and wait in a ring buffer.
  */
 final class EventQueue
 {

@@ -43,7 +43,7 @@ public record LinkDelay(long minNs, long maxNs, double alpha)
             return minNs + random.nextLong(maxNs - minNs + 1);
         }
 
-        // This is inverse transform sampling. StrictMath gives the same result on every machine.
+        // Sample the Pareto distribution by inverting its CDF. StrictMath gives the same delay on every machine.
         final double share = 1 - StrictMath.pow((double)minNs / maxNs, alpha);
         final double delayNs = minNs * StrictMath.pow(1 - random.nextDouble() * share, -1 / alpha);
         return Math.max(minNs, Math.min(maxNs, (long)delayNs));

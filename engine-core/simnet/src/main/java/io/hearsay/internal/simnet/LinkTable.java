@@ -8,8 +8,8 @@ import org.agrona.collections.LongHashSet;
 import org.agrona.collections.Object2IntHashMap;
 
 /**
- * Stores the link overrides, queue state and partitions of the network paths. A path is an ordered pair of address
- * indexes. Paths in the default state use no memory.
+ * Stores the state of each simulated network path: its link settings, its transmit queue, and whether it is blocked. A
+ * path leads from one address to another. Paths in the default state use no memory.
  */
 final class LinkTable
 {

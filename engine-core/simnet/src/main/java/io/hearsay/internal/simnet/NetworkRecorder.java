@@ -51,7 +51,8 @@ final class NetworkRecorder
         mix((long)event.ordinal() << Integer.SIZE | packet.length);
         if (event == NetworkEvent.SENT || event == NetworkEvent.CORRUPTED)
         {
-            mix(Arrays.hashCode(packet)); // Only sending and corruption change a payload, so other events skip it.
+            // Hash the payload only when it is first sent or is corrupted. No other event changes its bytes.
+            mix(Arrays.hashCode(packet));
         }
         if (trace != null)
         {

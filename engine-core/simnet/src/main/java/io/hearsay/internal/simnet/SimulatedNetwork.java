@@ -68,7 +68,7 @@ public final class SimulatedNetwork
         return nowNs;
     }
 
-    /** Sets the link for all paths that have no override. Datagrams in flight are not affected. */
+    /** Sets the default delay, bandwidth and fault rates of network paths. Datagrams in flight are not affected. */
     public SimulatedNetwork defaultLink(final SimulatedLink link)
     {
         defaultLink = link;
@@ -90,11 +90,11 @@ public final class SimulatedNetwork
     }
 
     /**
-     * Limits the network interface of one host. All its outgoing datagrams share one queue, and all incoming datagrams
-     * share another, whatever the peer.
+     * Limits the bandwidth of one host's network interface. The interface has one outgoing queue and one incoming
+     * queue, each shared by the traffic of all peers.
      *
-     * @param address of the host.
-     * @param rate    bandwidth and queue length in each direction.
+     * @param address the address of the host.
+     * @param rate the bandwidth and queue length in each direction.
      */
     public void limitHost(final String address, final LinkRate rate)
     {
@@ -169,7 +169,7 @@ public final class SimulatedNetwork
         links.heal();
     }
 
-    /** Sets a filter for all further datagrams, or removes the filter if null. Dropped datagrams count as blocked. */
+    /** Sets a filter that can drop datagrams, or removes it if null. Drops count as {@link NetworkEvent#BLOCKED}. */
     public void filter(final DatagramFilter datagramFilter)
     {
         filter = datagramFilter;

@@ -9,9 +9,10 @@ import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.DirectBuffer;
 
 /**
- * The socket of one node in a {@link SimulatedNetwork}. To expose bugs in the caller, this transport is stricter than
- * the UDP transport: using an address handle throws an exception unless the handle is retained or belongs to the
- * datagram being processed. Released handles are reused immediately, so a stale handle soon refers to the wrong node.
+ * The socket of one node in a {@link SimulatedNetwork}. To expose bugs, this transport checks address handles more
+ * strictly than the UDP transport. A handle must have been retained or belong to the datagram being processed; using
+ * any other handle throws an exception. Released handles are deliberately reused immediately, so that code with a stale
+ * handle visibly sends to the wrong node.
  */
 public final class SimulatedTransport implements PacketTransport
 {
@@ -232,7 +233,7 @@ public final class SimulatedTransport implements PacketTransport
         }
     }
 
-    /** Returns true once the address has been released. */
+    /** Returns true if this transport has been closed and is no longer bound to its address. */
     public boolean isClosed()
     {
         return isClosed;

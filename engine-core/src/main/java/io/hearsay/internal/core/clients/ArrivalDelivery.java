@@ -29,11 +29,11 @@ final class ArrivalDelivery implements Delivery
     private int deliveredCount;
 
     /**
-     * Creates a delivery and registers its cursor with the log.
+     * Starts delivery to one client, and registers the client's read cursor with the message log.
      *
-     * @param attachedAt the log position at which the client attached. Records relocated beyond this position are
-     *     duplicates and are skipped.
-     * @param start the position of the first record to deliver.
+     * @param attachedAt the end position of the log when the client attached. The log retains an old record by copying
+     *     it to the end. Copies made after the client attached are duplicates and are not delivered.
+     * @param start the log position of the first record to deliver.
      */
     ArrivalDelivery(
         final CycleClock clock,

@@ -78,7 +78,10 @@ final class ClientPublication implements ControlledMessageHandler
         return fragmented;
     }
 
-    /** Publishes a bounded number of records. Returns the number of records read, or {@link RingReader#CORRUPT}. */
+    /**
+     * Publishes up to {@code publishLimit} records from the client's ring buffer. Returns the number of records read,
+     * or {@link RingReader#CORRUPT}.
+     */
     int drain()
     {
         final long before = fragmented.numberBefore();
@@ -107,7 +110,7 @@ final class ClientPublication implements ControlledMessageHandler
     public Action onMessage(
         final int msgTypeId, final MutableDirectBuffer buffer, final int index, final int length)
     {
-        // Read the flags only once, because the client could change them after validation.
+        // The flags are in shared memory. Read them only once, because the client could change them after validation.
         final int flags = length < PublicationDescriptor.PAYLOAD_OFFSET ?
             0 : buffer.getInt(index + PublicationDescriptor.FLAGS_OFFSET);
         final boolean isPointToPoint = (flags & PublicationDescriptor.POINT_TO_POINT) != 0;
@@ -150,12 +153,16 @@ final class ClientPublication implements ControlledMessageHandler
         return onFragment(buffer, index, fragment, length, flags, offset, messageLength);
     }
 
-    /** Publishes a message as two fragments, because it would not fit into a batch with its origin authenticator. */
+    /**
+     * Publishes a message as two fragments. This is needed if the message and the MACs that authenticate its publisher
+     * together exceed the maximum batch length.
+     */
     private Action splitForAuthenticator(
         final MutableDirectBuffer buffer, final int index, final int payload, final int length, final int flags)
     {
         final int half = FragmentFlyweight.BYTES_LENGTH;
-        // The bytes before the payload are copied as a placeholder, which the fragment header later overwrites.
+        // Start copying a few bytes before the payload to reserve space for the fragment header in the log. The real
+        // header overwrites these extra bytes later.
         final int fragment = payload - FragmentFlyweight.HEADER_LENGTH;
         final boolean isBegun = isHalfPublished && fragmented.isNext(half, length - half, length);
         isHalfPublished = false;
@@ -238,7 +245,8 @@ final class ClientPublication implements ControlledMessageHandler
         isReceiptFailed |= result != TableWriter.Result.ACCEPTED;
         if (port.id() == TablePublisher.ID)
         {
-            // Peers need this node's member entry even if the local table is full.
+            // Publish the engine's internal table writes even if the local table is full, because peers need the entry
+            // that describes this node.
             localNode.onEntryPublished(publisher.lastSequence(), isStart, isStart && publisher.isMemberEntry(length));
         }
         else if (result == TableWriter.Result.REJECTED)
@@ -251,7 +259,7 @@ final class ClientPublication implements ControlledMessageHandler
         return Action.CONTINUE;
     }
 
-    /** Consumes a message that has been reported to the client as undeliverable. */
+    /** Removes an undeliverable message from the client's ring buffer without sending it. */
     private Action skip()
     {
         counters.add(CounterDescriptor.MESSAGES_POINT_TO_POINT, port.id() == TablePublisher.ID ? 0 : 1);

@@ -25,18 +25,22 @@ import org.agrona.concurrent.ControlledMessageHandler;
 import org.agrona.concurrent.ControlledMessageHandler.Action;
 
 /**
- * Manages one attached client: delivers messages to it, drives its {@link ClientPublication}, and disconnects it if it
- * blocks the log for too long. Data written by the client is untrusted, and the work per duty cycle is bounded.
+ * Manages one attached client. The session publishes the client's messages through a {@link ClientPublication} and
+ * delivers incoming messages. A client is disconnected if its unread messages keep the message log full for too long.
+ * Data written by the client is untrusted, and the work per duty cycle is bounded.
  */
 final class ClientSession
 {
     private static final int RECORDS_PER_CYCLE = 256;
     private static final int OPEN = -1;
 
-    /** Time that a client has to commit an open claim when the engine shuts down. */
+    /** Time that a client gets at engine shutdown to commit a ring buffer record that it is still writing. */
     private static final long SHUTDOWN_CLAIM_TIMEOUT_NS = 10 * CycleClock.MS_NS;
 
-    /** Limits how many corrupt clients are logged with their ID, so that clients cannot fill the distinct error log. */
+    /**
+     * Maximum number of "corrupt ring buffer" errors that include the client ID. Each ID creates a separate entry in
+     * the fixed-size error log, whereas identical errors share one entry.
+     */
     private static final int MAX_LOGGED_IDS = 20;
 
     private static final long NO_POSITION = -1;
@@ -59,13 +63,16 @@ final class ClientSession
     private final JournalCursor journalCursor;
     private final StallDetector stall;
 
-    /** True if the client tails the journal, so its ring only carries gaps and membership events. */
+    /**
+     * True if the client reads all messages directly from the on-disk journal. The engine then delivers only message
+     * loss reports and membership events.
+     */
     private final boolean followsJournal;
 
-    /** True while the client replays the journal. Nothing is delivered until it requests live messages. */
+    /** True while the client reads old messages from the journal and has not yet requested live delivery. */
     private boolean isReplaying;
 
-    /** The ring and the member feed are null while the client is publish-only or replaying. */
+    /** The delivery ring and {@link #memberFeed} are null while the client only publishes or replays the journal. */
     private DeliveryRing ring;
     private MemberFeed memberFeed;
 
@@ -157,8 +164,8 @@ final class ClientSession
     }
 
     /**
-     * Delivers messages and checks whether the client has blocked the log for too long. Returns the number of messages
-     * delivered.
+     * Delivers messages to the client and returns their number. Also marks the session for closing if the client's
+     * unread messages have kept the log full for too long.
      */
     int deliver()
     {
@@ -170,7 +177,8 @@ final class ClientSession
 
         if ((isReplaying || followsJournal) && journal.isFailed())
         {
-            // The client can resume from the journal after the engine restarts.
+            // Disconnect the client, because the journal that it reads has failed. The client can resume after the
+            // engine restarts.
             closeReason = ClientPort.CLOSED_BY_ENGINE;
             return 0;
         }
@@ -212,8 +220,9 @@ final class ClientSession
     }
 
     /**
-     * Stops delivery. Messages that the client has committed are still published, however long back pressure lasts.
-     * Only uncommitted claims time out.
+     * Stops delivering messages to the client. Messages already committed to its publication ring are still published,
+     * however long back pressure lasts. Records that the client claimed but never committed are skipped after a
+     * timeout.
      */
     void detach(final int reason)
     {
@@ -225,7 +234,7 @@ final class ClientSession
         }
     }
 
-    /** Detaches the client because the engine is shutting down, and immediately notifies it to stop publishing. */
+    /** Detaches the client at engine shutdown. The client is immediately notified that it must stop publishing. */
     void leave()
     {
         if (!isDetaching)
@@ -237,20 +246,20 @@ final class ClientSession
         detach(ClientPort.CLOSED_BY_ENGINE);
     }
 
-    /** Closes the session immediately and discards its unpublished messages without counting them. */
+    /** Closes the session immediately. Unpublished messages are discarded and are not counted as lost. */
     void discard()
     {
         final ControlledMessageHandler handler = (typeId, buffer, index, length) -> Action.CONTINUE;
         while (reader.read(handler, Integer.MAX_VALUE) > 0)
         {
-            // A read stops at the end of the buffer, so repeat it until the ring is empty.
+            // Each read stops where the ring buffer wraps around, so keep reading until the ring is empty.
         }
         close(ClientPort.CLOSED_BY_ENGINE);
     }
 
     /**
-     * Detaches a dead client and skips its uncommitted claims without waiting. Counts a client timeout unless the
-     * client had already detached.
+     * Detaches a dead client. Ring buffer records that the client never finished writing are skipped without waiting.
+     * Increments {@code client-timeouts} unless the client had already detached.
      */
     void abandon()
     {
@@ -310,7 +319,7 @@ final class ClientSession
         table.end(row);
     }
 
-    /** Counts the client's unpublished data as abandoned, and releases its memory. */
+    /** Closes the session, counts any unpublished bytes as abandoned, and releases the client's ring buffers. */
     void close(final int reason)
     {
         try
@@ -356,7 +365,8 @@ final class ClientSession
         openRing();
         if (followsJournal)
         {
-            // Deliver only gaps and membership events, which the journal does not contain.
+            // This client reads messages from the journal. Deliver only message loss reports and membership events,
+            // because the journal does not contain them.
             return new ArrivalDelivery(
                 clock, log, counters, port, ring, memberFeed, new TopicFilter(new int[0]), head, head);
         }
@@ -372,7 +382,8 @@ final class ClientSession
         ring = new DeliveryRing(port.delivery());
         memberFeed = new MemberFeed(
             clock, localNode, store, peers, settings, members, ring, port.replays() || port.isReattaching());
-        memberFeed.writeUpTo(0, true); // Write the current members now, so that the client's first poll returns them.
+        // Report the current cluster members immediately, so that the client's first poll returns them.
+        memberFeed.writeUpTo(0, true);
     }
 
     void onMemberChange(final MemberChange change)
@@ -396,7 +407,10 @@ final class ClientSession
         }
     }
 
-    /** Starts skipping uncommitted claims, and fixes an end position so that later offers cannot delay the close. */
+    /**
+     * Stops waiting for ring buffer records that the client claimed but never committed. The session will close once
+     * the ring has been read up to its current end, even if the client keeps writing.
+     */
     private void skipOpenClaims()
     {
         if (!isAbandoned)
@@ -406,12 +420,15 @@ final class ClientSession
         }
     }
 
-    /** Completes a detach once the publication ring is drained, and skips claims that have timed out. */
+    /**
+     * Marks a detaching session for closing once its publication ring is drained. Skips any record that the client
+     * claimed but did not commit in time.
+     */
     private int finish()
     {
         if (reader.unread() == 0 || isAbandoned && reader.position() - abandonedEnd >= 0)
         {
-            // During shutdown, keep the session open while its messages can still be confirmed.
+            // During shutdown, keep the session open while peers may still acknowledge the client's messages.
             final boolean isWaiting = detachReason == ClientPort.CLOSED_BY_ENGINE && receipts.hasPending() &&
                 log.unackedLength() > 0 && peers.livePeerCount() > 0;
             closeReason = isWaiting ? OPEN : detachReason;

@@ -39,7 +39,7 @@ public final class ClientSessions implements OriginHandler
     private final OrderReserve reserve;
     private final MemberSource members;
 
-    /** Null if the journal is disabled. */
+    /** Copies messages from the in-memory log to the journal. Null if the journal is disabled. */
     private final JournalCursor journalCursor;
     private final ArrayList<ClientSession> sessions = new ArrayList<>();
     private final ArrayList<FragmentedPublication> fragmentedPublications = new ArrayList<>();
@@ -47,7 +47,10 @@ public final class ClientSessions implements OriginHandler
     private ClientSession internal;
     private ClientPort internalPort;
     private boolean isLeaving;
-    /** The engine's internal publication ring is drained before any client until it reaches this position. */
+    /**
+     * A position in the ring buffer through which the engine publishes table entries. Entries before this position have
+     * priority over client messages.
+     */
     private long urgentPosition;
     private int first;
     private int statusIndex;
@@ -107,8 +110,8 @@ public final class ClientSessions implements OriginHandler
     }
 
     /**
-     * Attaches the engine's internal client, which does not count toward {@code maxClients}. Returns false if the
-     * engine is shutting down.
+     * Attaches the internal client through which the engine publishes table entries. This client does not count toward
+     * {@code maxClients}. Returns false if the engine is shutting down.
      */
     public boolean attachInternal(final ClientPort port)
     {
@@ -117,7 +120,7 @@ public final class ClientSessions implements OriginHandler
         return !isLeaving;
     }
 
-    /** Gives the table entries that the engine has queued so far priority over client messages. */
+    /** Ensures that the engine's currently queued table entries are published ahead of client messages. */
     public void prioritizeInternal()
     {
         urgentPosition = internalPort.publication().producerPosition();
@@ -230,13 +233,14 @@ public final class ClientSessions implements OriginHandler
         }
     }
 
-    /** Starts a graceful shutdown. Delivery and new offers stop, but messages already offered are still published. */
+    /** Starts a graceful shutdown. Clients can no longer send or receive, but their queued messages are published. */
     public void leave()
     {
         isLeaving = true;
         if (internal != null)
         {
-            internal.discard(); // Peers can obtain the queued table entries from other nodes.
+            // Discarding the queued table entries is safe, because peers can obtain them from other nodes.
+            internal.discard();
             sessions.remove(internal);
             fragmentedPublications.remove(internal.fragmented());
             internal = null;

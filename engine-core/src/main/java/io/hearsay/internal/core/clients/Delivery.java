@@ -24,15 +24,16 @@ interface Delivery extends OriginHandler
      */
     int onCycle(int limit);
 
-    /** Unregisters the client's cursors, so that the log no longer retains records for it. */
+    /** Unregisters the client's read cursors, so that the log no longer retains records for this client. */
     void close();
 
     /**
-     * Handles a shortage of log space while this client's cursor is at the tail. An ordered client skips missing
-     * messages if they are unlikely to arrive or the log is completely full.
+     * Called when the log is short of space and this client still needs the oldest record. With in-order delivery, that
+     * record may be waiting for earlier messages that are missing. The missing messages are skipped if they are
+     * unlikely to arrive or the log is completely full.
      *
      * @param isFull true if the log has no space even for the missing messages.
-     * @return true if the client was waiting for missing messages, and therefore must not be treated as slow.
+     * @return true if the delay was caused by missing messages, and not by a slow client.
      */
     default boolean skip(final boolean isFull)
     {
@@ -50,8 +51,9 @@ interface Delivery extends OriginHandler
     }
 
     /**
-     * Returns true if a record contains locally published messages that the client must not receive. Outgoing
-     * point-to-point messages are never delivered locally, and local broadcasts only if the client opted in.
+     * Returns true if a log record contains locally published messages that the client must not receive. Outgoing
+     * point-to-point messages are never delivered locally. Local broadcasts are delivered only to clients that opted
+     * in.
      */
     static boolean isExcludedLocal(final DirectBuffer log, final int record, final boolean deliversLocal)
     {

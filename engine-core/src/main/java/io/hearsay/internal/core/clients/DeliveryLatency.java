@@ -23,8 +23,9 @@ final class DeliveryLatency
     }
 
     /**
-     * Samples the latency of a delivered record if its origin pushed it directly after the client attached. Only then
-     * is the send time of the packet close to the publication time.
+     * Records the publish-to-deliver latency of a log record, using the packet's send time as the publication time. The
+     * two times are only close if the publisher pushed the record directly to this node, so other records are ignored.
+     * Records that arrived before the client attached are ignored too.
      */
     void onDelivered(final int record, final long attachedAt)
     {

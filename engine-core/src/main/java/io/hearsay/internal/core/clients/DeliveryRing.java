@@ -25,7 +25,7 @@ import static org.agrona.concurrent.ringbuffer.RingBufferDescriptor.TAIL_POSITIO
  * Writes to a delivery ring, which the client reads as an Agrona many-to-one ring buffer. The engine is the only
  * producer and keeps a private copy of the tail. The head is the only client-written value that the engine reads; it is
  * validated and never used as an address. A misbehaving client can therefore only corrupt the data that it receives.
- * Only one claim may be open at a time.
+ * Each claimed record must be committed before the next record is claimed.
  */
 final class DeliveryRing
 {
@@ -53,7 +53,8 @@ final class DeliveryRing
     }
 
     /**
-     * Returns true if the ring is permanently unusable, because its head is invalid or it is too small for a record.
+     * Returns true if the ring buffer is permanently unusable: either the client wrote an invalid read position, or the
+     * buffer is too small for a record.
      */
     boolean isCorrupt()
     {
@@ -81,7 +82,7 @@ final class DeliveryRing
         return buffer;
     }
 
-    /** Writes the messages of a log record, omitting the first {@code skipped}. See {@link #writeBatch}. */
+    /** Delivers the messages of a log record, except the first {@code skipped} messages. See {@link #writeBatch}. */
     int writeRecord(final UnsafeBuffer log, final int record, final int skipped, final boolean isHistory)
     {
         return writeBatch(
@@ -95,8 +96,8 @@ final class DeliveryRing
     }
 
     /**
-     * Writes as many messages of a batch as fit into one ring record, omitting the first {@code skipped}. Returns the
-     * number of messages written, which is 0 if the ring is full.
+     * Copies as many messages of a batch as fit into one ring record, starting after the first {@code skipped}
+     * messages. Returns the number of messages written, which is 0 if the ring is full.
      */
     int writeBatch(final int typeId, final UnsafeBuffer log, final int batch, final int batchLength, final int skipped)
     {
@@ -117,7 +118,7 @@ final class DeliveryRing
         return slice.count();
     }
 
-    /** Writes a gap. Returns false if the ring is full. */
+    /** Reports a range of lost messages to the client. Returns false if the ring is full. */
     boolean writeGap(final long origin, final long first, final long last, final int cause)
     {
         final int at = tryClaim(DeliveryDescriptor.GAP_TYPE_ID, DeliveryDescriptor.GAP_LENGTH);
@@ -131,14 +132,17 @@ final class DeliveryRing
         return true;
     }
 
-    /** Copies a gap from a log record. Returns false if the ring is full. */
+    /** Copies a report of lost messages from the log to the client's ring. Returns false if the ring is full. */
     boolean writeGap(final UnsafeBuffer log, final int record)
     {
         return write(
             DeliveryDescriptor.GAP_TYPE_ID, log, record + RecordDescriptor.BODY_OFFSET, DeliveryDescriptor.GAP_LENGTH);
     }
 
-    /** Returns true if the largest membership event fits. Checking first avoids allocating events for a full ring. */
+    /**
+     * Returns true if the ring has space for the largest possible membership event. Callers check this first, to avoid
+     * allocating an event object that cannot be written.
+     */
     boolean hasCapacityForMember()
     {
         return hasCapacity(2 * (HEADER_LENGTH + maxMemberLength() + ALIGNMENT));
@@ -195,7 +199,8 @@ final class DeliveryRing
         final int padding = alignedLength > untilEnd ? untilEnd : 0;
         if (!hasCapacity(padding + alignedLength))
         {
-            // With padding, a record above half the capacity might not fit even into an empty ring.
+            // Records cannot wrap around the end of the buffer. A record longer than half of the capacity might
+            // therefore never fit, even if the ring is empty.
             isCorrupt |= alignedLength > capacity / 2;
             return FULL;
         }

@@ -10,9 +10,9 @@ import io.hearsay.internal.core.rings.RingReader;
 import io.hearsay.internal.core.wire.FragmentFlyweight;
 
 /**
- * Tracks the fragmented message that one client is publishing. Only one client at a time publishes fragments to a given
- * destination, or as a broadcast, which limits the reassembly memory on peers. Unfragmented messages can be
- * interleaved.
+ * Tracks the fragmented message that one client is publishing. To limit the reassembly memory on peers, only one client
+ * at a time may send fragments to each destination. All broadcasts count as one destination. Other clients can still
+ * publish unfragmented messages between the fragments.
  */
 final class FragmentedPublication
 {
@@ -27,7 +27,7 @@ final class FragmentedPublication
     private final List<FragmentedPublication> all;
     private long waitingSinceNs = NOT_WAITING;
 
-    /** The local node ID when the message was started. */
+    /** The ID that this node had when it published the first fragment of the current message. */
     private long sourceId;
     private long destination;
     private boolean isPointToPoint;
@@ -54,8 +54,8 @@ final class FragmentedPublication
     }
 
     /**
-     * Returns true if a fragment starts a message or continues the current message. A broadcast cannot be continued
-     * after the local node ID has changed.
+     * Returns true if a fragment starts a new message or is the next fragment of the current message. If this node's ID
+     * changes in the middle of a broadcast message, the remaining fragments are not accepted.
      */
     boolean isNext(final int offset, final int bytesLength, final int messageLength)
     {
@@ -64,7 +64,10 @@ final class FragmentedPublication
                 (isPointToPoint || sourceId == localNode.id()));
     }
 
-    /** Starts a message. Returns false if another client is publishing to the same destination or has waited longer. */
+    /**
+     * Tries to start a fragmented message. Returns false if another client is sending fragments to the same
+     * destination, or has been waiting longer to do so.
+     */
     boolean begin(final boolean hasDestination, final long receiver)
     {
         isPointToPoint = hasDestination;
@@ -98,7 +101,7 @@ final class FragmentedPublication
         return publishedLength < length;
     }
 
-    /** Returns the stream to append the fragments to, or null if the origin table is full. */
+    /** Returns the outgoing message stream for the fragments, or null if the limit on tracked streams is reached. */
     Origin stream()
     {
         return isPointToPoint ? publisher.streamTo(sourceId, destination) : localNode.origin();
@@ -109,7 +112,7 @@ final class FragmentedPublication
         return isUndeliverable;
     }
 
-    /** Writes the header of the fragment that was just appended, and records the progress. */
+    /** Fills in the header of the fragment just appended to the log, and advances to the next fragment. */
     void onAppended(final int offset, final int bytesLength, final int messageLength)
     {
         final long sequence = publisher.lastSequence();
@@ -132,7 +135,10 @@ final class FragmentedPublication
         publishedLength = offset + bytesLength;
     }
 
-    /** Returns the number of the last local broadcast that precedes this client's current or next message. */
+    /**
+     * Returns this node's broadcast message counter. If the client is in the middle of a fragmented broadcast, returns
+     * the value from before the first fragment.
+     */
     long numberBefore()
     {
         return isOpen() && !isPointToPoint ? firstNumber - 1 : publisher.lastNumber();

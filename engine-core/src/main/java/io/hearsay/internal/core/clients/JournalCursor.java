@@ -15,9 +15,10 @@ import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Appends received and local messages to the journal in log order. The log retains each message until it has been
- * journaled. If the journal blocks the log for too long, journaling is suspended until the journal has capacity again.
- * Skipped messages are counted in {@code journal-skipped} and recorded as a gap. A failed journal never blocks the log.
+ * Copies received and locally published messages from the in-memory log to the on-disk journal. The log retains each
+ * message until it has been copied, so a slow journal can fill the log. If the log stays full for too long, messages
+ * are skipped until the journal has capacity again. Skipped messages are counted in {@code journal-skipped} and
+ * recorded in the journal as a gap. If the journal has failed, all messages are skipped.
  */
 public final class JournalCursor
 {
@@ -58,7 +59,8 @@ public final class JournalCursor
 
         final int work = append();
         final boolean isBlocking = store.shortage() != Shortage.NONE && log.isBlockedBy(cursor);
-        // A stall only clears after a quarter of the log, so also check that the journal is blocking right now.
+        // The stall detector can still report a stall after the journal has started to catch up. Suspend journaling
+        // only if the journal also prevents the log from accepting messages in this cycle.
         if (stall.onCycle(isBlocking, cursor.position(), clock.nowNs()) && isBlocking)
         {
             isSuspended = true;
@@ -121,8 +123,8 @@ public final class JournalCursor
     }
 
     /**
-     * Returns true if a record still has to be journaled. Point-to-point messages are never journaled, because a
-     * restarted node has a new ID and must not serve them to peers.
+     * Returns true if a log record still has to be written to the journal. Point-to-point messages are never journaled:
+     * they are tied to this node's current ID, and the ID changes on restart.
      */
     private static boolean needsAppend(final UnsafeBuffer logBuffer, final int record)
     {
@@ -131,7 +133,9 @@ public final class JournalCursor
             !BatchFlyweight.isPointToPoint(logBuffer, record + RecordDescriptor.BODY_OFFSET);
     }
 
-    /** Resumes journaling by appending a gap for the skipped messages. Returns false if the journal is still full. */
+    /**
+     * Resumes journaling after recording how many messages were skipped. Returns false if the journal is still full.
+     */
     private boolean resume()
     {
         if (skippedCount > 0 && journal.appendGap(skippedCount, clock.nowMs()) < 0)

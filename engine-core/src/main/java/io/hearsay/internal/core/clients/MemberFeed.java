@@ -26,14 +26,14 @@ import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_SNAPSHOT_
 import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_UPDATED;
 
 /**
- * Writes membership events into one client's delivery ring, and tracks which members that client knows.
+ * Writes membership events into one client's delivery ring, and tracks which members have been reported to that client.
  * <p>
- * Every batch of messages passes {@link #introduce} before it is written to the same ring. A join event therefore
- * precedes a publisher's first message regardless of the state of the failure detector and the table.
+ * Before each batch of messages is delivered, {@link #introduce} writes a join event if the publisher has not been
+ * reported yet. A client therefore always sees a member join before it receives that member's first message.
  */
 final class MemberFeed
 {
-    /** Maximum number of queued events. A client that lags further receives only their net effect. */
+    /** Maximum number of membership events queued for a client. On overflow, a membership snapshot replaces them. */
     static final int MAX_BACKLOG = 4_096;
 
     private final CycleClock clock;
@@ -48,7 +48,7 @@ final class MemberFeed
     private final long peerTimeoutNs;
     private final ArrayDeque<MemberChange> backlog = new ArrayDeque<>();
     private final Long2ObjectHashMap<Reported> reportedById = new Long2ObjectHashMap<>();
-    /** The reported members, in the round-robin order in which they are reconciled. */
+    /** The members reported to the client, in the round-robin order in which {@link #reconcile} checks them. */
     private final ArrayDeque<Reported> rotation = new ArrayDeque<>();
     private final boolean marksSnapshotEnd;
     private Reported lastPublisher;
@@ -91,7 +91,10 @@ final class MemberFeed
         nextPosition = Math.min(nextPosition, change.position());
     }
 
-    /** Replaces the backlog with joins for the current members. {@link #reconcile} recovers discarded departures. */
+    /**
+     * Replaces all queued events with one join event per current member. If this discards a leave or failure event,
+     * {@link #reconcile} later detects the departure and reports it.
+     */
     private void takeSnapshot()
     {
         backlog.clear();
@@ -109,10 +112,11 @@ final class MemberFeed
     }
 
     /**
-     * Writes the queued events up to a log position. Returns false if an event cannot be written yet.
+     * Delivers the queued membership events that occurred up to a position in the message log. Returns false if an
+     * event cannot be delivered yet.
      *
-     * @param isDrained true if all deliverable messages before the position have been written. Until then, only join
-     *     events are written.
+     * @param isDrained true if all deliverable messages before the position have been delivered. If false, only join
+     *     events are delivered.
      */
     boolean writeUpTo(final long position, final boolean isDrained)
     {
@@ -134,7 +138,8 @@ final class MemberFeed
     }
 
     /**
-     * Writes a join event for a record's publisher if necessary. Returns false if the record cannot be delivered yet.
+     * Delivers a join event for the publisher of a log record, unless the client has already received it. Returns false
+     * if the event cannot be written yet, in which case the record must wait too.
      */
     boolean introduce(final int record)
     {
@@ -146,7 +151,10 @@ final class MemberFeed
         return lastPublisher != null || writeJoin(id, record);
     }
 
-    /** Returns true if delivery was blocked in this cycle by a missing member entry, rather than by a slow client. */
+    /**
+     * Returns true if delivery paused in this cycle to wait for a publisher's member entry (its name, address and
+     * metadata). Such a pause is not caused by a slow client.
+     */
     boolean isAwaitingEntry()
     {
         return awaitedEntryNs == clock.nowNs();
@@ -165,15 +173,16 @@ final class MemberFeed
             return false;
         }
 
-        // Prefer a queued join event. Otherwise its older member entry would be delivered after the current entry.
+        // Use the member's queued join event if there is one. A newly created event would overtake the queued event,
+        // and the client would then receive outdated member details last.
         return write(backlog.stream().filter(change -> change.nodeId() == id && change.event() == MEMBER_JOINED)
             .findFirst().orElseGet(() -> members.newChange(id, MEMBER_JOINED)));
     }
 
     /**
-     * Returns true if the publisher's member entry may still arrive. The entry is a node's first broadcast, so this
-     * requires that earlier messages are missing. The wait is bounded because the publisher may have crashed before any
-     * node received the entry.
+     * Returns true if delivery should wait for the publisher's member entry (its name, address and metadata). Each node
+     * sends this entry as its first broadcast, so waiting only helps while earlier messages from the publisher are
+     * missing. The wait has a timeout, because the publisher may have crashed before any node received the entry.
      */
     private boolean isEntryExpected(final int record)
     {
@@ -183,8 +192,9 @@ final class MemberFeed
     }
 
     /**
-     * Checks one member per millisecond for changes that the engine raises no event for: a publisher that never became
-     * a present member is updated or departs, or a departed member has no messages left.
+     * Polls one member per millisecond for changes that produce no membership event. There are two cases. First, a node
+     * that the client knows only as a publisher may have changed its details or departed. Second, a departed member may
+     * have no messages left to deliver, so the client can discard it.
      */
     void reconcile()
     {
@@ -233,7 +243,7 @@ final class MemberFeed
         return true;
     }
 
-    /** Writes an event unless the client already has that state. Returns false if the ring is full. */
+    /** Delivers a membership event unless it changes nothing for the client. Returns false if the ring is full. */
     private boolean write(final MemberChange change)
     {
         if (change.event() == MEMBER_SNAPSHOT_END)

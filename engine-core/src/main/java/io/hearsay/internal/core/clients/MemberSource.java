@@ -16,12 +16,18 @@ public interface MemberSource
     /** Returns true if the node is known to have left gracefully. */
     boolean hasLeft(long nodeId);
 
-    /** Returns the node's latest entry, or {@link MemberEntry#UNKNOWN}. */
+    /** Returns the latest description that a node published about itself, or {@link MemberEntry#UNKNOWN}. */
     MemberEntry entryOf(long nodeId);
 
-    /** Creates an event that contains the node's latest entry and is ordered after all messages now in the log. */
+    /**
+     * Creates a membership event with the node's latest details. The event is ordered after all messages that are
+     * currently in the log.
+     */
     MemberChange newChange(long nodeId, int event);
 
-    /** Requests a node's entry from the peer at an address. Rate limited, so it may be called in every cycle. */
+    /**
+     * Requests a node's {@link MemberEntry} from the peer at the given address. The implementation limits the request
+     * rate, so this method may be called in every duty cycle.
+     */
     void requestEntry(long nodeId, int address);
 }

@@ -5,9 +5,11 @@ import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 
 /**
- * Counts the messages that were evicted before an observer read them, and reports them as one gap before the next
- * delivery. The report waits until half of the ring is free, because a slow observer would otherwise receive mostly
- * gaps.
+ * Counts the messages that an observer missed, and reports them as one gap before the next delivery. An observer is a
+ * client that never causes back pressure, so its unread messages can be evicted from the log.
+ * <p>
+ * The report is delayed until half of the delivery ring is free. Otherwise, a slow observer would receive mostly gap
+ * reports instead of messages.
  */
 final class MissedMessages
 {
@@ -31,13 +33,16 @@ final class MissedMessages
         counters.add(CounterDescriptor.OBSERVERS_MISSED, missedCount);
     }
 
-    /** Returns true if the observer has ever missed a message. */
+    /** Returns true if any message was ever evicted from the log before this client read it. */
     boolean isAny()
     {
         return isAny;
     }
 
-    /** Writes the pending gap, if any. Returns false if the gap is still pending, in which case delivery must wait. */
+    /**
+     * Reports any missed messages to the client. Returns false if its ring does not have enough free space yet, in
+     * which case later messages must wait too.
+     */
     boolean report()
     {
         if (count > 0 && ring.isHalfFree() &&

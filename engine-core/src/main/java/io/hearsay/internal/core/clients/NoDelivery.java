@@ -3,8 +3,8 @@ package io.hearsay.internal.core.clients;
 import io.hearsay.internal.core.log.LogCursor;
 
 /**
- * Delivers nothing, for a client that only publishes or is still replaying the journal. Its cursor is not registered
- * with the log, so it never prevents eviction.
+ * A no-op {@link Delivery} for a client that only publishes or is still replaying the journal. The message log retains
+ * no records for such a client.
  */
 final class NoDelivery implements Delivery
 {

@@ -21,9 +21,11 @@ import org.agrona.collections.IntArrayQueue;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Delivers each origin's messages in sequence order. The wake cursor scans new log records and marks their origins as
- * ready, and the next messages of a ready origin are then looked up by sequence. The main cursor stays at the oldest
- * undelivered record to prevent its eviction.
+ * Delivers each publisher's messages to one client in sequence number order, using two cursors into the message log.
+ * <p>
+ * {@link #wakeCursor} scans new records to find the publishers (origins) that have new messages. The next message of
+ * each such publisher is then looked up by sequence number. {@link #cursor} stays at the oldest undelivered record, so
+ * that the log does not evict that record.
  */
 final class OrderedDelivery implements Delivery
 {
@@ -31,7 +33,8 @@ final class OrderedDelivery implements Delivery
     private static final int NOTHING = -2;
 
     /**
-     * Bounds each search for a gap, so that an observer that lags by millions of messages cannot delay other clients.
+     * Maximum number of sequence numbers that {@link #nextGap} checks per call. Without this limit, a client that lags
+     * by millions of messages could delay other clients.
      */
     private static final int MAX_SEQUENCES_PER_SCAN = 64;
 
@@ -52,12 +55,13 @@ final class OrderedDelivery implements Delivery
     private final LogCursor cursor;
     private final IntArrayQueue ready = new IntArrayQueue(Origin.NONE);
 
-    /** The next sequence to deliver, indexed by origin. */
+    /** The sequence number of the next message to deliver from each publisher, indexed by {@link Origin#index}. */
     private long[] next = new long[16];
 
     /**
-     * The sequence at which delivery started, indexed by origin. Lower sequences that arrive later are reported as
-     * gaps. The value is negated if lower sequences are history, which is skipped silently.
+     * The sequence number at which delivery started for each publisher. The sign determines what happens if a message
+     * with a lower number arrives later. If the value is positive, the message is reported to the client as lost. If
+     * the value is negative, the message is skipped silently.
      */
     private long[] startSequences = new long[16];
     private boolean[] isReady = new boolean[16];
@@ -133,7 +137,7 @@ final class OrderedDelivery implements Delivery
         final boolean isWaiting = next[index] != NOT_STARTED && startSequences[index] == -next[index];
         if (isWaiting && next[index] <= origin.window.base())
         {
-            // The awaited messages turned out to be history that this node will not receive.
+            // The client was waiting for old messages that this node will not request. Start delivery after them.
             start(origin, origin.window.begin());
         }
         else
@@ -205,7 +209,8 @@ final class OrderedDelivery implements Delivery
         advance();
         if (cursor.position() == log.head())
         {
-            missed.report(); // Report missed messages now, because no further delivery will trigger the report.
+            // Report missed messages here. The next delivery normally triggers the report, but none is pending.
+            missed.report();
         }
         return delivered;
     }
@@ -224,7 +229,8 @@ final class OrderedDelivery implements Delivery
         final Origin origin = origins.at(RecordDescriptor.originIndex(logBuffer, record));
         if (nextOf(origin.index()) == NOT_STARTED)
         {
-            // Earlier messages may still arrive for other clients. This client receives them as gaps.
+            // Start delivery without waiting for the publisher's older messages. If they arrive later, they are
+            // reported to this client as lost.
             start(origin, origin.window.begin());
             startSequences[origin.index()] = next[origin.index()];
             return true;
@@ -242,7 +248,8 @@ final class OrderedDelivery implements Delivery
             return true; // Keep waiting, because a peer has the missing messages and the log has space for them.
         }
 
-        // The record at the tail may not have the origin's lowest undelivered sequence.
+        // The log is in arrival order, so a newer record may have a lower sequence number than the oldest record.
+        // Resume at the publisher's lowest undelivered sequence number in the log.
         final long first = retainedIndex.next(origin.index(), missing, RecordDescriptor.first(logBuffer, record));
         if (!reportSkipped(origin.publisher(), missing, first - 1))
         {
@@ -255,8 +262,10 @@ final class OrderedDelivery implements Delivery
     }
 
     /**
-     * Delivers the next record of an origin. Returns the number of messages written, 0 for a gap or a filtered batch,
-     * {@link #NOTHING} if the record has not arrived, or {@link #BACK_PRESSURED}.
+     * Delivers the next log record from one publisher.
+     *
+     * @return the number of messages written, which is 0 for lost messages or an unsubscribed topic. Returns
+     *     {@link #NOTHING} if the record has not arrived, and {@link #BACK_PRESSURED} if it cannot be written yet.
      */
     private int deliver(final Origin origin)
     {
@@ -337,8 +346,9 @@ final class OrderedDelivery implements Delivery
     }
 
     /**
-     * Skips evicted messages and continues with the next retained message. The skipped range is reported as a gap,
-     * except for messages accepted before the node restarted and messages already counted as missed by an observer.
+     * Skips messages that were evicted from the log, and continues with the next retained message. The skipped messages
+     * are reported to the client as lost, with two exceptions: messages received before this node restarted, and
+     * messages that {@link MissedMessages} already reports.
      */
     private int skipEvicted(final Origin origin, final long sequence)
     {
@@ -355,7 +365,10 @@ final class OrderedDelivery implements Delivery
         return 0;
     }
 
-    /** Returns the sequence of the next gap record in a range, or the sequence at which the bounded search stopped. */
+    /**
+     * Returns the first sequence number in a range for which the log has a message loss record. Checks at most
+     * {@link #MAX_SEQUENCES_PER_SCAN} numbers, and returns the first unchecked number if there is no match.
+     */
     private long nextGap(final Origin origin, final long from, final long to)
     {
         final long end = Math.min(to, from + MAX_SEQUENCES_PER_SCAN);
@@ -388,7 +401,10 @@ final class OrderedDelivery implements Delivery
         wake(origin.index());
     }
 
-    /** Returns true for outgoing point-to-point streams, and for local broadcasts unless the client opted in. */
+    /**
+     * Returns true if a message stream must not be delivered to this client. This applies to all outgoing
+     * point-to-point streams. It also applies to this node's broadcasts, unless the client opted in to them.
+     */
     private boolean isUnwanted(final Origin origin)
     {
         return origin == localNode.origin() && !deliversLocal || origin.isOutbound();
@@ -401,7 +417,7 @@ final class OrderedDelivery implements Delivery
         return Math.max(origin.window.begin(), Math.min(retained, end));
     }
 
-    /** Returns the first sequence of an origin that has not been received, ignoring history. */
+    /** Returns a publisher's first missing sequence number, ignoring missing messages from before this node joined. */
     private static long contiguousEnd(final Origin origin)
     {
         return origin.window.nextMissing(origin.window.begin());
@@ -417,7 +433,7 @@ final class OrderedDelivery implements Delivery
         }
     }
 
-    /** Advances the main cursor over delivered and filtered records, so that they can be evicted. */
+    /** Advances {@link #cursor} past log records that the client no longer needs, so that they can be evicted. */
     private void advance()
     {
         final UnsafeBuffer logBuffer = log.buffer();
@@ -446,14 +462,15 @@ final class OrderedDelivery implements Delivery
     }
 
     /**
-     * Counts the undelivered messages of an evicted record. A relocated record is still delivered and is not counted.
+     * Counts the messages that this client misses when the log evicts a record. If the log kept a copy of the record,
+     * its messages can still be delivered and are not counted.
      */
     private void onOvertaken(final int record)
     {
         final UnsafeBuffer logBuffer = log.buffer();
         if (RecordDescriptor.isReport(logBuffer, record))
         {
-            return; // The wake cursor delivers undeliverable-message reports.
+            return; // This record is a delivery failure report, not a message. Such reports are handled in onCycle().
         }
 
         final int index = RecordDescriptor.originIndex(logBuffer, record);

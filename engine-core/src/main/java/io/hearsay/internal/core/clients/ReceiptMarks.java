@@ -4,13 +4,15 @@ import io.hearsay.internal.core.reliability.Receipts;
 import io.hearsay.internal.core.spi.ClientPort;
 
 /**
- * Translates delivery receipts into positions in a client's publication ring. Each drain of the ring adds a mark, which
- * is reported once all of its messages are settled, meaning confirmed or failed. If the mark queue is full, further
- * drains are merged into the newest mark.
+ * Reports to a client how far its published messages have been confirmed, as positions in its publication ring.
+ * <p>
+ * Each time the engine reads messages from the ring, it queues a <em>mark</em>: the range of messages read and the ring
+ * position after them. The position is reported once every message in the range has been confirmed or has failed. If
+ * the queue is full, the newest mark is extended instead.
  */
 final class ReceiptMarks
 {
-    /** Passed instead of a message number to fail a mark, because some of its messages were rejected. */
+    /** Passed to {@link #add} to report a range of messages as unconfirmed because one message was rejected. */
     static final long UNCONFIRMED = -1;
 
     private static final int MAX_MARKS = 64;
@@ -19,7 +21,10 @@ final class ReceiptMarks
     private final Receipts receipts;
     private final ClientPort port;
 
-    /** For each mark: the preceding local message number, the last message number, and the ring position. */
+    /**
+     * Parallel arrays that describe the message ranges awaiting confirmation: the exclusive start, the inclusive end,
+     * and the ring buffer position after the last message.
+     */
     private final long[] before = new long[MAX_MARKS];
     private final long[] last = new long[MAX_MARKS];
     private final long[] positions = new long[MAX_MARKS];
@@ -35,9 +40,11 @@ final class ReceiptMarks
     }
 
     /**
-     * Adds a mark for the local messages in the range (beforeNumber, lastNumber], which end at a ring position. If a
-     * mark ends inside a fragmented message, the next range must include the whole message, so that it is confirmed as
-     * a unit.
+     * Starts tracking the confirmation of the locally published messages numbered (beforeNumber, lastNumber]. The
+     * messages end at the given position in the client's ring buffer.
+     * <p>
+     * A fragmented message must be confirmed as a unit. If a range ends between two of its fragments, the next range
+     * must therefore start again at the first fragment.
      */
     void add(final long beforeNumber, final long lastNumber, final long position)
     {

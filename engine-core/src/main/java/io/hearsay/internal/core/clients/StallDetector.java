@@ -1,8 +1,8 @@
 package io.hearsay.internal.core.clients;
 
 /**
- * Detects a log reader that is too slow. A reader is too slow if it causes the log to reject messages and then advances
- * by less than a quarter of the log within {@code clientLivenessTimeout}.
+ * Detects a reader of the message log that is too slow. A stall begins when the reader's unread records prevent the log
+ * from accepting new messages. The reader must then consume a quarter of the log within {@code clientLivenessTimeout}.
  */
 final class StallDetector
 {

@@ -29,7 +29,9 @@ final class TopicFilter
         return topics != null && topics.isEmpty();
     }
 
-    /** Returns true if the client subscribes to the topic. The internal table topic is never delivered. */
+    /**
+     * Returns true if the client subscribes to the topic. Always false for the topic reserved for table replication.
+     */
     boolean isWanted(final int topic)
     {
         return topic != BatchFlyweight.TABLE_TOPIC && (topics == null || topics.contains(topic));

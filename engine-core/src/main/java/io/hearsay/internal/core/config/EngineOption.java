@@ -8,8 +8,8 @@ import static io.hearsay.internal.core.config.Unit.COUNT;
 import static io.hearsay.internal.core.config.Unit.TIME;
 
 /**
- * Declares the key, unit, default, range and description of every numeric engine option, and which options are
- * supported. Parsing, validation, {@code --help} and REFERENCE.md are derived from these declarations.
+ * Declares the key, unit, default, range and description of every numeric engine option, and whether the option is
+ * stable across releases. Parsing, validation, {@code --help} and REFERENCE.md are derived from these declarations.
  */
 public enum EngineOption
 {
@@ -165,7 +165,7 @@ public enum EngineOption
         return unit.format(min) + " to " + unit.format(max);
     }
 
-    /** Returns true if this option is stable across releases. A diagnostic option may change in any release. */
+    /** Returns true if this option is stable across releases. All other options are diagnostic and may change. */
     public boolean isSupported()
     {
         return SUPPORTED.contains(this);

@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Declares the key, default and description of every text option of an engine, and which options are supported.
- * {@link EngineOption} declares the numeric options.
+ * Declares the key, default and description of every string-valued engine option, and whether the option is stable
+ * across releases. {@link EngineOption} declares the numeric options.
  */
 public enum EngineProperty
 {
@@ -166,7 +166,7 @@ public enum EngineProperty
         return explanation;
     }
 
-    /** Returns true if this option is stable across releases. A diagnostic option may change in any release. */
+    /** Returns true if this option is stable across releases. All other options are diagnostic and may change. */
     public boolean isSupported()
     {
         return SUPPORTED.contains(this);

@@ -32,7 +32,9 @@ public final class Settings
     {
         if (isConcluded)
         {
-            throw new IllegalStateException("Cannot change " + option.key() + " after conclude() has been called.");
+            throw new IllegalStateException(
+                "Cannot change " + option.key() +
+                " after conclude() has been called. Set it before starting the engine.");
         }
         if (value < option.min() || value > option.max())
         {
@@ -72,7 +74,8 @@ public final class Settings
     }
 
     /**
-     * Validates the constraints other than ranges and makes the settings immutable. This method is idempotent.
+     * Checks the constraints that {@link #set} does not, such as sizes that must be powers of two. Then makes the
+     * settings immutable. This method is idempotent.
      *
      * @throws IllegalArgumentException if a value is invalid.
      */

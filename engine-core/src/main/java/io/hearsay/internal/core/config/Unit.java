@@ -7,7 +7,7 @@ import java.util.Locale;
  */
 public enum Unit
 {
-    /** A number without a suffix. */
+    /** A plain number without a unit suffix. */
     COUNT(new String[]{""}, new long[]{1}),
 
     /** A size in bytes. The suffixes k, m and g are powers of 1024. */
@@ -52,15 +52,18 @@ public enum Unit
                 }
                 catch (final ArithmeticException ignore)
                 {
-                    throw new NumberFormatException("Value is too large: " + text);
+                    throw new NumberFormatException(
+                        "Value is too large: " + text + ". It must fit into a 64-bit integer.");
                 }
             }
         }
 
-        throw new NumberFormatException("Invalid " + name().toLowerCase(Locale.ROOT) + " value: " + text);
+        throw new NumberFormatException(
+            "Invalid " + name().toLowerCase(Locale.ROOT) + " value: " + text +
+            ". Expected an integer with a unit where applicable, such as 3, 64k or 300ms.");
     }
 
-    /** Formats a value with the largest suffix that represents it exactly. */
+    /** Formats a value in the largest unit that divides it exactly, for example 65,536 bytes as {@code 64k}. */
     public String format(final long value)
     {
         for (int i = 0; i < suffixes.length; i++)

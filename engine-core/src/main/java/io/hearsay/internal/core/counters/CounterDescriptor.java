@@ -14,8 +14,8 @@ import static io.hearsay.internal.core.counters.CounterScope.ORIGIN;
 import static io.hearsay.internal.core.counters.CounterScope.PEER;
 
 /**
- * Declares the scope, kind, ID, label, unit and description of every counter, and which counters are supported. IDs are
- * never changed or reused, because tools from other releases read them from shared memory.
+ * Declares the scope, kind, ID, label, unit and description of every counter, and whether the counter is stable across
+ * releases. IDs are never changed or reused, because tools from other releases read them from shared memory.
  */
 public enum CounterDescriptor
 {
@@ -369,7 +369,7 @@ public enum CounterDescriptor
         this.explanation = explanation;
     }
 
-    /** Returns the counters of a scope in declaration order. */
+    /** Returns the counters for one kind of entity, such as a peer or a client, in declaration order. */
     public static List<CounterDescriptor> of(final CounterScope scope)
     {
         return Arrays.stream(values()).filter(descriptor -> descriptor.scope == scope).toList();
@@ -406,7 +406,7 @@ public enum CounterDescriptor
         return explanation;
     }
 
-    /** Returns true if this counter is stable across releases. A diagnostic counter may change in any release. */
+    /** Returns true if this counter is stable across releases. All other counters are diagnostic and may change. */
     public boolean isSupported()
     {
         return SUPPORTED.contains(this);

@@ -5,18 +5,18 @@ package io.hearsay.internal.core.counters;
  */
 public enum CounterScope
 {
-    /** The whole engine. Each value is stored in an Agrona counter. */
+    /** Counters that describe the whole engine. Each value is stored in an Agrona counter. */
     ENGINE,
 
-    /** A peer address. Each address has a row in a {@link CounterTable}. */
+    /** Counters that are kept per peer address. Each address has a row in a {@link CounterTable}. */
     PEER,
 
-    /** A publishing node. Each origin has a row in a {@link CounterTable}. */
+    /** Counters that are kept per origin (publishing node). Each origin has a row in a {@link CounterTable}. */
     ORIGIN,
 
-    /** A cluster member. Each member has a row in a {@link CounterTable}. */
+    /** Counters that are kept per cluster member. Each member has a row in a {@link CounterTable}. */
     MEMBER,
 
-    /** An attached client. Each client has a row in a {@link CounterTable}. */
+    /** Counters that are kept per attached client. Each client has a row in a {@link CounterTable}. */
     CLIENT
 }

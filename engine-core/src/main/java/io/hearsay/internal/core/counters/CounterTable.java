@@ -18,9 +18,11 @@ import java.util.List;
 import org.agrona.concurrent.AtomicBuffer;
 
 /**
- * Writes the counters of one scope to shared memory without allocating. Each row is protected by a seqlock, so other
- * processes read consistent rows. Values must be set between {@link #begin} and {@link #end}. If the table is full,
- * additional entities are not published. {@link CounterTableDescriptor} defines the layout.
+ * Writes a table of counters to shared memory without allocating. Each row describes one entity, such as a peer or a
+ * client. If the table is full, the counters of additional entities are not published.
+ * <p>
+ * Each row is protected by a seqlock, so other processes read consistent rows. Values must be set between
+ * {@link #begin} and {@link #end}. {@link CounterTableDescriptor} defines the layout.
  */
 public final class CounterTable
 {

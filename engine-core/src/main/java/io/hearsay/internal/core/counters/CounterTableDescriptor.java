@@ -52,7 +52,7 @@ public final class CounterTableDescriptor
     public static final int LABEL_LENGTH_OFFSET = KEY_OFFSET + Long.BYTES;
     public static final int LABEL_OFFSET = LABEL_LENGTH_OFFSET + Integer.BYTES;
 
-    /** Maximum label length, which fits an IPv6 address with scope and port. */
+    /** Maximum length of a row's label. It is long enough for an IPv6 address with scope and port. */
     public static final int MAX_LABEL_LENGTH = 60;
 
     /** Value of the label length field that marks a row as free. */

@@ -27,7 +27,7 @@ public final class EngineCounters implements AutoCloseable
     private final LatencyHistogram[] histograms = new LatencyHistogram[LatencyDescriptor.values().length];
     private boolean isClosed;
 
-    /** Allocates the engine-wide counters. The counter tables have no rows. */
+    /** Allocates only the engine-wide counters, without counters for individual peers, origins, members or clients. */
     public EngineCounters(final CountersManager manager)
     {
         this(manager, new UnsafeBuffer(ByteBuffer.allocateDirect(StatusDescriptor.length(0, 0))), 0, 0);
@@ -144,7 +144,8 @@ public final class EngineCounters implements AutoCloseable
     public void add(final CounterDescriptor descriptor, final long amount)
     {
         final int offset = offsets[descriptor.ordinal()];
-        values.putLongRelease(offset, values.getLong(offset) + amount); // Each counter has a single writer.
+        // No atomic add is needed, because each counter has a single writer.
+        values.putLongRelease(offset, values.getLong(offset) + amount);
     }
 
     public void set(final CounterDescriptor descriptor, final long value)

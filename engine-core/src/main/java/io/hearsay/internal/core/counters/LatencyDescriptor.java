@@ -1,8 +1,8 @@
 package io.hearsay.internal.core.counters;
 
 /**
- * Declares the latency histograms, all of which are supported metrics. Each sample compares the sender's clock with the
- * local clock, so accuracy depends on clock synchronization. Negative samples are counted separately.
+ * Declares the latency histograms, all of which are stable across releases. Each sample compares the sender's clock
+ * with the local clock, so accuracy depends on clock synchronization. Negative samples are counted separately.
  */
 public enum LatencyDescriptor
 {

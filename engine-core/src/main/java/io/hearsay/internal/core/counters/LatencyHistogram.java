@@ -29,8 +29,8 @@ public final class LatencyHistogram
     }
 
     /**
-     * Records a receive time minus a send time. A slightly negative value is recorded as 0, because the engine reads
-     * the clock once per duty cycle and a packet may have been sent after that reading.
+     * Records a latency, computed as receive time minus send time. The receive time is read at the start of the duty
+     * cycle, so it can be slightly earlier than the send time. Such slightly negative latencies are recorded as 0.
      */
     public void record(final long differenceUs)
     {

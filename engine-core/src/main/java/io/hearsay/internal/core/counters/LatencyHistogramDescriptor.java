@@ -46,7 +46,9 @@ public final class LatencyHistogramDescriptor
         return (int)Math.min(bucket, BUCKET_COUNT - 1);
     }
 
-    /** Returns the lower bound of a bucket, or the end of the last bucket if passed {@link #BUCKET_COUNT}. */
+    /**
+     * Returns the lowest latency in a histogram bucket. For {@link #BUCKET_COUNT}, returns the end of the last bucket.
+     */
     public static long lowestOf(final int bucket)
     {
         final int shift = Math.max(0, (bucket >> SUB_BUCKET_BITS) - 1);

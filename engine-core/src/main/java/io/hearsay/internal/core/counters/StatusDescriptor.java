@@ -12,7 +12,7 @@ import org.agrona.BitUtil;
  */
 public final class StatusDescriptor
 {
-    /** The scopes that have a counter table, in layout order. */
+    /** The kinds of entity that have a counter table, in the order in which the tables appear in shared memory. */
     public static final List<CounterScope> TABLES =
         List.of(CounterScope.PEER, CounterScope.ORIGIN, CounterScope.MEMBER, CounterScope.CLIENT);
 

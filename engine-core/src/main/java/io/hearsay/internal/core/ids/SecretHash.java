@@ -24,13 +24,18 @@ public final class SecretHash
     {
     }
 
-    /** Scrambles a key. The function is a bijection, so its result can replace the key in any map. */
+    /**
+     * Scrambles a map key. Distinct keys never collide, so a map can store the scrambled key instead of the original.
+     */
     public static long mix(final long key)
     {
         return fold(fold(fold((key ^ MASK) * FACTOR) * SECOND_FACTOR) * FACTOR);
     }
 
-    /** Mixes the high half of a product into the low half, which otherwise depends only on the low input bits. */
+    /**
+     * XORs the high 32 bits of a product into its low 32 bits. Multiplication only carries upward, so without this step
+     * the high input bits would not affect the low bits of the hash.
+     */
     private static long fold(final long product)
     {
         return product ^ product >>> Integer.SIZE;

@@ -1,4 +1,4 @@
 /**
- * Hash functions for identifiers: topic numbers, and map keys that come from the network.
+ * Hash functions for topic names and for untrusted map keys received from the network.
  */
 package io.hearsay.internal.core.ids;

@@ -26,10 +26,10 @@ import org.agrona.MutableDirectBuffer;
  */
 public final class DeliveryDescriptor
 {
-    /** Record type of a message batch. It can be combined with {@link #LOCAL} and {@link #HISTORY}. */
+    /** Record type of a message batch. The flags {@link #LOCAL} and {@link #HISTORY} can be added to this value. */
     public static final int BATCH_TYPE_ID = 1;
 
-    /** Record type flag: a client of the same engine published the batch. */
+    /** Record type flag: the messages were published on this node. */
     public static final int LOCAL = 2;
 
     /** Record type flag: the engine accepted the batch before the client attached. */
@@ -47,45 +47,50 @@ public final class DeliveryDescriptor
     /** Gap cause: no live peer retains the messages. */
     public static final int GAP_CAUSE_LOST = 1;
 
-    /** Gap cause: out-of-order messages filled the log, so an ordered client had to skip the missing messages. */
+    /** Gap cause: in-order delivery stopped waiting for the missing messages, because later messages filled the log. */
     public static final int GAP_CAUSE_ORDER = 2;
 
     /**
-     * Gap cause: messages were not journaled because the disk was full. Their origins are unknown, so the origin is 0
-     * and the range is 1 to the number of messages.
+     * Gap cause: messages were not journaled because the disk was full. Only their count is known, so the gap record
+     * has origin 0 and the sequence range 1 to that count.
      */
     public static final int GAP_CAUSE_JOURNAL_FULL = 3;
 
     /**
-     * Gap cause: a section of the journal was deleted before the client read it. The origin is 0 and the range consists
-     * of journal positions.
+     * Gap cause: a section of the journal was deleted before the client read it. The gap record has origin 0, and
+     * contains journal positions instead of sequence numbers.
      */
     public static final int GAP_CAUSE_JOURNAL_REMOVED = 4;
 
-    /** Gap cause: a section of the journal is corrupt. The origin is 0 and the range consists of journal positions. */
+    /**
+     * Gap cause: a section of the journal is corrupt. The gap record has origin 0, and contains journal positions
+     * instead of sequence numbers.
+     */
     public static final int GAP_CAUSE_JOURNAL_CORRUPT = 5;
 
     /**
-     * Gap cause: messages or gap reports were evicted from the log before an observer read them. The origin is 0 and
-     * the range is 1 to the number of missed messages.
+     * Gap cause: an observer (a client that never causes back pressure) read too slowly, and the log evicted its unread
+     * records. The gap record has origin 0 and the sequence range 1 to the number of missed messages.
      */
     public static final int GAP_CAUSE_SLOW_CONSUMER = 6;
 
     /**
-     * Gap cause: the client's point-to-point messages were not delivered because their destination terminated, left or
-     * did not acknowledge them. The origin is the destination and the range is 1 to the number of messages.
+     * Gap cause: point-to-point messages sent by this client were not delivered, because the destination node
+     * terminated, left or did not acknowledge them. The gap record's origin field contains the destination node ID. Its
+     * sequence range is 1 to the number of messages.
      */
     public static final int GAP_CAUSE_UNDELIVERABLE = 7;
 
     /**
-     * Gap cause: the client's {@link MessageAssembler} dropped a partially received message. The range extends from the
-     * sequence of the first fragment to the highest sequence received.
+     * Gap cause: the client's {@link MessageAssembler} dropped a partially received message. The gap covers the
+     * sequence numbers from the message's first fragment to its highest received fragment.
      */
     public static final int GAP_CAUSE_INCOMPLETE = 8;
 
     /**
-     * Record type of a membership event, in native byte order: node ID (8 bytes), time of the node's last packet in
-     * epoch milliseconds (8), event (4), and the value of its member entry, which is empty if that is unknown.
+     * Record type of a membership event. The fields, in native byte order, are the node ID (8 bytes), the time of the
+     * node's last packet in epoch milliseconds (8 bytes), and the event type (4 bytes). The node's encoded attributes
+     * and metadata follow if they are known.
      */
     public static final int MEMBER_TYPE_ID = 8;
 
@@ -106,7 +111,7 @@ public final class DeliveryDescriptor
     /** The member is unreachable. */
     public static final int MEMBER_FAILED = 4;
 
-    /** The client can discard a departed member: no message from it follows without another join event. */
+    /** The client can discard its state for a departed member. Any later message is preceded by a new join event. */
     public static final int MEMBER_EXPIRED = 5;
 
     /**

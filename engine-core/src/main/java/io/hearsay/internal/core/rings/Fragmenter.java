@@ -20,8 +20,9 @@ import static org.agrona.concurrent.ringbuffer.RingBufferDescriptor.TAIL_POSITIO
 
 /**
  * Splits a message that exceeds the maximum payload length into fragments, and writes each fragment to a publication
- * ring as one record. All records are claimed atomically and the first record is committed last, so the engine reads
- * either the whole message or, if the client dies, none of it. Thread-safe, including with other ring producers.
+ * ring as one record. Space for all records is claimed atomically, and the first record is committed last. The engine
+ * reads records in order, so it never starts to publish a partially written message, even if the client dies.
+ * Thread-safe, and safe to use alongside other producers of the same ring.
  */
 public final class Fragmenter
 {
@@ -110,8 +111,8 @@ public final class Fragmenter
         }
         while (!buffer.compareAndSetLong(capacity + TAIL_POSITION_OFFSET, tail, tail + claimed + padding));
 
-        // Write all record lengths before any payload. If this client dies, the engine scans the claimed space for the
-        // next length field and must not mistake payload bytes for it.
+        // Write all record lengths before any payload. If this client dies, the engine finds the next record by
+        // scanning for a nonzero length field, and could otherwise mistake payload bytes for a length.
         if (padding > 0)
         {
             claim(buffer, capacity - padding, padding, RingBuffer.PADDING_MSG_TYPE_ID);
@@ -130,7 +131,8 @@ public final class Fragmenter
             final int headerLength = i == 0 ? header.capacity() : 0;
             buffer.putInt(body + PublicationDescriptor.TOPIC_OFFSET, topic);
             buffer.putInt(body + PublicationDescriptor.FLAGS_OFFSET, flags | PublicationDescriptor.FRAGMENT);
-            // A broadcast has no destination field, so its fragment header overwrites this value.
+            // A broadcast record has no destination field. Writing the destination is still harmless, because the
+            // fragment header then overwrites the same bytes.
             buffer.putLong(body + PublicationDescriptor.PAYLOAD_OFFSET, destination);
             FragmentFlyweight.putHeader(buffer, record + fragmentOffset, 0, written, length);
             buffer.putBytes(record + bytesOffset, header, 0, headerLength);
@@ -146,7 +148,8 @@ public final class Fragmenter
             final int recordLength = bytesOffset + bytesLength(i, length);
             if (buffer.getIntVolatile(lengthOffset(record)) != -recordLength)
             {
-                break; // The engine timed this client out and skipped the claimed records.
+                // The engine considers this client dead and has already skipped these records. Do not commit them.
+                break;
             }
             buffer.putIntRelease(lengthOffset(record), recordLength);
         }

@@ -17,25 +17,26 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * Reassembles fragmented messages. Each fragment arrives once, in any order and interleaved with other messages.
  * <p>
- * Fragments are stored in pooled pages, and a complete message is copied to one reused output buffer. An origin that
- * reaches its quota, or finds the pool exhausted, loses its own oldest message. Messages of other origins are only
- * reclaimed after {@link #IDLE_TIMEOUT_NS}. Every dropped message is reported. Not thread-safe.
+ * Fragments are stored in fixed-size pages from a pool, and a complete message is copied to a reused output buffer. If
+ * a new fragment exceeds its publisher's memory quota or the pool is exhausted, that publisher's oldest incomplete
+ * message is dropped. Messages from other publishers are only dropped after being idle for {@link #IDLE_TIMEOUT_NS}.
+ * Every dropped message is reported. Not thread-safe.
  */
 public final class MessageAssembler
 {
-    /** Pool capacity in bytes if the heap is large enough. */
+    /** Maximum memory for buffering fragments, in bytes. Less is used if the heap is small. */
     public static final int MAX_CAPACITY = 128 * 1024 * 1024;
 
     /**
-     * Idle time after which a partial message may be evicted. It is several times the default gap timeout, after which
-     * a missing fragment is no longer requested.
+     * Idle time after which a partially received message may be evicted. The engine stops requesting a missing fragment
+     * after {@code gapTimeout}, and this value is several times the default of that option.
      */
     static final long IDLE_TIMEOUT_NS = 60_000_000_000L;
 
     /** Limits the partial messages per origin, because each fragment is matched to its message by linear search. */
     static final int MAX_MESSAGES_PER_ORIGIN = 1_024;
 
-    /** A per-origin quota of this many bytes fits a message of the maximum length, including page overhead. */
+    /** Memory in bytes that one publisher needs for a message of the maximum length, including storage overhead. */
     private static final int MIN_QUOTA = FragmentFlyweight.MAX_MESSAGE_LENGTH / 16 * 17;
     private static final long SWEEP_INTERVAL_NS = 1_000_000_000L;
     private static final long NO_MARK = -1;
@@ -73,12 +74,12 @@ public final class MessageAssembler
     }
 
     /**
-     * Creates an assembler with an empty page pool.
+     * Creates an assembler that buffers fragments in a pool of fixed-size pages, which are allocated on demand.
      *
-     * @param capacity the pool capacity in bytes. One origin may use half of the pool, or up to seven eighths if
+     * @param capacity the pool capacity in bytes. One publisher may use half of the pool, or up to seven eighths if
      *     necessary to fit a message of the maximum length.
-     * @param heapBudget decides whether a number of bytes may be allocated for a page or the output buffer.
-     * @param clock the clock for idle timeouts, which is read about once per page.
+     * @param heapBudget returns true if the given number of bytes may be allocated on the heap.
+     * @param clock the clock for timing out incomplete messages. It is read about once per filled page.
      */
     public MessageAssembler(
         final int capacity, final IntPredicate heapBudget, final NanoClock clock, final GapConsumer gaps)
@@ -91,8 +92,9 @@ public final class MessageAssembler
     }
 
     /**
-     * Adds a fragment and returns true if it completes a message. In that case {@link #message()} is valid until the
-     * next call, and the caller must either call {@link #release()} or retry by adding the same fragment again.
+     * Adds a fragment and returns true if it completes a message. The message is then available from {@link #message()}
+     * until the next call. After consuming the message, call {@link #release()}. To postpone the message instead, add
+     * the same fragment again later.
      */
     public boolean add(
         final long origin, final long sequence, final DirectBuffer buffer, final int fragment, final int length)
@@ -141,7 +143,10 @@ public final class MessageAssembler
         return message.receivedLength >= message.length && finish(message);
     }
 
-    /** Sets the source position of subsequent fragments, for {@link #firstMark}. Positions must not decrease. */
+    /**
+     * Sets the caller's current position in its input, such as a journal. Each new message is tagged with this position
+     * for {@link #firstMark}. Positions must not decrease.
+     */
     public void mark(final long position)
     {
         startMark = startMark == NO_MARK ? position : startMark;
@@ -149,8 +154,9 @@ public final class MessageAssembler
     }
 
     /**
-     * Returns the lowest source position at or above <code>limit</code> at which an incomplete message began, or
-     * <code>otherwise</code> if there is none. Ignores messages that appear to have begun before the first mark.
+     * Returns the input position (see {@link #mark}) at which the oldest incomplete message began, or
+     * <code>otherwise</code> if there is no such message. Ignores messages that began below <code>limit</code>, and
+     * messages that appear to have begun before the caller started reading.
      */
     public long firstMark(final long limit, final long otherwise)
     {
@@ -167,7 +173,7 @@ public final class MessageAssembler
         return lowest == Long.MAX_VALUE ? otherwise : lowest;
     }
 
-    /** Returns a buffer that contains exactly the complete message. */
+    /** Returns the reassembled message. The capacity of the buffer equals the message length. */
     public UnsafeBuffer message()
     {
         return view;
@@ -219,8 +225,9 @@ public final class MessageAssembler
     }
 
     /**
-     * Reserves heap for the output buffer. Discards free pages if the heap budget is exhausted, so that a large page
-     * pool cannot block delivery permanently.
+     * Reserves heap memory for the buffer that receives a reassembled message. If the heap budget is exhausted, frees
+     * unused pages of the fragment pool. Without this step, the pool could keep the whole budget and block delivery
+     * permanently.
      */
     private boolean reserveOutput(final int length)
     {
@@ -242,7 +249,7 @@ public final class MessageAssembler
         return true;
     }
 
-    /** Finds or creates a partial message. Returns null if there is already one partial message per pool page. */
+    /** Finds or creates the reassembly state of a message. Returns null if too many messages are incomplete. */
     private PartialMessage findOrOpen(final long origin, final long first, final int length)
     {
         final OriginUsage usage = usage(origin);
@@ -360,7 +367,10 @@ public final class MessageAssembler
         report(message);
     }
 
-    /** Reports a dropped message once. Call this after all state changes, because the consumer can throw. */
+    /**
+     * Reports a dropped message to the {@link GapConsumer}, at most once. The callback can throw, so finish updating
+     * the assembler's state before calling this method.
+     */
     private void report(final PartialMessage message)
     {
         if (!message.isDropped)
@@ -405,7 +415,7 @@ public final class MessageAssembler
         return usageByOrigin.get(SecretHash.mix(origin));
     }
 
-    /** The partial messages of one origin, and the number of pages that they occupy. */
+    /** The incomplete messages from one publisher, and the number of buffer pages that they occupy. */
     private static final class OriginUsage
     {
         private PartialMessage newest;

@@ -7,8 +7,9 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The received fragments of one message, stored in arrival order as <code>offset (4), length (4), bytes</code> in a
- * list of pages. Memory therefore depends on the bytes received, not on the offsets and lengths that a sender declares.
+ * The received fragments of one message. Each fragment is appended to a list of fixed-size pages as <code>offset (4),
+ * length (4), bytes</code>. Memory is only allocated for bytes that arrive, so a sender cannot exhaust it by declaring
+ * a large message length.
  */
 final class PartialMessage
 {
@@ -27,7 +28,7 @@ final class PartialMessage
     int receivedLength;
     boolean hasFirst;
 
-    /** A dropped message has no pages. It is still tracked so that its remaining fragments are discarded silently. */
+    /** True if reassembly was abandoned. The message stays tracked so that later fragments are discarded silently. */
     boolean isDropped;
 
     /** Index in the assembler's list of partial messages. */
@@ -59,7 +60,7 @@ final class PartialMessage
         lastPage = page;
     }
 
-    /** Removes and returns a page, or returns null if there is none. */
+    /** Removes and returns one of this message's buffer pages, or returns null if none is left. */
     Page pollPage()
     {
         final Page page = firstPage;
@@ -78,9 +79,9 @@ final class PartialMessage
     }
 
     /**
-     * Copies the fragments to their offsets. Returns whether they wrote every byte of the message exactly once.
+     * Reassembles the message in the target array. Returns true if the fragments cover every byte exactly once.
      *
-     * @param covered scratch space that tracks the fragments that arrived out of order.
+     * @param covered scratch space that tracks the bytes that arrived out of order.
      */
     boolean copyTo(final byte[] target, final BitSet covered)
     {
@@ -106,7 +107,7 @@ final class PartialMessage
             }
         }
 
-        // If the lengths add up and no byte is missing, no fragments overlap.
+        // If the fragment lengths sum to the message length and no byte is missing, the fragments cannot overlap.
         return receivedLength == length && covered.nextClearBit(prefixLength) == length;
     }
 

@@ -37,8 +37,8 @@ public final class PublicationDescriptor
     public static final int TO_LENGTH = Long.BYTES;
 
     /**
-     * Flag: the payload is a {@link io.hearsay.internal.core.wire.FragmentFlyweight}. The engine fills in its distance
-     * field.
+     * Flag: the payload is a message fragment ({@link io.hearsay.internal.core.wire.FragmentFlyweight}). The engine
+     * completes the fragment header when it assigns the sequence number.
      */
     public static final int FRAGMENT = 4;
 

@@ -23,7 +23,7 @@ public final class RingReader
     /** Returned if the ring is corrupt. The ring remains unreadable until {@link #reset()} is called. */
     public static final int CORRUPT = -1;
 
-    /** Maximum number of claimed but unwritten bytes that one call skips. */
+    /** Maximum number of bytes that {@link #skipClaim} scans per call when searching for the next record. */
     private static final int MAX_HOLE_LENGTH = 64 * 1024;
 
     private static final byte[] ZEROS = new byte[4 * 1024];
@@ -115,7 +115,9 @@ public final class RingReader
         return head;
     }
 
-    /** Returns the number of bytes that are claimed but not yet read, limited to the ring's capacity. */
+    /**
+     * Returns the number of unread bytes, including uncommitted records. The value is capped at the ring's capacity.
+     */
     public int unread()
     {
         final long length = buffer.getLongVolatile(capacity + TAIL_POSITION_OFFSET) - head;
@@ -128,7 +130,7 @@ public final class RingReader
         return buffer.getLongVolatile(capacity + TAIL_POSITION_OFFSET) == head;
     }
 
-    /** Returns true if the next record is claimed but not committed, which blocks all later records. */
+    /** Returns true if a producer has claimed the next record but not committed it. Later records must then wait. */
     public boolean isClaimOpen()
     {
         return unread() > 0 && buffer.getIntVolatile(lengthOffset((int)head & capacity - 1)) <= 0;
@@ -168,7 +170,7 @@ public final class RingReader
         return skipped;
     }
 
-    /** Empties the ring. A producer that is writing a record at this moment may corrupt it again. */
+    /** Empties the ring to recover from corruption. A concurrent producer may corrupt the ring again. */
     public void reset()
     {
         head = 0;
@@ -180,8 +182,8 @@ public final class RingReader
     }
 
     /**
-     * Returns the distance to the next record. Claimed memory is zero until a record length is written, so the next
-     * nonzero length field starts a record.
+     * Returns the length of a region that a producer claimed but never wrote. Such a region contains only zeros, so it
+     * ends at the next nonzero record length field.
      */
     private int holeLength(final int index, final int limit)
     {
@@ -195,7 +197,10 @@ public final class RingReader
         return at - index;
     }
 
-    /** Returns false if another process overwrote the head position, from which producers compute the free space. */
+    /**
+     * Returns false if another process overwrote the read position in shared memory. Producers rely on that position to
+     * compute the free space.
+     */
     private boolean isHeadIntact()
     {
         return buffer.getLongVolatile(capacity + HEAD_POSITION_OFFSET) == head;

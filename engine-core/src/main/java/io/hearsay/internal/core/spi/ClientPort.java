@@ -63,7 +63,8 @@ public interface ClientPort
     }
 
     /**
-     * Returns true if the client never causes back pressure. If it is too slow, it misses messages and receives a gap.
+     * Returns true if the client is an observer, which never causes back pressure. A slow observer misses messages
+     * instead, and is notified of the loss.
      */
     default boolean isObserver()
     {
@@ -79,13 +80,16 @@ public interface ClientPort
         return false;
     }
 
-    /** Returns true if the client replaces an earlier connection, and must reconcile its members. */
+    /** Returns true if the client is reconnecting, and must bring its existing cluster member list up to date. */
     default boolean isReattaching()
     {
         return false;
     }
 
-    /** Returns true if a replaying client keeps tailing the journal, so the engine delivers gaps but no messages. */
+    /**
+     * Returns true if the client keeps reading messages from the journal instead of switching to live delivery. The
+     * engine then sends it no messages, but still reports message loss.
+     */
     default boolean follows()
     {
         return false;
@@ -106,8 +110,9 @@ public interface ClientPort
     }
 
     /**
-     * Returns the topics to deliver, or null for all topics. Gaps are not filtered, because the topic of a lost message
-     * is unknown. An empty array denotes a publish-only client, which receives neither messages nor gaps.
+     * Returns the topics to deliver, or null for all topics. Message loss is reported regardless of topic, because the
+     * topic of a lost message is unknown. An empty array denotes a publish-only client, which receives neither messages
+     * nor loss reports.
      */
     default int[] topics()
     {
@@ -126,9 +131,10 @@ public interface ClientPort
     }
 
     /**
-     * Notifies the client that the engine is about to close it and count its unread messages as dropped. The
-     * notification must be visible to the client before this method returns, or later offers could be lost without
-     * being counted. {@link #onClosed} follows.
+     * Notifies the client that it must stop publishing, because its session is about to close. The engine next counts
+     * the unpublished messages as dropped, and then calls {@link #onClosed}. The notification must be visible to the
+     * client before this method returns. Otherwise the client could write more messages, whose loss would not be
+     * counted.
      */
     default void onClosing(final int reason)
     {

@@ -15,9 +15,9 @@ public interface MessageJournal
     long FULL = -1;
 
     /**
-     * Reports the sequence ranges that were accepted before the restart, including messages that have since been
-     * deleted. Called once, before any other method. Ranges are grouped by origin, starting with the least recently
-     * active origin. Within an origin they are ascending, and neither overlapping nor adjacent.
+     * Reports the sequence number ranges of all messages journaled before this node restarted, including messages that
+     * have since been deleted. Called once, before any other method. Ranges are grouped by publisher, starting with the
+     * least recently active publisher. Each publisher's ranges are ascending, and neither overlapping nor adjacent.
      */
     void restore(RangeHandler handler);
 
@@ -49,29 +49,31 @@ public interface MessageJournal
     long position();
 
     /**
-     * Returns the lowest sequence from which all journaled messages of an origin are still stored, or
-     * {@link Long#MAX_VALUE} if none are stored. The value increases as old messages are deleted.
+     * Returns the lowest sequence number of a publisher such that no message at or above it has been deleted from the
+     * journal. Returns {@link Long#MAX_VALUE} if the journal has no messages from that publisher.
      */
     long storedFrom(long origin);
 
     /**
-     * Requests an asynchronous read of an inclusive sequence range. {@link #poll} returns results in request order and
-     * omits messages that have been deleted. The caller must abandon a read that times out or is overtaken by a later
-     * read.
+     * Starts an asynchronous read of one publisher's messages in an inclusive sequence number range. {@link #poll}
+     * returns the messages that are still stored, and completes reads in request order. The caller must treat a read as
+     * failed if it times out or if data for a later read arrives first.
      *
      * @param token the request ID, which must be higher than all previous tokens.
      * @return false if too many reads are pending, in which case the caller should retry later.
      */
     boolean requestRead(long token, long origin, long first, long last);
 
-    /** Passes up to {@code limit} batches and read completions to the handler, and returns their number. */
+    /**
+     * Passes up to {@code limit} read events (a message batch or the end of a read) to the handler. Returns the count.
+     */
     int poll(ReadHandler handler, int limit);
 
     /** Receives the sequence ranges that are restored from the journal at startup. */
     @FunctionalInterface
     interface RangeHandler
     {
-        /** Reports an inclusive range of sequences that were accepted before the restart. */
+        /** Reports an inclusive sequence number range of messages that were journaled before this node restarted. */
         void onRange(long origin, long first, long last);
     }
 

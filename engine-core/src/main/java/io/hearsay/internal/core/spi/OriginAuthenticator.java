@@ -4,12 +4,13 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Authenticates the origin of a message batch, even if the batch was relayed, and the sender of a datagram. Only the
- * agent thread calls these methods. They do not allocate or throw on network input.
+ * Authenticates the sender of a datagram and the original publisher (origin) of a message batch, which may have been
+ * relayed. Only the agent thread calls these methods. They do not allocate or throw on network input.
  * <p>
- * An authenticator follows its {@linkplain io.hearsay.internal.core.wire.BatchFlyweight batch}, which is at most 1,152
- * bytes long. It covers the origin ID, whose lowest byte is the publisher's member number, and the whole batch except
- * for the hop count, which relays change.
+ * An authenticator is a list of MACs, one per member, appended to a
+ * {@linkplain io.hearsay.internal.core.wire.BatchFlyweight batch} of at most 1,152 bytes. The MACs cover the
+ * publisher's node ID and the whole batch except for the hop count, which relays change. The lowest byte of the node ID
+ * identifies the publisher in the list of trusted members.
  */
 public interface OriginAuthenticator
 {
@@ -22,18 +23,20 @@ public interface OriginAuthenticator
     /** Result of {@link #verify}: the batch is forged or its origin is unknown. */
     int INVALID = -1;
 
-    /** Result of {@link #verify}: the batch was published before this node became a member, so it has no MAC for it. */
+    /** Result of {@link #verify}: the batch has no MAC for this node, which was not a member at publication time. */
     int TOO_OLD = -2;
 
     /** Length of the output of {@link #hash}. */
     int HASH_LENGTH = 32;
 
-    /** Returns the length of the authenticators that this node writes. The length only changes between duty cycles. */
+    /**
+     * Returns the total length of the MACs that this node appends to each batch. It is constant within a duty cycle.
+     */
     int length();
 
     /**
-     * Appends an authenticator of {@link #length()} bytes to a locally published batch. It includes a MAC for the local
-     * member, which may receive the batch from a peer after a restart.
+     * Appends one MAC per member, {@link #length()} bytes in total, to a locally published batch. This node includes a
+     * MAC for itself, because after a restart it may receive the batch from a peer and must verify it.
      */
     void authenticate(long origin, MutableDirectBuffer buffer, int offset, int length);
 
@@ -41,8 +44,8 @@ public interface OriginAuthenticator
     int verify(long origin, DirectBuffer buffer, int offset, int length, int authenticatorLength);
 
     /**
-     * Hashes a plaintext datagram, excluding the fields written by sealing and the payloads that batch authenticators
-     * already cover.
+     * Hashes a plaintext datagram as input for {@link #mac}. The hash omits the header fields that encryption fills in
+     * later. It also omits message payloads that their publisher's MACs already protect.
      *
      * @param length the datagram length without padding.
      */

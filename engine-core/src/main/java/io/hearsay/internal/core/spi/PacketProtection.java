@@ -24,7 +24,7 @@ public interface PacketProtection extends AutoCloseable
     /** A packet with the same sender and packet number has already been accepted. */
     int REPLAYED = -4;
 
-    /** The packet number is below the sender's replay window, or belongs to an expired key epoch. */
+    /** The packet is too old: its number is below the sender's replay window, or its encryption key has expired. */
     int TOO_OLD = -5;
 
     /** The packet's authentication tag is invalid. */
@@ -33,7 +33,7 @@ public interface PacketProtection extends AutoCloseable
     /** The sender is unknown, and the sender table is full. */
     int SENDERS_FULL = -7;
 
-    /** The sender is unknown, and the key derivation budget for this duty cycle is exhausted. */
+    /** The packet is from a new sender whose key must be derived, but the rate limit on key derivations is reached. */
     int DERIVATIONS_EXHAUSTED = -8;
 
     /** The body length is not valid for the packet's algorithm. */
@@ -45,13 +45,16 @@ public interface PacketProtection extends AutoCloseable
     /** Returns the maximum number of bytes that sealing adds for the tag and padding, which is at most 32. */
     int overheadLength();
 
-    /** Authenticates a packet's sender. The tag is not sufficient, because all members know the sender's key. */
+    /**
+     * Verifies which member sent a packet. The cipher's authentication tag does not prove this, because every member
+     * knows the sender's encryption key and could forge the tag.
+     */
     @FunctionalInterface
     interface SenderCheck
     {
         /**
-         * Returns true if the stated sender sent the packet. The packet is decrypted, but its flags and body have not
-         * been validated.
+         * Returns true if the packet really comes from the sender in its header. The packet has been decrypted, but its
+         * flags and body have not been validated.
          */
         boolean isFromSender(DirectBuffer packet, int offset, int bodyLength);
     }
@@ -59,7 +62,7 @@ public interface PacketProtection extends AutoCloseable
     /** Sets the sender check that {@link #open} applies before accepting any packet other than a KeyExchange. */
     void senderCheck(SenderCheck check);
 
-    /** Updates the current time and resets the work budgets at the start of a duty cycle. */
+    /** Updates the current time at the start of a duty cycle, and resets the per-cycle limits on key derivations. */
     void onCycle(long nowNs, long nowUs);
 
     /**
@@ -71,16 +74,16 @@ public interface PacketProtection extends AutoCloseable
     /**
      * Authenticates and decrypts a packet in place. A rejected packet changes no state, and its body is left undefined.
      *
-     * @param length the packet length up to the end of the tag.
-     * @param discovered true if discovery returned the source address. Such addresses have priority in the limited work
-     *     budget for unknown senders.
+     * @param length the packet length up to the end of the authentication tag.
+     * @param discovered true if peer discovery lists the source address. Deriving keys for new senders is rate limited,
+     *     and listed addresses have priority.
      * @return the length of the plaintext body, or one of the negative result codes of this interface.
      */
     int open(MutableDirectBuffer packet, int offset, int length, boolean discovered);
 
     /**
-     * Returns the reason why {@link #open} rejected a packet and the remedy, or null if the result does not suggest a
-     * configuration error. The caller logs the text after the sender's address.
+     * Returns log text that explains an error code from {@link #open} and suggests a remedy. Returns null if the code
+     * does not indicate a configuration error. The caller logs the text after the sender's address.
      */
     String explain(int code, DirectBuffer packet, int offset);
 

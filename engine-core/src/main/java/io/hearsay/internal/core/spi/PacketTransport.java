@@ -32,8 +32,9 @@ public interface PacketTransport extends AutoCloseable
     int maxDatagramLength();
 
     /**
-     * Parses an IP literal with a port ({@code ip:port} or {@code [ipv6]:port}) and returns its retained handle. Equal
-     * addresses have the same handle. Returns {@link #NULL_ADDRESS} if the transport cannot use the address.
+     * Parses an IP literal with a port ({@code ip:port} or {@code [ipv6]:port}). Returns an integer handle that stays
+     * valid until {@link #release(int)}, or {@link #NULL_ADDRESS} if the transport cannot use the address. Equal
+     * addresses have the same handle.
      */
     int resolve(String rawAddress);
 
@@ -53,8 +54,8 @@ public interface PacketTransport extends AutoCloseable
     String describe(int address);
 
     /**
-     * Receives datagrams and returns their number. The result can exceed {@code limit}, because all datagrams from the
-     * last system call are handled.
+     * Passes received datagrams to the handler and returns their count. The count can exceed {@code limit}, because one
+     * system call can return several datagrams and all of them are handled.
      */
     int poll(PacketHandler handler, int limit);
 

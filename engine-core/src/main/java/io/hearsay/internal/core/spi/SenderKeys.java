@@ -9,7 +9,7 @@ import org.agrona.DirectBuffer;
  */
 public interface SenderKeys extends AutoCloseable
 {
-    /** Mask of the node ID bits that contain the node's member number in the trust list. */
+    /** Mask of the node ID bits that contain the member number, which identifies the node among the trusted members. */
     long MEMBER_MASK = 0xFF;
 
     /** The key ID that denotes a missing key. */
@@ -21,7 +21,7 @@ public interface SenderKeys extends AutoCloseable
     /** Result of {@link #pollList}: a received trust list was outdated or not signed by the operator. */
     int LIST_REJECTED = 2;
 
-    /** Receives the results of {@link #initiate} and {@link #respond}. */
+    /** Callback for the asynchronous handshake steps started by {@link #initiate} and {@link #respond}. */
     @FunctionalInterface
     interface StepHandler
     {
@@ -35,19 +35,21 @@ public interface SenderKeys extends AutoCloseable
         void onStep(int kind, long peerId, int address, byte[] message);
     }
 
-    /** Returns the trust list member number that a node ID contains. */
+    /** Extracts the member number from a node ID. This number identifies the node in the list of trusted members. */
     static int memberOf(final long nodeId)
     {
         return (int)(nodeId & MEMBER_MASK);
     }
 
-    /** Creates a node ID by replacing the lowest byte of a random value with the local member number. */
+    /**
+     * Creates a node ID from a random value. The lowest byte is set to this node's number in the trusted member list.
+     */
     long nodeId(long random);
 
-    /** Returns true if the trust list admits the member that the node ID belongs to. */
+    /** Returns true if the node ID belongs to a member that the operator's trust list admits to the cluster. */
     boolean isAdmitted(long nodeId);
 
-    /** Returns the ID of this node's newest sender key, which every peer needs. */
+    /** Returns the ID of this node's newest encryption key. Peers need that key to decrypt this node's packets. */
     int localKeyId();
 
     /** Returns the ID of the newest sender key received from a node, or {@link #NO_KEY}. */
@@ -56,24 +58,25 @@ public interface SenderKeys extends AutoCloseable
     /** Generates a new sender key, sets the local node ID, and aborts all handshakes in progress. */
     void generateKey(long nodeId);
 
-    /** Starts sealing with the newest sender key, and erases the previous key. */
+    /** Starts encrypting outgoing packets with this node's newest key, and erases the previous key. */
     void activateKey();
 
     /**
      * Initiates a handshake to exchange sender keys with a peer, or retransmits the first handshake message.
      *
-     * @param address the peer's address, which is passed back with the result.
-     * @return true if a result will follow, or false if another step is in progress.
+     * @param address the peer's address, which is passed back to the {@link StepHandler}.
+     * @return true if {@link #poll} will report the outcome, or false if another handshake step is in progress.
      */
     boolean initiate(long peerId, int address);
 
     /**
-     * Starts processing a received handshake message.
+     * Starts processing a received handshake message in the background.
      *
-     * @param kind the kind of the message: ASK, GIVE or RETURN.
-     * @param address the source address, which is passed back with the result.
-     * @param clusterKeyId the ID of the cluster key that sealed the message.
-     * @return true if a result will follow, or false if another step is in progress or the message is unexpected.
+     * @param kind the message type: ASK (first), GIVE (second) or RETURN (third).
+     * @param address the source address, which is passed back to the {@link StepHandler}.
+     * @param clusterKeyId the ID of the cluster key that encrypted the message.
+     * @return true if {@link #poll} will report the outcome, or false if another handshake step is in progress or the
+     *     message is unexpected.
      */
     boolean respond(int kind, long peerId, int address, int clusterKeyId, DirectBuffer message, int offset);
 
@@ -83,10 +86,14 @@ public interface SenderKeys extends AutoCloseable
     /** Returns the current trust list, including the operator's signature. */
     byte[] list();
 
-    /** Submits a received trust list for verification. {@link #pollList} returns the result. */
+    /**
+     * Submits a received list of trusted members for verification. {@link #pollList} reports whether it was adopted.
+     */
     void onList(byte[] list);
 
-    /** Returns {@link #LIST_ADOPTED}, {@link #LIST_REJECTED}, or 0 if no result is available. */
+    /**
+     * Returns the outcome of a trust list update: {@link #LIST_ADOPTED}, {@link #LIST_REJECTED}, or 0 if none is ready.
+     */
     int pollList();
 
     /** Releases the keys. The owning {@link PacketProtection} calls this method, which is idempotent. */

@@ -5,8 +5,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 import static io.hearsay.internal.core.wire.RangeFlyweight.BUCKET_COUNT;
 
 /**
- * Maintains the anti-entropy digest of each hash bucket. A bucket's digest is the XOR of its entries' digests, so it
- * can be updated incrementally and does not depend on the order in which the entries arrived.
+ * Maintains the digests that nodes compare to find differences between their tables (anti-entropy). Entries are divided
+ * into buckets by key hash. A bucket's digest is the XOR of its entries' digests, so it can be updated incrementally
+ * and does not depend on the order in which the entries arrived.
  */
 final class BucketDigests
 {
@@ -23,7 +24,7 @@ final class BucketDigests
         return (int)(hash >>> Long.SIZE - Integer.numberOfTrailingZeros(BUCKET_COUNT));
     }
 
-    /** Returns the combined digest of an inclusive range of buckets. */
+    /** Returns the digest of all table entries in an inclusive range of key hash buckets. */
     long of(final int firstBucket, final int lastBucket)
     {
         long digest = 0;
@@ -35,7 +36,9 @@ final class BucketDigests
         return digest;
     }
 
-    /** Adds a record to the digest of its bucket, and stores the bucket number in the record header. */
+    /**
+     * Adds a table record to the digest of its key's hash bucket, and stores the bucket number in the record header.
+     */
     void add(final int record)
     {
         final int entry = TableDescriptor.entry(record);

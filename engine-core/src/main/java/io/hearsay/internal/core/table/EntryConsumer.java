@@ -3,7 +3,7 @@ package io.hearsay.internal.core.table;
 import org.agrona.DirectBuffer;
 
 /**
- * Receives entries when a table is scanned or changes.
+ * Callback that receives table entries, either during a scan or when an entry changes.
  */
 @FunctionalInterface
 public interface EntryConsumer

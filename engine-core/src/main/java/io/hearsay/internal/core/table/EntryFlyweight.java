@@ -148,7 +148,8 @@ public final class EntryFlyweight
     }
 
     /**
-     * Returns a hash of the table name and key that is identical on all nodes. Its top bits select the digest bucket.
+     * Returns a hash of the table name and key. Every node computes the same value. The top bits select the bucket in
+     * which the entry is compared during anti-entropy.
      */
     public static long hash(final DirectBuffer buffer, final int offset)
     {
@@ -163,8 +164,9 @@ public final class EntryFlyweight
     }
 
     /**
-     * Returns the anti-entropy digest of an entry. The digest of a tombstone is 0, because nodes expire tombstones at
-     * different times.
+     * Returns the digest of an entry, which nodes compare to detect differences between their tables. A tombstone has
+     * the digest 0, like an absent entry. Nodes expire tombstones at different times, and that must not count as a
+     * difference.
      */
     static long digest(final DirectBuffer buffer, final int offset, final long hash)
     {
@@ -172,7 +174,7 @@ public final class EntryFlyweight
             0 : mix(mix(hash + version(buffer, offset)) + writer(buffer, offset));
     }
 
-    /** Returns a keyed hash of the table name and key, which cannot be predicted without the secret. */
+    /** Hashes the table name and key with a secret seed, so that an attacker cannot predict the hash. */
     static long secretHash(final DirectBuffer buffer, final int offset, final long secret)
     {
         final int end = offset + keyEnd(buffer, offset);

@@ -32,7 +32,7 @@ public final class EntryReceiver
             (origin, first, last) -> counters.increment(CounterDescriptor.TABLE_ENTRIES_REJECTED));
     }
 
-    /** Returns the number of messages received in response to this node's requests. */
+    /** Returns the number of messages received in response to this node's requests for table entries. */
     public long responseCount()
     {
         return responseCount;
@@ -96,7 +96,8 @@ public final class EntryReceiver
         counters.increment(CounterDescriptor.TABLE_ENTRIES_REJECTED);
         if (Math.abs(nowUs - reportedUs) >= REPORT_INTERVAL_US)
         {
-            // The text is constant, so that a peer cannot fill the log of distinct errors.
+            // Keep the error text constant. Each distinct text uses space in the error log, so a peer could fill the
+            // log if the text included received values.
             reportedUs = nowUs;
             errorHandler.onError(new IllegalStateException(
                 "Rejected a table entry dated more than one hour in the future. Check the clocks of all nodes."));

@@ -53,10 +53,10 @@ public record MemberEntry(Map<String, String> attributes, byte[] metadata)
     /** Member state: this node's failure detector considers the member unreachable. */
     public static final int STATE_FAILED = 4;
 
-    /** Placeholder for a node whose entry has not been received. */
+    /** Placeholder for a node whose attributes and metadata have not been received. */
     public static final MemberEntry UNKNOWN = new MemberEntry(Map.of(), new byte[0]);
 
-    /** Maximum length of an encoded value. Any further bytes are ignored. */
+    /** Maximum length in bytes of the encoded attributes and metadata. Decoding ignores any further bytes. */
     public static final int MAX_LENGTH = 4 * 1_024;
 
     /** The system table, which contains the member entries, has an empty name. */
@@ -148,7 +148,7 @@ public record MemberEntry(Map<String, String> attributes, byte[] metadata)
         return keyLength + value.length;
     }
 
-    /** Returns the encoded value, as {@link #read} expects it. */
+    /** Encodes the attributes and metadata in the format that {@link #read} decodes. */
     public byte[] value()
     {
         final StringBuilder text = new StringBuilder();
@@ -159,7 +159,10 @@ public record MemberEntry(Map<String, String> attributes, byte[] metadata)
         return value;
     }
 
-    /** Returns true if the name, address or metadata has changed. Applications are only notified of these changes. */
+    /**
+     * Returns true if the member's name, address or metadata differs from an earlier entry. Changes to other attributes
+     * are not reported to applications.
+     */
     public boolean isUpdateOf(final MemberEntry earlier)
     {
         return !Arrays.equals(metadata, earlier.metadata) || !get(NAME).equals(earlier.get(NAME)) ||

@@ -5,9 +5,11 @@ enum MergeResult
 {
     STORED,
 
-    /** The table has the same or a newer entry, or the entry is an expired tombstone. */
+    /**
+     * The entry was ignored, because the table has the same or a newer version or the entry is an expired tombstone.
+     */
     SUPERSEDED,
 
-    /** The entry is malformed or does not fit. */
+    /** The entry is malformed or does not fit into the table. */
     REJECTED
 }

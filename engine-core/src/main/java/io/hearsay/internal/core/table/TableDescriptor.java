@@ -36,7 +36,7 @@ final class TableDescriptor
     /** Metadata field: the sequence lock, which is odd while the writer modifies the table. */
     static final int SEQUENCE_LOCK_OFFSET = 0;
 
-    /** Metadata field: the number of the latest change. */
+    /** Metadata field: the change counter, which is incremented each time an entry is stored. */
     static final int LATEST_OFFSET = SEQUENCE_LOCK_OFFSET + Long.BYTES;
 
     /** Metadata field: the total length of all records that have not been replaced. */
@@ -65,7 +65,7 @@ final class TableDescriptor
         return metadataOffset(capacity) + METADATA_LENGTH;
     }
 
-    /** Returns the offset of the index slot for an entry's table name and key. */
+    /** Returns the offset of the hash index slot to which an entry's table name and key map. */
     static int slot(final DirectBuffer memory, final int capacity, final DirectBuffer buffer, final int entry)
     {
         final long secret = memory.getLong(metadataOffset(capacity) + SECRET_OFFSET);

@@ -6,7 +6,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * A chained hash index from keys to records in table memory. A <em>link</em> is the offset of the field that points to
- * a record. That field is either an index slot or the next field of the previous record in the chain.
+ * a record. That field is either an index slot or the {@code next} field of the previous record in the chain.
  * <p>
  * The hash function is seeded with a secret, so that an attacker cannot slow down lookups by choosing colliding keys.
  */
@@ -28,7 +28,10 @@ final class TableIndex
             TableDescriptor.metadataOffset(capacity) + TableDescriptor.SECRET_OFFSET, SecretHash.mix(capacity));
     }
 
-    /** Returns the link to the record that has the same table name and key as the entry, or {@link #NONE}. */
+    /**
+     * Looks up the record with the same table name and key as the given entry. Returns the offset of the hash chain
+     * pointer to that record, or {@link #NONE}.
+     */
     int find(final DirectBuffer buffer, final int entry)
     {
         int link = TableDescriptor.slot(memory, capacity, buffer, entry);
@@ -42,7 +45,7 @@ final class TableIndex
         return record == NONE ? NONE : link;
     }
 
-    /** Returns the offset of the record that a link points to, or {@link #NONE}. */
+    /** Follows the hash chain pointer at offset {@code link}. Returns the record's offset, or {@link #NONE}. */
     int record(final int link)
     {
         return memory.getInt(link) - 1;
@@ -60,7 +63,7 @@ final class TableIndex
         memory.putInt(link, memory.getInt(record(link) + TableDescriptor.NEXT_OFFSET));
     }
 
-    /** Updates a link after its record has been copied to a new offset. */
+    /** Updates the hash chain pointer at offset {@code link} after its record has been copied to a new offset. */
     void move(final int link, final int record)
     {
         memory.putInt(link, record + 1);

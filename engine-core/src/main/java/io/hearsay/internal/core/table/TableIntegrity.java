@@ -53,7 +53,10 @@ final class TableIntegrity
         return isValid;
     }
 
-    /** Passes the offset of each intact, current record to a consumer. Returns the number of records accepted. */
+    /**
+     * Passes the consumer the offset of each table record that has a valid checksum and has not been replaced. Returns
+     * the number of records for which the consumer returned true.
+     */
     int forEachIntact(final IntPredicate consumer)
     {
         int count = 0;

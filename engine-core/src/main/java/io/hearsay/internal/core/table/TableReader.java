@@ -10,9 +10,9 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Reads table memory from any process while the engine modifies it. The engine does not track or wait for readers. A
- * slow reader skips intermediate values, and never returns a value that had been replaced before the read began. Not
- * thread-safe.
+ * Reads a table in shared memory, from any process, while the engine modifies the table. The engine does not track or
+ * wait for readers, so a slow reader may miss intermediate values of a key. A read never returns a value that had been
+ * replaced before the read began. Not thread-safe.
  */
 public final class TableReader
 {
@@ -30,17 +30,20 @@ public final class TableReader
     private final ExpandableArrayBuffer valueBuffer = new ExpandableArrayBuffer(1_024);
     private final ExpandableArrayBuffer copy = new ExpandableArrayBuffer(1_024);
 
-    /** Number of the latest change when this reader was created. Tombstones up to this change are not reported. */
+    /** Value of the table's change counter when this reader was created. Earlier key removals are not reported. */
     private long firstChange;
     private long position;
 
-    /** All changes up to and including this change number have been read. */
+    /** Table changes are numbered consecutively. All changes up to and including this number have been read. */
     private long readChange;
 
-    /** End position of the current full scan, which reads entries in storage order instead of change order. */
+    /**
+     * Position at which the current full table scan ends, or {@link #NONE} if no scan is in progress. A scan reads
+     * entries in storage order, which can differ from the order in which they were written.
+     */
     private long scanEnd;
 
-    /** Number of the latest change when the current full scan began. */
+    /** Value of the table's change counter when the current full table scan began. */
     private long scanChange;
 
     /** Receives the entries that {@link #poll} reads. */
@@ -66,7 +69,7 @@ public final class TableReader
         {
             throw new IllegalArgumentException(
                 "A buffer of " + memory.capacity() + " bytes is too small for a table of " + length +
-                " bytes and its index.");
+                " bytes and its index. Provide at least " + TableDescriptor.length(length) + " bytes.");
         }
 
         this.memory = memory;
@@ -76,7 +79,7 @@ public final class TableReader
         firstChange = scanChange;
     }
 
-    /** Continues at the position of a reader that used another mapping of the same table. */
+    /** Copies the read position from a previous reader, after the same table has been memory-mapped again. */
     public void resumeFrom(final TableReader previous)
     {
         firstChange = previous.firstChange;
@@ -93,8 +96,8 @@ public final class TableReader
     }
 
     /**
-     * Returns true if a client may write the entry: it is a tombstone, is no longer than the entry that it replaces, or
-     * leaves the table at most half full.
+     * Returns true if the table has capacity for a client's write. Removals and updates that do not enlarge an entry
+     * are always allowed. Any other write must leave the table at most half full.
      */
     public boolean hasCapacity(final DirectBuffer entry, final int offset, final int length)
     {
@@ -108,7 +111,10 @@ public final class TableReader
         return known != NO_VALUE && (growth <= 0 || usedLength() + growth <= capacity / 2);
     }
 
-    /** Returns true if pending writes could use more than half of the reserve that is kept for concurrent writes. */
+    /**
+     * Returns true if the pending writes could fill more than 9/16 of the table. This threshold is midway between the
+     * limit for client writes (1/2) and the level at which the engine rejects entries (5/8).
+     */
     public boolean mayOverflow(final long pendingLength)
     {
         return pendingLength > 0 && usedLength() + pendingLength > capacity / 2 + capacity / 16;
@@ -142,7 +148,10 @@ public final class TableReader
         return length;
     }
 
-    /** Copies a key's value to a scratch buffer under the sequence lock. Returns its length, or {@link #NO_VALUE}. */
+    /**
+     * Copies a key's value to a scratch buffer, and retries if the engine modified the table meanwhile. Returns the
+     * value's length, or {@link #NO_VALUE}.
+     */
     private int lookup(final DirectBuffer entry, final int offset)
     {
         int length = NO_VALUE;
@@ -159,7 +168,10 @@ public final class TableReader
         return length;
     }
 
-    /** Attempts one lookup. The result is only valid if the sequence lock shows that there was no concurrent write. */
+    /**
+     * Looks up a key without retrying. The caller must check the sequence lock, and discard the value if the table was
+     * modified during the lookup.
+     */
     private int find(final DirectBuffer key, final int keyOffset)
     {
         int record = memory.getInt(TableDescriptor.slot(memory, capacity, key, keyOffset)) - 1;
@@ -203,8 +215,9 @@ public final class TableReader
     }
 
     /**
-     * Reads the current entries first, and then each change, including removals. Entries that have already been
-     * replaced are skipped. If the writer laps this reader, an entry may be reported twice.
+     * Reads the table's current entries first, and then each change, including removals. Entries that have already been
+     * replaced are skipped. If the engine overwrites records that this reader has not reached, the reader rescans the
+     * table and may report an entry twice.
      *
      * @param limit the maximum number of records to examine.
      * @return the number of entries passed to the handler.
@@ -239,7 +252,8 @@ public final class TableReader
         final long before = tail();
         if (position < before)
         {
-            beginScan(before); // The writer lapped this reader and relocated the current entries, so rescan the table.
+            // Compaction has moved or discarded records that this reader had not reached, so rescan the table.
+            beginScan(before);
         }
 
         final int record = (int)position & capacity - 1;
@@ -256,7 +270,7 @@ public final class TableReader
         VarHandle.loadLoadFence();
         if (tail() > position)
         {
-            return 0; // The record may have been overwritten. The next call restarts at the tail.
+            return 0; // The record may have been overwritten while it was copied. The next call rescans the table.
         }
         if (recordLength < RecordDescriptor.ALIGNMENT || recordLength > capacity - record ||
             isWanted && !EntryFlyweight.isValid(copy, 0, length))

@@ -17,11 +17,11 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Stores the newest entry for each key in a compacting {@link MessageLog} with a {@link TableIndex}. For anti-entropy,
- * nodes compare their stores by the digests of {@link #BUCKET_COUNT} buckets.
+ * Stores the newest entry for each key in a compacting {@link MessageLog} with a {@link TableIndex}. Keys are hashed
+ * into {@link #BUCKET_COUNT} buckets, and nodes compare a digest of each bucket to find differences.
  * <p>
- * Clients can add entries until the store is half full. Another eighth is reserved for entries that other nodes
- * accepted concurrently. The remaining free space keeps compaction cheap.
+ * Clients can add entries until the store is half full. Another eighth is reserved for concurrent writes on other
+ * nodes. The remaining free space keeps compaction cheap.
  */
 public final class TableStore implements EvictionHandler
 {
@@ -29,9 +29,7 @@ public final class TableStore implements EvictionHandler
 
     private static final int NONE = TableIndex.NONE;
 
-    /**
-     * Replaces the current time during a restore, which disables tombstone expiry and the check for future versions.
-     */
+    /** Passed as the current time during a restore, to disable tombstone expiry and the check for future timestamps. */
     private static final long UNKNOWN_TIME = 0;
 
     /** Maximum number of records that one step of an incremental scan examines. */
@@ -48,7 +46,7 @@ public final class TableStore implements EvictionHandler
     private EntryConsumer trustList = members;
     private EntryConsumer receivedMembers = members;
 
-    /** Unless the memory is shared, this field and the structures below are null until the first entry arrives. */
+    /** The table memory. Unless it is passed to the constructor, it is allocated when the first entry arrives. */
     private UnsafeBuffer memory;
     private TableIntegrity integrity;
     private BucketDigests digests;
@@ -57,7 +55,7 @@ public final class TableStore implements EvictionHandler
     private long usedLength;
     private long latestChange;
 
-    /** An upper bound of the stored versions. */
+    /** No stored entry has a higher version than this value. */
     private long highestVersion;
     private long nowUs;
     private boolean isFull;
@@ -110,8 +108,8 @@ public final class TableStore implements EvictionHandler
     }
 
     /**
-     * Rebuilds the index of a persisted table. The newest entry for each key survives a crash at any point, so the
-     * replaced flags are recomputed from the change numbers. Member entries are stale and are discarded.
+     * Rebuilds the index of a persisted table from each key's latest record. Recomputes the {@code REPLACED} flags,
+     * which a crash can leave inconsistent. Discards cluster member entries, because they are outdated.
      */
     private void restore()
     {
@@ -160,13 +158,13 @@ public final class TableStore implements EvictionHandler
             !MemberEntry.isMemberEntry(buffer, offset) || consumer.accept(buffer, offset, length));
     }
 
-    /** Sets the consumer of every valid member entry, called before the entry is stored or rejected. */
+    /** Sets a callback that receives every well-formed member entry, before the table stores or rejects the entry. */
     public void onMemberReceived(final EntryConsumer consumer)
     {
         receivedMembers = consumer;
     }
 
-    /** Returns the bucket of a key with this {@link EntryFlyweight#hash}. */
+    /** Maps a key's {@link EntryFlyweight#hash} to the hash bucket that nodes use to compare their tables. */
     public static int bucket(final long hash)
     {
         return BucketDigests.bucket(hash);
@@ -214,7 +212,7 @@ public final class TableStore implements EvictionHandler
         return latestChange == 0;
     }
 
-    /** Returns the combined digest of an inclusive range of buckets. */
+    /** Returns the digest of all table entries in an inclusive range of key hash buckets. */
     public long digest(final int firstBucket, final int lastBucket)
     {
         return memory == null ? 0 : digests.of(firstBucket, lastBucket);
@@ -243,10 +241,10 @@ public final class TableStore implements EvictionHandler
     }
 
     /**
-     * Performs one step of an incremental scan that includes tombstones. If the {@link #tail} overtakes the scan, the
-     * skipped entries have either been replaced or been relocated beyond the previous {@link #head}.
+     * Performs one step of a table scan, including tombstones. If compaction advances the {@link #tail} past the scan
+     * position between steps, the unvisited entries that are still current move to the end of the log.
      *
-     * @param buckets a bit set of the buckets to visit, or null for all buckets.
+     * @param buckets a bit set of the key hash buckets to visit, or null to visit all entries.
      * @return the position at which to resume.
      */
     public long forEach(final long from, final long to, final long[] buckets, final EntryConsumer consumer)
@@ -277,9 +275,11 @@ public final class TableStore implements EvictionHandler
     }
 
     /**
-     * Assigns the current time to entries that were stored while the clock was far ahead. Peers would otherwise request
-     * and reject them indefinitely. Call this only after a packet from a peer has shown that the clock is now
-     * plausible: a node that boots with its clock far behind must not backdate its whole table.
+     * Replaces far-future entry versions (timestamps) with the current time. Such entries were stored while
+     * the local clock was wrong, and peers would request and reject them indefinitely.
+     * <p>
+     * Call this only after a peer's packet has confirmed the local time. If the local clock were far too early, all
+     * entries would appear to be in the future and would be backdated.
      */
     public void correctFutureVersions(final long nodeId, final long timeUs)
     {
@@ -307,7 +307,7 @@ public final class TableStore implements EvictionHandler
         endChange();
     }
 
-    /** Stores an entry without publishing it. Other nodes derive the same entry or receive it through anti-entropy. */
+    /** Stores an entry without broadcasting it. Other nodes create it independently or fetch it by anti-entropy. */
     public void storeUnpublished(
         final MutableDirectBuffer buffer, final int length, final long version, final long writer, final long timeUs)
     {
@@ -380,7 +380,8 @@ public final class TableStore implements EvictionHandler
         compact(alignedLength);
         final int known = index.find(source, offset);
         final int freed = known == NONE ? 0 : aligned(RecordDescriptor.length(memory, index.record(known)));
-        // The trust list has extra capacity, so that an operator can still remove a member that has filled the table.
+        // Allow extra space for the list of trusted members. If a member fills the table, the operator must still be
+        // able to store a new list that excludes that member.
         final int limit = capacity / 8 * (TrustEntry.isTrustEntry(source, offset) ? 6 : 5);
         if (recordLength > maxRecordLength || usedLength - freed + alignedLength > limit)
         {
@@ -398,13 +399,13 @@ public final class TableStore implements EvictionHandler
         memory.putBytes(entry, source, offset, length);
         final int checksum = integrity.checksum(entry, length);
         log.append(record, recordLength, RecordDescriptor.ENTRY, 0, 0, checksum, ++latestChange);
-        // Look up the old record again, because claiming space may have relocated it.
+        // Look up the key's old record again, because allocating the new record may have triggered compaction.
         replace(index.find(source, offset));
         add(record);
         return true;
     }
 
-    /** Removes the linked record, if any, from the index and marks it as replaced. */
+    /** Removes the record that {@code link} points to, if any, from the index and marks the record as replaced. */
     private void replace(final int link)
     {
         if (link != NONE)
@@ -424,7 +425,7 @@ public final class TableStore implements EvictionHandler
         digests.add(record);
     }
 
-    /** Removes the linked record from the index, the space accounting and its bucket digest. */
+    /** Removes the record that {@code link} points to from the index, the used byte count and the table digest. */
     private void remove(final int link)
     {
         final int record = index.record(link);
@@ -439,7 +440,7 @@ public final class TableStore implements EvictionHandler
         final long end = log.tail() + (long)COMPACTION_FACTOR * length;
         while (log.freeLength() < capacity / 4 && log.tail() < end && log.evictOldest())
         {
-            // Each call discards an obsolete record or relocates a current record to the head.
+            // Each evictOldest() call discards the oldest record, or moves it to the end of the log if still needed.
         }
     }
 

@@ -6,19 +6,21 @@ import io.hearsay.internal.core.wire.FragmentFlyweight;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
-/** Assigns versions to this node's table writes and stores them before they are published. */
+/**
+ * Assigns a version to each table entry that this node writes, and stores the entry locally before it is broadcast.
+ */
 public final class TableWriter
 {
     /** The outcome of a table write, which determines whether the write is published and confirmed. */
     public enum Result
     {
-        /** The entry is stored, a later write has already replaced it, or more fragments follow. */
+        /** The write was accepted. The entry is stored, is already superseded, or awaits its remaining fragments. */
         ACCEPTED,
 
-        /** The entry is stored, but it is so far in the future that a peer with a slower clock may reject it. */
+        /** The entry is stored, but its timestamp is so far ahead that a peer with a slower clock may reject it. */
         UNCONFIRMABLE,
 
-        /** The entry is malformed or does not fit. */
+        /** The entry is malformed or does not fit into the table. */
         REJECTED
     }
 
@@ -26,13 +28,16 @@ public final class TableWriter
     private final long clockMarginUs;
 
     /**
-     * Reassembles local writes. Received entries use a separate assembler, so peers cannot cause a local write to be
-     * evicted.
+     * Reassembles the fragmented table entries that this node writes. Entries from peers use a separate assembler, so
+     * they cannot exhaust the memory needed for local writes.
      */
     private final MessageAssembler assembler =
         new MessageAssembler(16 * EntryFlyweight.MAX_LENGTH, length -> true, () -> 0, (origin, first, last) -> {});
 
-    /** The fragmented write in progress has a version but is not stored yet. No other write may get that version. */
+    /**
+     * Key hash and version of the fragmented entry that is being written. The table does not contain this entry yet, so
+     * these fields prevent another write to the same key from getting the same version.
+     */
     private long pendingKeyHash;
     private long pendingVersion;
 
@@ -43,10 +48,12 @@ public final class TableWriter
     }
 
     /**
-     * Assigns a version and writer ID to a local table message in place, and stores the entry once it is complete.
+     * Processes a locally published message that contains a table entry or a fragment of an entry. Writes the entry's
+     * version and this node's ID into the buffer, and stores the entry once it is complete.
      *
      * @param at the offset of the message's length field.
-     * @param number a message counter that increases like the sequence, but is not reset when the node ID changes.
+     * @param number the count of messages that this node has broadcast. Unlike the sequence number, it is not reset
+     *     when the node ID changes.
      */
     public Result write(
         final MutableDirectBuffer buffer, final int at, final long number, final long nodeId, final long nowUs)

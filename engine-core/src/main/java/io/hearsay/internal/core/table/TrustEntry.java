@@ -7,7 +7,8 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Encodes the trust list as an entry in the system table. The key's length distinguishes it from member entries.
+ * Encodes the trust list (the signed list of admitted members) as an entry in the internal system table. That table
+ * also has an entry per member, but those keys have a different length and cannot collide with the trust list's key.
  */
 public final class TrustEntry
 {

@@ -3,31 +3,40 @@ package io.hearsay.internal.core.table;
 import org.agrona.DirectBuffer;
 
 /**
- * Bounds the versions of table entries by the local clock. Without a bound, one entry could have a version that no
- * later write can exceed, and a tombstone might never expire.
+ * Limits how far the version of a table entry, which is a timestamp, may be ahead of the local clock. Without a limit,
+ * an entry could have a version that no later write can exceed, and a tombstone might never expire.
  */
 final class Versions
 {
     /** The largest clock difference that the protocol tolerates between two nodes. */
     static final long MAX_AHEAD_US = 3_600_000_000L;
 
-    /** Lifetime of a tombstone. A node that was disconnected for longer may bring the key back. */
+    /**
+     * Time for which a key's removal is remembered. A node that was disconnected for longer still has the old value,
+     * and may replicate the removed key again.
+     */
     static final long TOMBSTONE_LIFETIME_US = 86_400_000_000L;
 
-    /** Lets local writes replace an entry that is exactly at the bound, and absorbs small clock adjustments. */
+    /**
+     * Margin by which a stored version may exceed the limit {@link #MAX_AHEAD_US}. Replacing an entry that is exactly
+     * at the limit requires a slightly higher version. The margin also absorbs small clock adjustments.
+     */
     private static final long GRACE_US = 1_000_000L;
 
     private Versions()
     {
     }
 
-    /** Returns whether a received entry may have this version. */
+    /** Returns true if an entry's version (a timestamp) is at most {@link #MAX_AHEAD_US} ahead of the local clock. */
     static boolean isAcceptable(final long version, final long nowUs)
     {
         return version <= nowUs + MAX_AHEAD_US;
     }
 
-    /** Returns whether a stored version can only be explained by a local clock that was, or is, wrong. */
+    /**
+     * Returns true if a stored entry's version (a timestamp) is too far in the future. This means that the local clock
+     * is wrong, or was wrong when the entry was stored.
+     */
     static boolean isImplausible(final long version, final long nowUs)
     {
         return !isAcceptable(version, nowUs + GRACE_US);

@@ -27,12 +27,11 @@ public final class AckFlyweight
     public static final int LENGTH = Long.BYTES + Short.BYTES;
 
     /**
-     * Reserved value of the new count field: the receiver rejected at least one message, so the sender should slow
-     * down.
+     * Special value of {@link #newCount}: the receiver rejected at least one message, so the sender should slow down.
      */
     public static final int BACK_PRESSURE = 0xFFFF;
 
-    /** Reserved value of the new count field: the acknowledged packet was a probe. */
+    /** Special value of {@link #newCount}: the acknowledged packet was a probe. */
     public static final int PROBE = 0xFFFE;
 
     private static final int NEW_COUNT_OFFSET = Long.BYTES;
@@ -54,7 +53,10 @@ public final class AckFlyweight
         return buffer.getLong(offset, BIG_ENDIAN);
     }
 
-    /** Returns the number of messages that were new to the receiver, {@link #BACK_PRESSURE} or {@link #PROBE}. */
+    /**
+     * Returns how many messages in the acknowledged packet were new to the receiver, or one of the special values
+     * {@link #BACK_PRESSURE} and {@link #PROBE}.
+     */
     public static int newCount(final DirectBuffer buffer, final int offset)
     {
         return buffer.getShort(offset + NEW_COUNT_OFFSET, BIG_ENDIAN) & 0xFFFF;

@@ -52,21 +52,24 @@ public final class BatchFlyweight
     public static final int MAX_PAYLOAD_LENGTH = PacketFlyweight.BASE_PACKET_LENGTH - PacketFlyweight.BODY_OFFSET -
         PacketFlyweight.MAX_OVERHEAD_LENGTH - HEADER_LENGTH - ENTRY_HEADER_LENGTH;
 
-    /** Maximum length of a batch with an authenticator. Such a batch cannot be split, so it must fit every path MTU. */
+    /**
+     * Maximum length of a batch that carries its publisher's MACs. Splitting the batch would invalidate the MACs, so
+     * the batch must fit the smallest supported path MTU.
+     */
     public static final int MAX_AUTHENTICATED_LENGTH = HEADER_LENGTH + ENTRY_HEADER_LENGTH + MAX_PAYLOAD_LENGTH;
 
     public static final int MAX_COUNT = 0xFFFF;
 
     /**
-     * Highest sequence of a broadcast message. Higher sequences identify point-to-point messages, whose origin field
-     * contains the destination node ID.
+     * Highest sequence number of a broadcast message. A higher number marks a batch as point-to-point. In such a batch,
+     * the origin field contains the ID of the destination instead of the publisher.
      */
     public static final long MAX_BROADCAST_SEQUENCE = 1L << 62;
 
-    /** Reserved topic for table entries, both broadcast and point-to-point. It is not delivered to clients. */
+    /** Topic reserved for replicating table entries. Messages on this topic are not delivered to clients. */
     public static final int TABLE_TOPIC = Integer.MIN_VALUE + 2;
 
-    /** Flag: an origin authenticator follows the last message of the batch. */
+    /** Flag: the last message of the batch is followed by MACs that authenticate the publisher. */
     static final byte HAS_AUTHENTICATOR = 0x10;
 
     private static final int FRAGMENT = 0x8000;
@@ -217,7 +220,7 @@ public final class BatchFlyweight
         buffer.putShort(lengthOffset, (short)length, BIG_ENDIAN);
     }
 
-    /** Returns the offset after the next {@code count} entries. */
+    /** Skips {@code count} length-prefixed messages in a batch and returns the offset after them. */
     public static int skipEntries(final DirectBuffer buffer, final int entryOffset, final int count)
     {
         int at = entryOffset;

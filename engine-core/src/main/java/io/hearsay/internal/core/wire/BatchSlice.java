@@ -5,7 +5,8 @@ import org.agrona.MutableDirectBuffer;
 
 /**
  * Selects consecutive messages from a batch and copies them as a new batch, for example to fit a packet or a ring
- * record. The origin authenticator is only preserved if the whole batch is selected. Reusable and not thread-safe.
+ * record. The publisher's MACs cover the whole batch, so they are only copied if all messages are selected. Reusable
+ * and not thread-safe.
  */
 public final class BatchSlice
 {

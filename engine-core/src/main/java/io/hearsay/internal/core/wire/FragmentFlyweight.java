@@ -32,7 +32,10 @@ public final class FragmentFlyweight
     /** Maximum length of a reassembled message. */
     public static final int MAX_MESSAGE_LENGTH = 16 * 1024 * 1024;
 
-    /** Message bytes in every fragment except the last. Two fragments fill a datagram on Ethernet and most tunnels. */
+    /**
+     * Payload length of every fragment except the last. The value is chosen so that two fragments fit into one datagram
+     * on Ethernet and most tunnels.
+     */
     public static final int BYTES_LENGTH = 640;
 
     private FragmentFlyweight()
@@ -66,7 +69,10 @@ public final class FragmentFlyweight
         return buffer.getInt(fragment + MESSAGE_LENGTH_OFFSET, BIG_ENDIAN);
     }
 
-    /** Returns true if a fragment is not empty, lies within its message, and has a consistent distance field. */
+    /**
+     * Returns true if a fragment is not empty, lies within its message, and has a plausible reference to the message's
+     * first fragment.
+     */
     public static boolean isValid(final DirectBuffer buffer, final int fragment, final int length, final long sequence)
     {
         if (length <= HEADER_LENGTH)
@@ -79,7 +85,10 @@ public final class FragmentFlyweight
             isWithin(offsetInMessage(buffer, fragment), length - HEADER_LENGTH, messageLength(buffer, fragment));
     }
 
-    /** Returns true if a byte range is a proper subrange of a message that does not exceed the maximum length. */
+    /**
+     * Returns true if a fragment's byte range lies within its message and is shorter than the message. The message must
+     * not exceed {@link #MAX_MESSAGE_LENGTH}.
+     */
     public static boolean isWithin(final int offsetInMessage, final int length, final int messageLength)
     {
         return offsetInMessage >= 0 && messageLength <= MAX_MESSAGE_LENGTH && length < messageLength &&

@@ -43,7 +43,7 @@ public final class PacketFlyweight
     public static final byte PULL_REQUEST = 4;
     public static final byte PULL_RESPONSE = 5;
 
-    /** Packet type that is only used in clusters with node identities. */
+    /** Packet type of the key exchange handshake, which is only used if each node has an identity key pair. */
     public static final byte KEY_EXCHANGE = 6;
 
     public static final int TYPE_OFFSET = 0;
@@ -67,8 +67,8 @@ public final class PacketFlyweight
     public static final byte NEW = 2;
 
     /**
-     * Flag: pairwise MACs that authenticate the sender follow the tag. See
-     * {@link io.hearsay.internal.core.spi.OriginAuthenticator#mac}.
+     * Flag: the authentication tag is followed by MACs that identify the sender. Each MAC uses a key that the sender
+     * shares with only one receiver. See {@link io.hearsay.internal.core.spi.OriginAuthenticator#mac}.
      */
     public static final byte HAS_MACS = 0x10;
 
@@ -87,9 +87,7 @@ public final class PacketFlyweight
     {
     }
 
-    /**
-     * Writes a packet header without flags or padding. The algorithm, size and key ID are written when it is sealed.
-     */
+    /** Writes a packet header without flags or padding. Encryption later fills in the algorithm, size and key ID. */
     public static void putHeader(
         final MutableDirectBuffer buffer,
         final int offset,
@@ -128,7 +126,7 @@ public final class PacketFlyweight
     }
 
     /**
-     * Returns the length of the trailing MACs and their count byte. In a malformed datagram, the result can exceed the
+     * Returns the length of the trailing MACs and their count byte. In a malformed datagram, this length can exceed the
      * datagram length.
      */
     public static int macsLength(final DirectBuffer buffer, final int offset, final int length)
@@ -138,9 +136,9 @@ public final class PacketFlyweight
     }
 
     /**
-     * Writes the algorithm, size and key ID of a packet that is being sealed.
+     * Writes the algorithm, size and key ID fields of a packet that is being encrypted.
      *
-     * @param length the packet length up to the end of the tag. The authenticated size excludes trailing MACs.
+     * @param length the packet length up to the end of the authentication tag, excluding any MACs after the tag.
      */
     public static void putProtection(
         final MutableDirectBuffer buffer, final int offset, final byte algorithm, final int length, final int keyId)
@@ -166,7 +164,7 @@ public final class PacketFlyweight
         return type == PUSH_MESSAGE || type == PULL_RESPONSE;
     }
 
-    /** Returns the declared number of bytes after the label. */
+    /** Returns the packet's size field, which is the datagram length minus the six-byte prefix (the label). */
     public static int size(final DirectBuffer buffer, final int offset)
     {
         return buffer.getInt(offset + SIZE_OFFSET, BIG_ENDIAN);

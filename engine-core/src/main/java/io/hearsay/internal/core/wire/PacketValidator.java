@@ -11,7 +11,7 @@ import org.agrona.DirectBuffer;
  */
 public final class PacketValidator
 {
-    /** Result of {@link #endOfBatch}: the batch has a critical flag that this version does not support. */
+    /** Result of {@link #endOfBatch}: the batch has an unknown flag that receivers are not allowed to ignore. */
     public static final int UNKNOWN_FLAG = -2;
 
     private static final int MALFORMED = -1;
@@ -27,8 +27,8 @@ public final class PacketValidator
     }
 
     /**
-     * Validates the label and header before authentication. Returns null if they are valid, or otherwise the error
-     * counter to increment.
+     * Validates a datagram's length, protocol version and type before authentication. Returns null if they are valid,
+     * or otherwise the error counter to increment.
      */
     public static CounterDescriptor checkHeader(final DirectBuffer buffer, final int offset, final int length)
     {
@@ -47,19 +47,19 @@ public final class PacketValidator
             CounterDescriptor.MALFORMED_TYPE : null;
     }
 
-    /** Returns true if the flags of a table entry contain no unknown critical flag. */
+    /** Returns true if this release supports every critical (must-understand) flag that is set in a table entry. */
     public static boolean areFlagsKnown(final byte flags)
     {
         return (flags & CRITICAL_FLAGS) == 0;
     }
 
-    /** Returns true if the flags of a packet contain no unknown critical flag. */
+    /** Returns true if this release supports every critical (must-understand) flag that is set in a packet. */
     public static boolean arePacketFlagsKnown(final byte flags)
     {
         return (flags & CRITICAL_FLAGS & ~PacketFlyweight.HAS_MACS) == 0;
     }
 
-    /** Returns true if the flags of a batch contain no unknown critical flag. */
+    /** Returns true if this release supports every critical (must-understand) flag that is set in a batch. */
     public static boolean areBatchFlagsKnown(final byte flags)
     {
         return (flags & CRITICAL_FLAGS & ~BatchFlyweight.HAS_AUTHENTICATOR) == 0;

@@ -28,8 +28,9 @@ public final class RangeFlyweight
     public static final int LENGTH = LAST_OFFSET + Long.BYTES;
 
     /**
-     * The sequence value that represents table bucket 0. It is higher than any message sequence. In a record that
-     * describes a bucket range, the origin field contains the digest of those buckets.
+     * A range record can describe hash buckets of the replicated tables instead of messages. Bucket n is encoded as
+     * this value plus n, which is higher than any message sequence number. The origin field of such a record contains
+     * the digest of the entries in those buckets.
      */
     public static final long FIRST_BUCKET = BatchFlyweight.MAX_BROADCAST_SEQUENCE / 2 * 3 + 1;
 
@@ -66,7 +67,7 @@ public final class RangeFlyweight
         return BatchFlyweight.isPointToPoint(first(buffer, offset));
     }
 
-    /** Returns true if the record describes table buckets instead of message sequences. */
+    /** Returns true if a range record describes hash buckets of the replicated tables instead of messages. */
     public static boolean isTable(final DirectBuffer buffer, final int offset)
     {
         return first(buffer, offset) >= FIRST_BUCKET && last(buffer, offset) < FIRST_BUCKET + BUCKET_COUNT;

@@ -61,6 +61,8 @@ class UnitTest
     {
         final NumberFormatException exception =
             assertThrows(NumberFormatException.class, () -> Unit.TIME.parse("soon"));
-        assertEquals("Invalid time value: soon", exception.getMessage());
+        assertEquals(
+            "Invalid time value: soon. Expected an integer with a unit where applicable, such as 3, 64k or 300ms.",
+            exception.getMessage());
     }
 }
