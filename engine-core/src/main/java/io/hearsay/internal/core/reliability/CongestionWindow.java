@@ -130,9 +130,9 @@ public final class CongestionWindow
      * signals.
      *
      * @param rttNs the recent minimum RTT, or 0 if unknown.
-     * @param pullBudget the number of bytes that a peer can fetch with pull requests per RTT. The window never exceeds
-     *     this value. Otherwise, a peer that relies on pull requests could not keep up, and messages would be evicted
-     *     from every node before that peer fetched them.
+     * @param pullBudget the number of bytes that a peer can fetch with pull requests per RTT. This value caps the
+     *     window, but not below the minimum window size. Without the cap, a peer that relies on pull requests could not
+     *     keep up, and messages would be evicted from every node before that peer fetched them.
      */
     public void onCycle(final long cycleNs, final long rttNs, final long pullBudget)
     {
