@@ -21,21 +21,21 @@ public interface AddressSource
     String[] addresses(ErrorHandler errorHandler);
 
     /**
-     * Works like {@link #addresses(ErrorHandler)}, but may pass addresses to <code>partialResults</code> before it
-     * blocks to look up the remaining ones.
+     * Returns seed addresses like {@link #addresses(ErrorHandler)}. Before a blocking lookup, the addresses found so
+     * far may be passed to <code>partialResults</code>, so that the caller can use them early.
      */
     default String[] addresses(final ErrorHandler errorHandler, final Consumer<Collection<String>> partialResults)
     {
         return addresses(errorHandler);
     }
 
-    /** Returns false if a lookup always returns immediately. */
+    /** Returns true if looking up the seed addresses can block, for example on DNS or file I/O. */
     default boolean mayBlock()
     {
         return true;
     }
 
-    /** Returns the interval between lookups in nanoseconds, or 0 if the result never changes. */
+    /** Returns the interval between lookups in nanoseconds, or 0 if the seed addresses never change. */
     default long refreshIntervalNs()
     {
         return 0;

@@ -59,7 +59,8 @@ public final class Discoveries
     }
 
     /**
-     * Parses the advertised address into a source that resolves it. An empty text resolves to no address.
+     * Parses the address that this node is configured to advertise. The returned source resolves that address to IP
+     * addresses, or returns no addresses if the text is empty.
      *
      * @throws IllegalArgumentException if the text is neither <code>host:port</code> nor <code>[v6]:port</code>.
      */

@@ -15,9 +15,9 @@ import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemNanoClock;
 
 /**
- * Discovers seeds from A and AAAA records with a fixed port, or from SRV records (RFC 2782), ignoring their priorities
- * and weights. A failed lookup is reported and retried within five seconds, and the previous result remains in use.
- * Lookups are synchronized and may block.
+ * Discovers seed nodes through DNS, using either A and AAAA records with a fixed port, or SRV records (RFC 2782). SRV
+ * priorities and weights are ignored. A failed lookup is reported and retried within five seconds. Until then, the
+ * previous addresses remain in use. Lookups are synchronized and may block.
  */
 final class DnsDiscovery implements AddressSource
 {
@@ -48,7 +48,8 @@ final class DnsDiscovery implements AddressSource
     }
 
     /**
-     * Creates a source that combines every address of a DNS name, such as a headless Kubernetes service, with a port.
+     * Creates a source that resolves a DNS name, such as the name of a headless Kubernetes service. Each resolved IP
+     * address becomes a seed address with the given port.
      *
      * @throws IllegalArgumentException if the port is not between 1 and 65535.
      */
@@ -87,7 +88,9 @@ final class DnsDiscovery implements AddressSource
             isFailed[0] = true;
             errorHandler.onError(error);
         });
-        isCached = !isFailed[0]; // A cached failure would look like a successful, possibly empty, result.
+        // Do not cache a failed lookup. Cache hits report no error, so the caller would mistake the stale or empty
+        // address list for a successful lookup.
+        isCached = !isFailed[0];
         nextNs = nowNs + intervalNs;
         return cachedResult.clone();
     }
@@ -95,7 +98,8 @@ final class DnsDiscovery implements AddressSource
     @Override
     public long refreshIntervalNs()
     {
-        // Poll often enough to retry failed lookups. Successful results are served from the cache.
+        // Return the shorter interval, so that a failed DNS lookup is retried promptly. After a successful lookup, the
+        // extra calls only read the cache.
         return Math.min(RETRY_INTERVAL_NS, intervalNs);
     }
 

@@ -32,7 +32,9 @@ final class DnsQuery implements NameLookup
 
     private final Hashtable<String, String> environment = new Hashtable<>();
 
-    /** Creates a client for the DNS server at <code>host:port</code>, or for the system's servers if it is null. */
+    /**
+     * Creates a client for the DNS server at <code>host:port</code>. A null argument selects the system's DNS servers.
+     */
     DnsQuery(final String server)
     {
         environment.put(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");
@@ -77,7 +79,8 @@ final class DnsQuery implements NameLookup
 
         if (found.isEmpty())
         {
-            throw failure != null ? failure : new IOException(name + " has no A or AAAA records in DNS.");
+            throw failure != null ? failure :
+                new IOException(name + " has no A or AAAA records in DNS. Check hearsay.discovery.");
         }
         if (failure != null)
         {
@@ -119,7 +122,7 @@ final class DnsQuery implements NameLookup
         }
         if (found.isEmpty())
         {
-            throw new IOException(name + " has no usable SRV records in DNS.");
+            throw new IOException(name + " has no usable SRV records in DNS. Check hearsay.discovery.");
         }
 
         return found;

@@ -30,7 +30,8 @@ final class FileDiscovery implements AddressSource
     static final int MAX_LENGTH = 1 << 24;
 
     /**
-     * Number of invalid lines that are reported individually, because the error log holds only a few hundred entries.
+     * Maximum number of invalid lines in the discovery file that are reported individually. The limit keeps a bad file
+     * from filling the error log, which holds only a few hundred entries.
      */
     static final int MAX_REPORTED = 16;
 
@@ -100,7 +101,7 @@ final class FileDiscovery implements AddressSource
             final byte[] bytes = in.readNBytes(MAX_LENGTH + 1);
             if (bytes.length > MAX_LENGTH)
             {
-                throw new IOException(path + " is longer than " + MAX_LENGTH + " bytes");
+                throw new IOException(path + " is longer than " + MAX_LENGTH + " bytes. Shorten the discovery file.");
             }
             return bytes;
         }

@@ -39,8 +39,9 @@ final class HostNames
     }
 
     /**
-     * Resolves a list of addresses. IP addresses and newly resolved names are passed to <code>partialResults</code>
-     * before the next lookup can block.
+     * Resolves a list of addresses that may contain host names. So that a slow DNS lookup does not delay the other
+     * addresses, <code>partialResults</code> receives the literal IP addresses first. It is called again whenever a
+     * host name resolves for the first time.
      */
     String[] addresses(
         final Collection<String> rawAddresses,
@@ -66,7 +67,10 @@ final class HostNames
         return found.toArray(new String[0]);
     }
 
-    /** Resolves an address and adds the results. IP addresses are added unchanged, and unresolved names are omitted. */
+    /**
+     * Resolves an address and adds its IP addresses to <code>found</code>. A literal IP address is added unchanged, and
+     * a host name with no known addresses is omitted.
+     */
     private void add(final String rawAddress, final Set<String> found, final ErrorHandler errorHandler)
     {
         if (!hasHostName(rawAddress))

@@ -7,8 +7,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Thrown when a DNS lookup succeeds for only one address family, and carries the addresses that were found. Some DNS
- * servers fail every AAAA query.
+ * Thrown when a DNS lookup succeeds for only one of IPv4 and IPv6, as happens with servers that fail every AAAA query.
+ * The exception carries the addresses that were found.
  */
 final class PartialResult extends IOException
 {

@@ -9,8 +9,8 @@ import io.hearsay.internal.shm.HeartbeatMonitor;
 import org.agrona.concurrent.ringbuffer.RingBuffer;
 
 /**
- * The engine's view of an attached client. The client's file stays mapped until the protocol agent has stopped using
- * its ring buffers.
+ * The engine's view of an attached client. The client's shared-memory file stays mapped until the protocol agent has
+ * stopped using the ring buffers in that file.
  */
 final class AttachedClient implements ClientPort
 {
@@ -121,8 +121,9 @@ final class AttachedClient implements ClientPort
     public void onClosing(final int reason)
     {
         setClosed(isAbandoned ? ClientPort.CLOSED_TIMED_OUT : reason);
-        // A client commits a message and then reads its state. This fence ensures that either the client sees that it
-        // was closed, or the engine sees the committed message.
+        // The engine sets the closed state and then reads the client's remaining messages. The client commits a message
+        // and then reads the state. This fence ensures that either the client sees the closed state or the engine sees
+        // the message, so no message is lost unnoticed.
         VarHandle.fullFence();
     }
 
@@ -138,7 +139,7 @@ final class AttachedClient implements ClientPort
         file.state(ClientFileDescriptor.STATE_CLOSED, reason);
     }
 
-    /** Checks the client's heartbeat. Returns true if it has timed out while the client is still attached. */
+    /** Returns true if the client is still attached and its heartbeat has timed out. */
     boolean hasTimedOut(final long nowNs)
     {
         return !isClosed && !isLeaving && !heartbeat.isAlive(file.heartbeatMs(), nowNs);
@@ -151,8 +152,8 @@ final class AttachedClient implements ClientPort
     }
 
     /**
-     * Closes a client whose heartbeat has timed out. If the process is only paused, the closed state stops it from
-     * offering messages that the engine would never read.
+     * Marks a client as closed after its heartbeat has timed out. The client process may only be paused. If the process
+     * resumes, it sees the closed state and stops offering messages, which the engine would never read.
      */
     void onAbandoned()
     {
@@ -161,7 +162,10 @@ final class AttachedClient implements ClientPort
         setClosed(ClientPort.CLOSED_TIMED_OUT);
     }
 
-    /** Returns true once the protocol agent no longer uses the client's rings, so the file can be unmapped. */
+    /**
+     * Returns true once the engine has stopped using the client's ring buffers. The client's shared-memory file can
+     * then be unmapped.
+     */
     boolean isClosed()
     {
         return isClosed;

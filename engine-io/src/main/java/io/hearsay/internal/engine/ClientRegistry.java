@@ -18,19 +18,23 @@ import org.agrona.concurrent.MessageHandler;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Executes the attach and detach commands of clients and owns the mappings of their files. The protocol agent enforces
- * the maximum number of clients.
+ * Executes the commands with which clients attach to and detach from the engine, and owns the mapping of each client's
+ * shared-memory file. The limit on the number of clients is enforced by the protocol agent, not here.
  */
 final class ClientRegistry implements MessageHandler
 {
-    /** Number of rejected client files that are reported in detail, so that clients cannot fill the error log. */
+    /**
+     * Maximum number of invalid client files that are reported individually. Later invalid files share one generic
+     * error, so that clients cannot fill the error log.
+     */
     private static final int MAX_DETAILED = 20;
     private static final String UNKNOWN_COMMAND =
         "Received an unknown command from a local process. Use the same Hearsay version in all processes.";
 
     private static final IOException MORE_REJECTED =
         new IOException(
-            "More clients were rejected because their files are invalid. See the clients-rejected counter.");
+            "More clients were rejected because their files are invalid. Only the first " + MAX_DETAILED +
+            " are logged individually. See the clients-rejected counter for the total.");
 
     private final ArrayList<AttachedClient> clients = new ArrayList<>();
     private final Path directory;
@@ -150,7 +154,8 @@ final class ClientRegistry implements MessageHandler
         }
         catch (final IOException ignore)
         {
-            // The client's file is not writable, and the rejection has already been logged.
+            // The client cannot be notified of the rejection, because its file is not writable. The caller has already
+            // logged the rejection.
         }
     }
 

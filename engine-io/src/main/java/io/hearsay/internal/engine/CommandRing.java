@@ -8,13 +8,18 @@ import org.agrona.concurrent.MessageHandler;
 import org.agrona.concurrent.ringbuffer.RingBuffer;
 
 /**
- * Reads the engine's command ring. Any process of the same user can write to the ring, so lengths and positions are
- * validated. A corrupt ring is reset, which discards the pending commands without a response. A record that is not
- * committed within {@link #STUCK_CHECKS} checks is skipped.
+ * Reads the shared-memory ring buffer through which clients and tools send commands to the engine.
+ * <p>
+ * Any process of the same user can write to the ring, so this class validates all lengths and positions. A corrupt ring
+ * is reset, which discards the pending commands without a response. A writer that dies in the middle of a command
+ * blocks the ring. The unfinished command is skipped after {@link #STUCK_CHECKS} calls to {@link #checkStuck()}.
  */
 final class CommandRing implements ControlledMessageHandler
 {
-    /** Number of checks without progress after which the writer of an uncommitted record is presumed dead. */
+    /**
+     * Number of consecutive checks for which an unfinished command may block the command ring. After that, the process
+     * that was writing the command is presumed dead.
+     */
     static final int STUCK_CHECKS = 100;
 
     private final RingReader reader;
@@ -54,7 +59,10 @@ final class CommandRing implements ControlledMessageHandler
         return Action.CONTINUE;
     }
 
-    /** Skips a record whose writer died before committing it. Called once per heartbeat interval. */
+    /**
+     * Unblocks the command ring if a process died while writing a command, by skipping that command. Called once per
+     * heartbeat interval.
+     */
     void checkStuck()
     {
         final long position = reader.position();

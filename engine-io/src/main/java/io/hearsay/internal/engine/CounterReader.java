@@ -26,7 +26,7 @@ public final class CounterReader implements AutoCloseable
         this.status = status;
     }
 
-    /** Sets the reader of the replicated table that contains the membership entries. */
+    /** Sets the table reader that {@link #members()} uses to look up the cluster members. */
     public synchronized void table(final TableReader reader)
     {
         table = reader;
@@ -50,7 +50,10 @@ public final class CounterReader implements AutoCloseable
         return last == null ? status.members(table, 0) : List.of();
     }
 
-    /** Increments a counter that the agent thread does not write. Has no effect once the engine is closed. */
+    /**
+     * Increments a counter, unless the engine is closed. Do not use this for a counter that the engine's duty cycle
+     * also updates, because those updates are not synchronized.
+     */
     public synchronized void increment(final CounterDescriptor descriptor)
     {
         if (last == null)
@@ -59,7 +62,10 @@ public final class CounterReader implements AutoCloseable
         }
     }
 
-    /** Sets a counter that the agent thread does not write. Has no effect once the engine is closed. */
+    /**
+     * Sets a counter, unless the engine is closed. Do not use this for a counter that the engine's duty cycle also
+     * updates, because those updates are not synchronized.
+     */
     public synchronized void set(final CounterDescriptor descriptor, final long value)
     {
         if (last == null)

@@ -29,7 +29,10 @@ public final class EngineAgent implements Agent
     private static final long SLOW_CYCLE_THRESHOLD_NS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final int COMMAND_LIMIT = 16;
     private static final long HEARTBEAT_INTERVAL_NS = 100_000_000L;
-    /** Margin added to the close timeout, so that the protocol agent's timeout expires first. */
+    /**
+     * Extra time that {@link #onClose()} waits beyond the configured close timeout. The protocol agent uses the same
+     * timeout for leaving the cluster, and the margin lets that agent finish first.
+     */
     private static final long CLOSE_MARGIN_NS = 1_000_000_000L;
 
     private final EngineResources resources;
@@ -48,8 +51,8 @@ public final class EngineAgent implements Agent
     private long heartbeatDeadlineNs;
     private boolean isReleased;
     /**
-     * Set after an {@link Error} in a duty cycle. The protocol state may then be inconsistent, so another cycle could
-     * deliver a message twice.
+     * Set when a duty cycle throws an {@link Error}, so that shutdown runs no further cycles. The interrupted cycle may
+     * have left the protocol state half updated, and resuming from that state could deliver a message twice.
      */
     private boolean isBroken;
     private volatile boolean isCloseRequested;
@@ -277,7 +280,7 @@ public final class EngineAgent implements Agent
         return released;
     }
 
-    /** Returns the node ID as of the most recent heartbeat. Thread-safe. */
+    /** Returns a cached copy of the node ID, which is refreshed at every engine heartbeat. Thread-safe. */
     public long nodeId()
     {
         return nodeId;

@@ -8,9 +8,13 @@ import org.agrona.concurrent.NanoClock;
 /**
  * A cached, allocation-free clock that is updated at the start of each duty cycle.
  * <p>
- * Epoch microseconds are computed as the monotonic time plus an offset. The offset is recalibrated every second to the
- * largest of 100 samples, because that sample was taken closest to a tick of the millisecond clock. A step of the
- * system clock takes effect in the next cycle, so that the engine can change its node ID before a nonce is reused.
+ * The time in microseconds since the epoch is the monotonic time plus an offset. The offset is sampled by subtracting
+ * the monotonic time from the system time. The system time is rounded down to whole milliseconds, so the largest sample
+ * is the most accurate. Every second, the offset is set to the largest of the last 100 samples.
+ * <p>
+ * If the system clock jumps, the offset is corrected in the next cycle. A jump can mean that a virtual machine was
+ * restored from a snapshot, which rewinds the packet counter used for encryption nonces. The engine must then change
+ * its node ID, and thereby its packet key, before it reuses a nonce.
  */
 public final class EngineClock implements NanoClock, EpochMicroClock
 {
@@ -66,7 +70,10 @@ public final class EngineClock implements NanoClock, EpochMicroClock
         return ns;
     }
 
-    /** Calibrates the initial clock offset from enough samples to normally span a tick of the millisecond clock. */
+    /**
+     * Measures the initial offset between the wall clock and the monotonic clock. A sample is most accurate just after
+     * the wall clock advances to the next millisecond, so this method takes many samples to catch that moment.
+     */
     private long firstOffsetUs()
     {
         long best = sample();
@@ -79,8 +86,8 @@ public final class EngineClock implements NanoClock, EpochMicroClock
     }
 
     /**
-     * Samples the offset between the wall clock and the monotonic clock. Reading the monotonic clock last ensures that
-     * the offset is never overestimated.
+     * Returns the wall-clock time minus the monotonic time, in microseconds. The monotonic clock is read last, so a
+     * delay between the two reads can make the result too small but never too large.
      */
     private long sample()
     {

@@ -21,8 +21,8 @@ import org.agrona.concurrent.errors.DistinctErrorLog;
 public final class EngineErrors implements ErrorHandler, AutoCloseable
 {
     /**
-     * Maximum number of distinct errors to track, which is more than the error log can store. Further errors are
-     * forwarded only to a handler that receives every occurrence.
+     * Maximum number of distinct error messages that are remembered in order to recognize repeats. This is more than
+     * the error log can store. Beyond this limit, every new error is treated as a repeat.
      */
     private static final int MAX_DISTINCT = 1_024;
 
@@ -32,7 +32,10 @@ public final class EngineErrors implements ErrorHandler, AutoCloseable
     private final boolean isDistinctOnly;
     private DistinctErrorLog log;
 
-    /** Forwards all errors to <code>next</code>, or distinct errors to {@link ErrorLogger} if it is null. */
+    /**
+     * Creates a handler that forwards every error to <code>next</code>. If <code>next</code> is null, the first
+     * occurrence of each error goes to {@link ErrorLogger} instead.
+     */
     public EngineErrors(final AtomicBuffer buffer, final CounterReader counters, final ErrorHandler next)
     {
         this(buffer, counters, next == null ? ErrorLogger.INSTANCE : next, next == null);
@@ -64,8 +67,9 @@ public final class EngineErrors implements ErrorHandler, AutoCloseable
     }
 
     /**
-     * Records an error and returns true if its text is new. Agrona's error log deduplicates by stack trace, so the
-     * first exception with the same text is recorded in place of a repetition.
+     * Records an error in the error log, and returns true if no earlier error had the same text. Agrona's error log
+     * creates a separate entry for each stack trace. To get one entry per text, this method always passes Agrona the
+     * first exception that had the text.
      */
     private synchronized boolean log(final Throwable throwable)
     {
@@ -85,7 +89,7 @@ public final class EngineErrors implements ErrorHandler, AutoCloseable
         }
         catch (final OutOfMemoryError ignore)
         {
-            return true; // Prefer a duplicate report to a lost report.
+            return true; // Treat the error as new, because reporting it twice is better than not reporting it.
         }
     }
 

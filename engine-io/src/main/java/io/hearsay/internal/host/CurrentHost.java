@@ -1,8 +1,9 @@
 package io.hearsay.internal.host;
 
 /**
- * A thread-local host that defaults to {@link Host#REAL} without storing it. A stored value would keep this library's
- * class loader reachable from every application thread that has ever started a node.
+ * Holds each thread's {@link Host}. The default, {@link Host#REAL}, is stored as null to avoid a class loader leak.
+ * Storing the object would keep this library's class loader reachable from every application thread that has ever
+ * started a node.
  */
 final class CurrentHost extends ThreadLocal<Host>
 {

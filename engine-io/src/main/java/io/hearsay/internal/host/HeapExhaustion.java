@@ -20,7 +20,7 @@ public final class HeapExhaustion
         Reference.reachabilityFence(new Class<?>[]{OutOfMemoryError.class, LockSupport.class, Thread.class});
     }
 
-    /** Blocks until the heap has free space again if the failure is an {@link OutOfMemoryError}. */
+    /** If the failure is an {@link OutOfMemoryError}, blocks until the heap has free space again. */
     public static void awaitRecovery(final Throwable failure)
     {
         while (failure instanceof OutOfMemoryError && !canAllocate())

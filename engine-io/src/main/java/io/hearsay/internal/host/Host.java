@@ -25,10 +25,12 @@ public interface Host extends NanoClock, EpochClock
     /** The machine that this JVM runs on. */
     Host REAL = new Host() {};
 
-    /** The host used by the engines and clients that the current thread creates. */
+    /** The real or simulated machine to use when the current thread creates an engine or a client. */
     ThreadLocal<Host> CURRENT = new CurrentHost();
 
-    /** Returned by a duty cycle in place of a work count when its service has terminated. */
+    /**
+     * The value that a background service's duty cycle returns, instead of a work count, once the service has stopped.
+     */
     int TERMINATED = -1;
 
     /**
@@ -76,7 +78,10 @@ public interface Host extends NanoClock, EpochClock
         return Map.of();
     }
 
-    /** Parks the calling thread for up to approximately the given duration, or spins once if the duration is 0. */
+    /**
+     * Parks the calling thread for about the given duration, but may return early. A duration of 0 only calls
+     * {@link Thread#onSpinWait()}.
+     */
     default void pause(final long durationNs)
     {
         if (durationNs == 0)
@@ -112,13 +117,16 @@ public interface Host extends NanoClock, EpochClock
         });
     }
 
-    /** Returns the handler for exceptions from callbacks if the application has not configured an error handler. */
+    /**
+     * Returns the default handler for exceptions thrown by application callbacks. The default applies when the
+     * application has not configured an error handler.
+     */
     default ErrorHandler errorHandler()
     {
         return ErrorLogger.INSTANCE;
     }
 
-    /** Creates an incomplete future. A simulated host returns a future that advances the simulation while awaited. */
+    /** Creates an incomplete future. In a simulation, waiting on the future runs the simulation instead of blocking. */
     default <T> CompletableFuture<T> newFuture()
     {
         return new CompletableFuture<>();

@@ -14,7 +14,10 @@ public final class TimerSlack
     {
     }
 
-    /** Minimizes the current thread's timer slack. Has no effect on other systems or if /proc is not writable. */
+    /**
+     * Minimizes the current thread's Linux timer slack, so that the thread wakes promptly after parking. Has no effect
+     * on other operating systems, or if /proc is not writable.
+     */
     public static void minimize()
     {
         try

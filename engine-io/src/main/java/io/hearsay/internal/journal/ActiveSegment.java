@@ -46,7 +46,7 @@ final class ActiveSegment implements AutoCloseable
         return firstPosition + endOffset.get();
     }
 
-    /** Publishes the end offset of the committed records. Called on the agent thread. */
+    /** Makes the offset after the last committed record visible to other threads. Called on the agent thread. */
     void endOffset(final int offset)
     {
         endOffset.setRelease(offset);

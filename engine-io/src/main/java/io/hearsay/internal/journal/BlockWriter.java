@@ -5,7 +5,8 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 
 /**
- * Writes the blocks of a new segment to allocate them before it is mapped. Tests replace it to simulate a full disk.
+ * Writes the initial contents of a new journal segment, which reserves disk space before the file is mapped. Tests
+ * substitute a failing implementation to simulate a full disk.
  */
 @FunctionalInterface
 interface BlockWriter

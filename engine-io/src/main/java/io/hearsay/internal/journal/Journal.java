@@ -43,7 +43,7 @@ public final class Journal implements MessageJournal, AutoCloseable
     private final JournalMaintenance maintenance;
     private final UnsafeBuffer gap = new UnsafeBuffer(new byte[RecordDescriptor.GAP_LENGTH]);
     private final ErrorHandler errorHandler;
-    /** Null if the caller or a simulated host runs the maintenance cycles. */
+    /** The maintenance thread, or null if the caller or a simulation runs the journal's maintenance work instead. */
     private Thread thread;
     private volatile boolean isFailed;
     private volatile boolean isClosed;
@@ -74,8 +74,8 @@ public final class Journal implements MessageJournal, AutoCloseable
     }
 
     /**
-     * Opens a journal, recovers its contents and reports any corruption. Unless the caller runs the maintenance agent,
-     * a new journal's first segment is created before this method returns.
+     * Opens a journal, recovers its contents and reports any corruption. For a new journal, this method also creates
+     * the first segment, unless {@link JournalContext#manualMaintenance} is set.
      *
      * @throws IOException if the directory is in use, a file operation fails, or required JVM flags are missing.
      */
@@ -120,7 +120,7 @@ public final class Journal implements MessageJournal, AutoCloseable
         thread = new ServiceTask(
             this::runMaintenance,
             () -> isFailed = true,
-            "The node continues without journaling (journal-failed). Restart the node.",
+            "The node continues without journaling and sets the journal-failed counter. Restart the node.",
             errorHandler).start(maintenance.roleName());
     }
 
@@ -261,15 +261,19 @@ public final class Journal implements MessageJournal, AutoCloseable
         return catalog.removedCount();
     }
 
-    /** Returns the number of origins evicted from the deduplication history since startup. Thread-safe. */
+    /**
+     * Returns the number of origins (publishing nodes) that have been evicted from the deduplication history since
+     * startup. That history is used to recognize duplicate messages after a restart. Thread-safe.
+     */
     public long evictedOriginCount()
     {
         return history.evictedCount();
     }
 
     /**
-     * Returns the number of sequence holes that were marked as accepted to stay within
-     * {@link JournalContext#maxRanges}. Thread-safe.
+     * Returns how often two ranges of received sequence numbers were merged to stay within
+     * {@link JournalContext#maxRanges}. Each merge marks the missing messages between the two ranges as received.
+     * Thread-safe.
      */
     public long closedHoleCount()
     {
@@ -309,7 +313,10 @@ public final class Journal implements MessageJournal, AutoCloseable
         }
     }
 
-    /** Waits indefinitely for the maintenance thread, because it uses the mappings and files until it terminates. */
+    /**
+     * Waits for the maintenance thread to terminate. There is no time limit, because the journal's files and mappings
+     * cannot be released while that thread may still use them.
+     */
     private void awaitTermination()
     {
         boolean isInterrupted = false;

@@ -142,7 +142,10 @@ public final class JournalContext
         return directory;
     }
 
-    /** Sets the length of new segments in bytes, which is a power of two from 1 to 256 MiB. The default is 64 MiB. */
+    /**
+     * Sets the length of new segments in bytes. The length must be a power of two from 1 MiB to 256 MiB. The default is
+     * 64 MiB.
+     */
     public JournalContext segmentLength(final int length)
     {
         segmentLength = length;
@@ -187,8 +190,9 @@ public final class JournalContext
     }
 
     /**
-     * Sets the maximum number of origins in the deduplication history. The default is 65,536. The least recently active
-     * origin is evicted first, and its messages may be accepted again after a restart.
+     * Sets the maximum number of origins (publishing nodes) for which the journal remembers the received sequence
+     * numbers. The default is 65,536. Beyond this limit, the least recently active origin is evicted. Duplicates of
+     * that origin's messages may then go undetected after a restart.
      */
     public JournalContext maxOrigins(final int count)
     {
@@ -197,9 +201,10 @@ public final class JournalContext
     }
 
     /**
-     * Sets the maximum number of sequence ranges per origin in the deduplication history. The default is 64. Beyond
-     * this limit, the two lowest ranges are merged. The missing messages between them are then rejected as duplicates
-     * after a restart, but no message is accepted twice.
+     * Sets how many ranges of received sequence numbers the journal remembers per origin (publishing node). The default
+     * is 64. Beyond this limit, the two lowest ranges are merged, which marks the missing messages between them as
+     * received. After a restart, those messages are rejected as duplicates. Merging can therefore lose messages, but
+     * never causes a message to be accepted twice.
      */
     public JournalContext maxRanges(final int count)
     {
@@ -214,7 +219,7 @@ public final class JournalContext
         return this;
     }
 
-    /** Sets the host that runs the maintenance thread. */
+    /** Sets the real or simulated machine that runs the journal's background maintenance. */
     public JournalContext host(final Host value)
     {
         host = Objects.requireNonNull(value);
@@ -235,7 +240,7 @@ public final class JournalContext
         return this;
     }
 
-    /** Sets the handler for I/O errors, which must be thread-safe. The default prints to standard error. */
+    /** Sets the handler for I/O errors. The handler must be thread-safe. The default prints to standard error. */
     public JournalContext errorHandler(final ErrorHandler handler)
     {
         errorHandler = Objects.requireNonNull(handler);

@@ -61,7 +61,7 @@ final class JournalDirectory
         }
     }
 
-    /** Returns the journal files with the given suffix, keyed by their first position. Other files are ignored. */
+    /** Returns the journal files that have the given suffix, keyed by the start position encoded in each file name. */
     static TreeMap<Long, Path> list(final Path directory, final String suffix) throws IOException
     {
         PathCheck.ofProcess().requireDirectory(directory);

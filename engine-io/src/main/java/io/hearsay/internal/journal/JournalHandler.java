@@ -18,7 +18,8 @@ public interface JournalHandler
     void onBatch(long position, boolean isLocal, long timeMs, DirectBuffer buffer, int offset, int length);
 
     /**
-     * Called for a gap record, which counts the messages that were omitted because the journal was full for too long.
+     * Called for a gap record, which stands in for messages that were not written because the journal stayed full for
+     * too long. The count is the number of omitted messages.
      */
     void onGap(long position, long count, long timeMs);
 

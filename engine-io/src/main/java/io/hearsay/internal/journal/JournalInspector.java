@@ -33,13 +33,15 @@ public final class JournalInspector
         scan = new SegmentScan(damage);
     }
 
-    /** Throws an exception unless the directory contains at least one segment or index file, even a corrupt file. */
+    /**
+     * Throws an exception if the directory contains no journal segment or index file. File contents are not checked.
+     */
     public static void requireJournal(final Path directory) throws IOException
     {
         if (JournalDirectory.list(directory, SegmentDescriptor.SEGMENT_SUFFIX).isEmpty() &&
             JournalDirectory.list(directory, SegmentDescriptor.INDEX_SUFFIX).isEmpty())
         {
-            throw new InvalidFileException(directory + " does not contain a journal.");
+            throw new InvalidFileException(directory + " does not contain a journal. Check the path.");
         }
     }
 
@@ -55,7 +57,8 @@ public final class JournalInspector
         final List<SegmentSummary> summaries = summaries(true);
         for (final Map.Entry<Long, Path> index : indexes.entrySet())
         {
-            // An index without a segment preserves the deduplication history, so it is validated too.
+            // Also validate indexes whose segments have been removed. Recovery still reads such an index to find out
+            // which messages were received before the restart.
             if (!segments.containsKey(index.getKey()))
             {
                 readIndex(index.getKey());
@@ -146,7 +149,7 @@ public final class JournalInspector
         if (found.endPosition() != indexed.endPosition() || found.recordCount() != indexed.recordCount())
         {
             damage.onDamage(found.path, 0, "The index lists " + indexed.recordCount() + " records up to position " +
-                indexed.endPosition() + ", but the segment has " + found.recordCount() + " up to position " +
+                indexed.endPosition() + ", but the segment has " + found.recordCount() + " records up to position " +
                 found.endPosition() + ".");
         }
     }

@@ -13,12 +13,15 @@ import org.agrona.concurrent.Agent;
  * segments, applies the retention policy, and serves read requests. While this work is blocked on I/O, appends can
  * continue until the preallocated segment is full.
  * <p>
- * Every step can be retried after an {@link OutOfMemoryError}. A second consecutive occurrence, or any other unexpected
- * error, fails the journal.
+ * A cycle that throws an {@link OutOfMemoryError} is retried once, so every step must be safe to repeat. The journal
+ * fails permanently if the retry also runs out of memory, or if any other unexpected error occurs.
  */
 final class JournalMaintenance implements Agent
 {
-    /** Maximum number of segments that are mapped or awaiting a disk sync before appends are back-pressured. */
+    /**
+     * Maximum number of journal segments that may be mapped or awaiting a disk sync. At this limit no new segment is
+     * created, so appends are rejected once the existing segments are full.
+     */
     private static final int MAX_PENDING = 6;
 
     private final SegmentWriter writer;
@@ -74,7 +77,10 @@ final class JournalMaintenance implements Agent
         return "hearsay-journal";
     }
 
-    /** Runs one maintenance cycle. A pending interrupt is deferred, because it would close the open file channels. */
+    /**
+     * Runs one maintenance cycle. The thread's interrupt flag is cleared for the cycle and restored afterward, because
+     * I/O on an interrupted thread closes the file channel.
+     */
     @Override
     public int doWork()
     {
@@ -206,14 +212,15 @@ final class JournalMaintenance implements Agent
         return workCount;
     }
 
-    /** Unmaps the segments that are full and have been scanned completely. */
+    /** Unmaps each full journal segment once all its records have been scanned for the index. */
     private int releaseAll()
     {
         int count = 0;
         for (int i = 0; i < pending.size(); i++)
         {
             final StoredSegment segment = pending.get(i);
-            // Check isFull first, because the end offset is stable only once the segment is full.
+            // Check isFull before isScanned. In the opposite order, a record appended between the two checks would
+            // never be scanned.
             if (segment.active() != null && segment.active().isFull() && segment.isScanned() &&
                 !rangeScan.isScanning(segment))
             {
@@ -226,7 +233,10 @@ final class JournalMaintenance implements Agent
         return count;
     }
 
-    /** Removes segments from the pending list once they are unmapped and, if the policy requires it, synced to disk. */
+    /**
+     * Removes finished journal segments from the pending list, and schedules the writing of their indexes. A segment is
+     * finished when it is unmapped and needs no further disk sync.
+     */
     private int complete()
     {
         int count = 0;
@@ -265,7 +275,10 @@ final class JournalMaintenance implements Agent
         return 1;
     }
 
-    /** Serves a read request. Records appended before the request are scanned first, so the response includes them. */
+    /**
+     * Serves a request to read messages from the journal. A read can find only records whose sequence numbers have been
+     * collected, so this method first scans all records that were appended before the request.
+     */
     private int serveReads()
     {
         if (!rangeScan.isOpen())
@@ -317,7 +330,8 @@ final class JournalMaintenance implements Agent
     }
 
     /**
-     * Syncs and unmaps all segments after a failure, without indexing them. Recovery scans them at the next startup.
+     * Syncs and unmaps all segments after the maintenance thread has failed. No indexes are written. Recovery rebuilds
+     * the missing indexes at the next startup.
      */
     void abandon()
     {

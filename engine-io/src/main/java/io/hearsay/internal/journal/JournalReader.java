@@ -114,8 +114,8 @@ public final class JournalReader implements AutoCloseable
     }
 
     /**
-     * Moves to the first record appended at or after the given time, in milliseconds since the epoch. Subsequent
-     * records are not filtered, and can have earlier timestamps after a clock step.
+     * Moves to the first record appended at or after the given time, in milliseconds since the epoch. All following
+     * records are then read regardless of their timestamps, which can be earlier if the system clock jumped backward.
      */
     public void seekToTime(final long timeMs) throws IOException
     {
@@ -134,7 +134,8 @@ public final class JournalReader implements AutoCloseable
     }
 
     /**
-     * Reads the timestamp of a segment's first record and returns the cursor result. An invalid file counts as empty.
+     * Reads the timestamp of a segment's first record into {@link #peekedMs}, and returns the result code of
+     * {@link RecordCursor#next}. An invalid file is treated as an empty segment.
      */
     private int peek(final Map.Entry<Long, Path> file) throws IOException
     {
@@ -162,8 +163,8 @@ public final class JournalReader implements AutoCloseable
     }
 
     /**
-     * Returns true if the mapped segment has another committed record. Even if it does not, {@link #poll} may find
-     * records in a later segment.
+     * Returns true if the current segment has another committed record. Even if this method returns false,
+     * {@link #poll} may find records in a later segment.
      */
     public boolean hasNext()
     {
@@ -171,8 +172,8 @@ public final class JournalReader implements AutoCloseable
     }
 
     /**
-     * Reads up to <code>limit</code> records, counting corrupt records and segment ends. Returns the number read, which
-     * is 0 at the end of the journal.
+     * Reads up to <code>limit</code> records. Returns the number read, or 0 at the end of the journal. Skipping a
+     * corrupt record or reaching the end of a segment also counts as one record.
      */
     public int poll(final JournalHandler handler, final int limit) throws IOException
     {
@@ -197,7 +198,8 @@ public final class JournalReader implements AutoCloseable
                 {
                     return count;
                 }
-                // Read again, because the writer may have committed the record before it moved to the next segment.
+                // Check this segment once more before leaving it. Since the previous read, the writer may have
+                // committed another record here and then moved to the next segment.
                 if (isOpen(cursor.next()))
                 {
                     leave(handler, segment.isTruncated() ? SkipCause.CORRUPT : null);
@@ -249,7 +251,10 @@ public final class JournalReader implements AutoCloseable
         }
     }
 
-    /** Returns true if the writer has moved to a later segment, as it may after corruption or a crash. */
+    /**
+     * Returns true if a later segment contains records. After corruption or a crash, the writer can start a new segment
+     * without marking the end of the current segment.
+     */
     private boolean hasWriterMovedOn() throws IOException
     {
         for (final Map.Entry<Long, Path> file : files().tailMap(segment.firstPosition(), false).entrySet())
@@ -270,7 +275,7 @@ public final class JournalReader implements AutoCloseable
         return false;
     }
 
-    /** Moves past the current segment. Reports its remainder as skipped unless the cause is null. */
+    /** Moves past the current segment. If a cause is given, the unread rest of the segment is reported as skipped. */
     private void leave(final JournalHandler handler, final SkipCause cause)
     {
         final long end = segment.firstPosition() + segment.length();
@@ -285,7 +290,8 @@ public final class JournalReader implements AutoCloseable
 
     /**
      * Maps the first nonempty segment at or after the current position, and returns false if there is none. Empty
-     * segments are not mapped, because a restarting engine may delete and recreate them.
+     * segments are not mapped, because a restarting engine may replace them, which would leave this reader waiting on a
+     * deleted file.
      */
     private boolean enter(final JournalHandler handler) throws IOException
     {
@@ -299,7 +305,8 @@ public final class JournalReader implements AutoCloseable
                 {
                     if (found.firstPosition() + found.length() > position)
                     {
-                        // The writer may have filled an earlier segment since this loop found it empty.
+                        // Recheck the earlier segment that this loop found empty. The writer may have filled that
+                        // segment in the meantime, and its records must not be skipped.
                         final boolean isFilled =
                             blank != null && SegmentFile.read(blank.path(), blank.firstPosition()).hasRecords();
                         map(isFilled ? blank : found, handler);
@@ -313,7 +320,8 @@ public final class JournalReader implements AutoCloseable
             }
             catch (final InvalidFileException | NoSuchFileException ignore)
             {
-                // The unreadable segment is reported as skipped once a later segment contains records.
+                // Ignore the unreadable segment here. The handler is notified of the skipped positions when the reader
+                // reaches a later segment that contains records.
             }
         }
 
@@ -345,7 +353,8 @@ public final class JournalReader implements AutoCloseable
                 break;
             }
         }
-        // Ignore offsets read from a removed segment. The next read detects and reports the removal.
+        // If the segment was removed during this seek, the cursor may have read invalid data, so keep the old position.
+        // The next read detects and reports the removal.
         position = cursor.isRemoved() ? position : cursor.nextPosition();
     }
 

@@ -47,7 +47,10 @@ final class JournalSync
         return failureCount;
     }
 
-    /** Syncs the pending segments in order, as far as the policy requires. Returns the number of segments synced. */
+    /**
+     * Syncs journal segments to disk, oldest first, if the {@link SyncPolicy} requires a sync at this time. Returns the
+     * number of segments synced.
+     */
     int sync(final List<StoredSegment> pending, final long nowNs)
     {
         final boolean isEarly = nextNs - nowNs > 0;
@@ -57,7 +60,8 @@ final class JournalSync
         }
 
         final int count = force(pending, isEarly, nowNs);
-        // Syncing a completed segment also restarts the interval, because any remaining unsynced data is recent.
+        // A full segment is synced without waiting for the sync interval. That sync also restarts the interval, because
+        // the only data left unsynced was appended recently, after the segment filled up.
         nextNs = !isFailing && (count > 0 || !isEarly) ? nowNs + context.syncIntervalNs() : nextNs;
         return count;
     }
@@ -82,8 +86,8 @@ final class JournalSync
     }
 
     /**
-     * Returns true if syncing a segment should be deferred. A full segment is deferred until it can be unmapped, which
-     * makes the sync cheaper. The active segment is deferred until the sync interval has elapsed.
+     * Returns true if a segment's disk sync should be postponed. A full segment waits until it can be unmapped, because
+     * an unmapped file is faster to sync. The segment being written waits until the sync interval has elapsed.
      */
     private boolean shouldDefer(final StoredSegment segment, final boolean isEarly)
     {
@@ -146,7 +150,10 @@ final class JournalSync
         }
     }
 
-    /** Syncs an unmapped file. Syncing mapped pages is slower, because each page requires a TLB shootdown. */
+    /**
+     * Syncs a file to disk after it has been unmapped. Syncing a mapped file is slower, because the kernel must
+     * write-protect each mapped page, which requires a TLB shootdown.
+     */
     static void forceFile(final Path path) throws IOException
     {
         try (FileChannel channel = FileChannel.open(path, MODE, LinkOption.NOFOLLOW_LINKS))

@@ -5,9 +5,11 @@ import java.util.Arrays;
 import io.hearsay.internal.core.spi.MessageJournal.RangeHandler;
 
 /**
- * A set of one origin's sequence numbers, stored as sorted ranges that neither overlap nor touch. If there are too many
- * ranges, the two lowest are merged. The missing messages between them are then treated as duplicates, which ensures
- * that no message is accepted twice. Not thread-safe.
+ * The sequence numbers received from one origin (publishing node), stored as sorted ranges that neither overlap nor
+ * touch. Not thread-safe.
+ * <p>
+ * If there are too many ranges, the two lowest are merged, which marks the missing messages between them as received.
+ * The alternative, discarding a range, would allow the messages in that range to be accepted twice.
  */
 final class OriginRanges
 {
@@ -34,7 +36,7 @@ final class OriginRanges
         return newer;
     }
 
-    /** Inserts this entry as the newest entry of the LRU list that has the given sentinel. */
+    /** Adds this entry to the most recently used end of an LRU list. The argument is the list's sentinel node. */
     void link(final OriginRanges sentinel)
     {
         older = sentinel.older;

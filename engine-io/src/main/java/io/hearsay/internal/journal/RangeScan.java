@@ -10,10 +10,12 @@ import org.agrona.concurrent.ringbuffer.OneToOneRingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBuffer;
 
 /**
- * Serves journal read requests one at a time, in bounded steps on the maintenance thread. The indexes identify the
- * segments that contain the requested sequence range, and each segment is scanned until all its matching messages have
- * been found. A peer that is catching up requests consecutive ranges, so each scan starts where the previous scan for
- * the same origin stopped.
+ * Serves requests to read a range of one origin's messages from the journal. Requests are processed one at a time, in
+ * bounded steps on the maintenance thread. The segment indexes show how many of the requested messages each segment
+ * contains, and a segment is scanned until that many have been found.
+ * <p>
+ * A peer that is catching up requests consecutive ranges, which are usually stored one after another. Each scan
+ * therefore starts where the previous scan for the same origin stopped.
  */
 final class RangeScan
 {
@@ -27,7 +29,10 @@ final class RangeScan
     private final DamageReport damage;
     private final MessageHandler handler = this::onRequest;
     private final RecordCursor cursor = new RecordCursor();
-    /** The journal position at which the previous scan stopped, for each origin. */
+    /**
+     * For each origin, the journal position after the last batch that a read request returned. The next request for
+     * that origin's messages starts scanning there.
+     */
     private final Long2LongHashMap hints = new Long2LongHashMap(NONE);
 
     private boolean isOpen;
@@ -57,7 +62,7 @@ final class RangeScan
         return isOpen;
     }
 
-    /** Dequeues the next read request, and returns false if there is none. No request may be in progress. */
+    /** Dequeues the next read request, and returns false if there is none. The previous request must be complete. */
     boolean pollRequest()
     {
         requestRing.read(handler, 1);
@@ -180,8 +185,8 @@ final class RangeScan
     }
 
     /**
-     * Advances to the next record, wrapping around at the end of the segment. Returns false once the whole segment has
-     * been scanned.
+     * Advances to the next record of the segment. A scan can start in the middle, so it wraps around from the last
+     * record to the first. Returns false once the whole segment has been scanned.
      */
     private boolean find()
     {
@@ -254,7 +259,10 @@ final class RangeScan
         return segment == stored;
     }
 
-    /** Stops scanning a removed segment and unmaps it. Its remaining messages are omitted from the response. */
+    /**
+     * Stops reading a segment that the retention policy has removed, and unmaps it. The read request in progress omits
+     * the messages that it has not yet read from that segment.
+     */
     void onRemoved(final StoredSegment stored)
     {
         if (segment == stored)

@@ -10,20 +10,27 @@ import io.hearsay.internal.core.spi.MessageJournal.RangeHandler;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * A bounded map from origins to their sequence ranges. When the number of origins or ranges exceeds its limit, the
- * least recently updated origin is evicted. An origin uses about 100 bytes, and each additional range up to 32 bytes.
- * Only the eviction and closed-hole counters may be read from other threads.
+ * A bounded map from each origin (publishing node) to the ranges of sequence numbers received from that origin. When
+ * there are too many origins or ranges, the least recently updated origin is evicted. An origin uses about 100 bytes,
+ * and each additional range up to 32 bytes. Not thread-safe, except for {@link #evictedCount()} and
+ * {@link #closedHoleCount()}.
  */
 final class RangeTable
 {
-    /** Maximum number of ranges across all origins. The limit is raised if necessary to allow two ranges per origin. */
+    /**
+     * Maximum number of sequence ranges across all origins. If <code>2 × maxOrigins</code> is larger, that value is
+     * used instead.
+     */
     private static final int MAX_TOTAL = 128 * 1024;
 
     private final int maxOrigins;
     private final int maxRanges;
     private final int maxTotal;
     private final Long2ObjectHashMap<OriginRanges> byOrigin = new Long2ObjectHashMap<>();
-    /** Sentinel of the circular LRU list. Its newer link is the oldest origin, and its older link is the newest. */
+    /**
+     * Sentinel of the circular LRU list. Because the list wraps around, <code>sentinel.newer()</code> is the least
+     * recently updated entry and <code>sentinel.older()</code> is the most recently updated entry.
+     */
     private final OriginRanges sentinel = new OriginRanges(0);
     private int total;
     private volatile long evictedCount;
@@ -45,7 +52,9 @@ final class RangeTable
             if (ranges == null)
             {
                 ranges = new OriginRanges(origin);
-                ranges.link(sentinel); // Link the entry first, because growing the map may throw an OutOfMemoryError.
+                // Add the entry to the LRU list before the map. The map can throw an OutOfMemoryError after inserting
+                // the entry, and an entry that is missing from the list could not be evicted.
+                ranges.link(sentinel);
                 byOrigin.put(SecretHash.mix(origin), ranges);
             }
             else

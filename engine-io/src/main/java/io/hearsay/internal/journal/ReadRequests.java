@@ -10,18 +10,21 @@ import org.agrona.concurrent.ringbuffer.OneToOneRingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 
 /**
- * The agent's interface for asynchronous journal reads. One ring buffer carries requests to the maintenance thread, and
- * another carries responses back. A scan pauses while the response ring is full.
+ * Lets the agent thread read from the journal asynchronously. One ring buffer carries requests to the maintenance
+ * thread, and another carries responses back. The maintenance thread pauses a read while the response ring is full.
  */
 final class ReadRequests
 {
-    /** Message type of a read request, which contains a token, an origin, and the first and last sequence numbers. */
+    /**
+     * Message type of a journal read request. The request contains a correlation token, the ID of the publishing node,
+     * and the first and last sequence numbers to read.
+     */
     static final int REQUEST = 1;
 
-    /** Message type of a partial response, which contains the request token and one stored message batch. */
+    /** Message type that returns one batch of messages read from the journal, with the request's correlation token. */
     static final int BATCH = 2;
 
-    /** Message type that completes a response and contains only the request token. */
+    /** Message type that marks the end of a journal read, and contains only the request's correlation token. */
     static final int END = 3;
 
     static final int TOKEN_OFFSET = 0;

@@ -8,12 +8,12 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Iterates over the records of a journal segment. The file is untrusted and may change concurrently, so each record is
- * copied before it is validated. Each step either advances or returns a result code that explains why it cannot. Not
+ * copied first and the copy is validated. {@link #next} returns a result code that describes what the cursor found. Not
  * thread-safe.
  */
 final class RecordCursor
 {
-    /** The cursor read a valid batch record or gap record. */
+    /** The cursor read a valid record, which contains either a batch of messages or a count of omitted messages. */
     static final int RECORD = 0;
 
     /** The cursor reached the end of a completed segment. */
@@ -34,7 +34,10 @@ final class RecordCursor
     /** The file has been reused for another segment, so the data just read must be discarded. */
     static final int REMOVED = 6;
 
-    /** Combined length of the record header and the batch header, which contains the origin and sequence range. */
+    /**
+     * Number of bytes to read from a record to get its origin and sequence range: the record header plus the batch
+     * header.
+     */
     private static final int PREFIX_LENGTH = RecordDescriptor.BODY_OFFSET + BatchFlyweight.HEADER_LENGTH;
 
     private final RecordImage image = new RecordImage();
@@ -142,19 +145,24 @@ final class RecordCursor
     }
 
     /**
-     * Returns true if the file has been reused for another segment. Reuse overwrites the header first, so calling this
-     * after a read shows whether the data was still valid.
+     * Returns true if the segment was removed and its file is being reused for another segment. The writer overwrites
+     * the file header before any records. If the header is unchanged after a read, the data that was read is therefore
+     * valid.
      */
     boolean isRemoved()
     {
         VarHandle.loadLoadFence();
-        // Check the magic number too, because a zeroed header would otherwise match the segment at position 0.
+        // The header is zeroed when the file is reused. Zero is a valid start position, so the magic number must be
+        // checked too.
         return segment.getLong(SegmentDescriptor.MAGIC_OFFSET) != SegmentDescriptor.MAGIC ||
             segment.getInt(SegmentDescriptor.CRC_OFFSET) != segmentCrc ||
             segment.getLong(SegmentDescriptor.FIRST_OFFSET) != firstPosition;
     }
 
-    /** Returns true if a record length is within bounds. Negating Integer.MIN_VALUE overflows, and is rejected here. */
+    /**
+     * Returns true if a record length is within bounds. All negative values are rejected, including Integer.MIN_VALUE,
+     * which stays negative when the caller negates it.
+     */
     private boolean isPlausible(final int value)
     {
         return value >= RecordDescriptor.BODY_OFFSET && value <= RecordDescriptor.MAX_LENGTH &&
@@ -220,7 +228,9 @@ final class RecordCursor
         return firstPosition + nextOffset;
     }
 
-    /** Returns the length of the current record including its header, which is negative if it is not committed. */
+    /**
+     * Returns the length of the current record, including its header. The length is negated for an uncommitted record.
+     */
     int length()
     {
         return length;

@@ -7,8 +7,10 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A private copy of one journal record, which is unaffected by concurrent changes to the file. The record checksum is
- * XORed with the segment header's checksum, so stale records in a reused file fail validation. Not thread-safe.
+ * A private copy of one journal record. Concurrent changes to the file do not affect the copy. Not thread-safe.
+ * <p>
+ * A record's checksum is XORed with the checksum of its segment header. When a file is reused for a new segment, the
+ * header changes, so any leftover records fail validation.
  */
 final class RecordImage
 {

@@ -57,8 +57,8 @@ final class Recovery
     }
 
     /**
-     * Loads the deduplication history from the newest valid index. Returns the first position of that index's segment,
-     * or -1 if there is no valid index.
+     * Loads the ranges of previously received sequence numbers from the newest valid index file. Returns the start
+     * position of the segment that this index describes, or -1 if there is no valid index.
      */
     private long readHistory() throws IOException
     {
@@ -144,7 +144,8 @@ final class Recovery
             new StoredSegment(path, first, (int)Math.min(length, SegmentDescriptor.MAX_LENGTH), history.emptyCopy());
         segment.lastMs(Files.getLastModifiedTime(path, NOFOLLOW_LINKS).toMillis());
         segment.isReadable(false);
-        // The length of the unreadable segment is unknown, so assume the maximum to avoid reusing its positions.
+        // The length of the unreadable segment is unknown. Assume the maximum length, so that the positions of a new
+        // segment cannot overlap this segment.
         nextFirst = Math.max(nextFirst, first + SegmentDescriptor.MAX_LENGTH);
         segments.addLast(segment);
     }
@@ -168,7 +169,8 @@ final class Recovery
         }
         catch (final IOException ex)
         {
-            // Invalid indexes that follow the newest valid index have already been reported by readHistory().
+            // Avoid a duplicate report: readHistory() has already reported every invalid index that is newer than the
+            // newest valid index.
             if (!isAfterHistory)
             {
                 damage.onUnusable(index, ex);
@@ -199,7 +201,10 @@ final class Recovery
         }
     }
 
-    /** Indexes a scanned segment immediately, so that the heap holds the sequence ranges of one segment at a time. */
+    /**
+     * Writes a segment's index file as soon as the segment has been scanned. This moves the segment's sequence ranges
+     * from the heap to disk, so that recovery does not accumulate the ranges of all segments in memory.
+     */
     private void index(final StoredSegment segment)
     {
         try
@@ -212,13 +217,14 @@ final class Recovery
         }
         catch (final IOException ignore)
         {
-            // The maintenance thread retries writing the index, and reports the error if it fails again.
+            // Ignore the failure. The maintenance thread will retry writing the index, and reports an error if the
+            // retry fails.
         }
     }
 
     /**
-     * Returns true if the segment can be reopened for appending. This includes a segment that is too full for an END
-     * record, because the writer detects that case and rolls to the next segment.
+     * Returns true if the segment can be reopened for appending. A segment that has no space left even for its end
+     * marker also qualifies, because the first append will simply move to the next segment.
      */
     private boolean isOpen(final int end, final SegmentFile file)
     {
@@ -232,7 +238,8 @@ final class Recovery
         final SegmentMemory memory = file.map();
         if (isTorn)
         {
-            // Clear the record length last, so that the next recovery repeats this cleanup if the process crashes now.
+            // Erase the partially written record. Its negative length marks it as incomplete and is cleared last, so
+            // that a crash during the erasure makes the next recovery erase the record again.
             final int length = -memory.buffer.getInt(endOffset + RecordDescriptor.LENGTH_OFFSET);
             memory.buffer.setMemory(
                 endOffset + RecordDescriptor.CRC_OFFSET,
@@ -250,13 +257,15 @@ final class Recovery
         return segments.isEmpty() ? null : segments.getLast().active();
     }
 
-    /** Returns the first position of the next segment, which follows every position used so far. */
+    /**
+     * Returns the journal position at which the next new segment must start to avoid overlapping any earlier segment.
+     */
     long nextFirst()
     {
         return nextFirst;
     }
 
-    /** Returns the index files whose segments have been removed, keyed by first position. */
+    /** Returns the index files whose segments have been removed, keyed by the start position of the removed segment. */
     TreeMap<Long, Path> orphanedIndexes()
     {
         final TreeMap<Long, Path> orphans = new TreeMap<>(indexes);

@@ -10,7 +10,7 @@ import org.agrona.concurrent.ringbuffer.OneToOneRingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 
 /**
- * Notifies the agent thread of the sequence ranges that become unavailable, before their segment is removed.
+ * Before a journal segment is removed, notifies the agent thread which messages will no longer be readable.
  */
 final class RemovalNotices
 {
@@ -60,7 +60,10 @@ final class RemovalNotices
         return true;
     }
 
-    /** Applies the queued removal notices. Called on the agent thread. */
+    /**
+     * Processes the queued notices of removed journal segments, and marks the affected messages as no longer stored.
+     * Called on the agent thread.
+     */
     void poll()
     {
         ring.read(handler);

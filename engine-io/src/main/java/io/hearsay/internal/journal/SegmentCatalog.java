@@ -8,8 +8,9 @@ import java.util.ArrayList;
 import java.util.TreeMap;
 
 /**
- * Tracks the segments on disk, writes their indexes and applies the retention policy. The newest index is kept even if
- * its segment is removed, because it contains the deduplication history.
+ * Tracks the journal segments on disk, writes their indexes and applies the retention policy. The newest index is kept
+ * even if its segment is removed. That index lists the sequence numbers received so far, which are needed to detect
+ * duplicates after a restart.
  */
 final class SegmentCatalog
 {
@@ -52,8 +53,8 @@ final class SegmentCatalog
     }
 
     /**
-     * Returns the start of the first segment that may not have been synced before the restart, or the given position if
-     * all segments are synced.
+     * Returns the position up to which the journal is known to be on disk after a restart. This is the start of the
+     * first segment that may be unsynced, or the given position if all segments are synced.
      */
     long forcedPosition(final long position)
     {
@@ -129,8 +130,8 @@ final class SegmentCatalog
     }
 
     /**
-     * Removes the oldest segment if it exceeds the retention limits, after notifying the agent thread. Returns the
-     * removed segment, or null if none was removed.
+     * Removes the oldest segment if that segment is too old or the journal is too large. The agent thread is notified
+     * first. Returns the removed segment, or null if none was removed.
      */
     StoredSegment applyRetention(final long nowMs)
     {
@@ -149,7 +150,8 @@ final class SegmentCatalog
         }
         catch (final IOException ex)
         {
-            // Remove the segment anyway. The agent may then request removed messages, which the responses will omit.
+            // The agent thread could not be notified of the removal, but remove the segment anyway. If the agent later
+            // requests messages from this segment, the response simply omits them.
             context.errorHandler().onError(ex);
         }
 

@@ -73,8 +73,8 @@ final class SegmentDescriptor
     }
 
     /**
-     * Validates a segment header against the first position from its file name. Returns a description of the problem,
-     * or null if the header is valid.
+     * Validates a segment header, and checks that its start position matches the position in the file name. Returns a
+     * description of the problem, or null if the header is valid.
      */
     static String violation(final DirectBuffer header, final long firstPosition)
     {
@@ -85,7 +85,7 @@ final class SegmentDescriptor
         if (header.getInt(VERSION_OFFSET) != VERSION)
         {
             return "has layout version " + header.getInt(VERSION_OFFSET) + ", but only version " + VERSION +
-                " is supported.";
+                " is supported. Use the Hearsay release that created the file.";
         }
         if (header.getInt(CRC_OFFSET) != crc(header))
         {
@@ -129,7 +129,10 @@ final class SegmentDescriptor
         return "0".repeat(DIGITS - digits.length()) + digits;
     }
 
-    /** Parses a segment's first position from a file name. Returns -1 if the name is invalid or has another suffix. */
+    /**
+     * Parses the segment start position that is encoded in a file name. Returns -1 if the name is invalid or does not
+     * end with the given suffix.
+     */
     static long firstPosition(final String name, final String suffix)
     {
         if (name.length() != DIGITS + suffix.length() || !name.endsWith(suffix))

@@ -26,9 +26,12 @@ import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 /**
- * The index of a completed segment. It lists the sequence ranges stored in the segment, followed by the deduplication
- * history of the whole journal. Only one block of the file is cached in memory. The file is written under a temporary
- * name and renamed atomically. JOURNAL.md specifies the format. Not thread-safe.
+ * The index file of a completed journal segment. The file first lists the sequence ranges stored in the segment. It
+ * then lists the deduplication history: the sequence ranges received so far, across all segments. JOURNAL.md specifies
+ * the format.
+ * <p>
+ * The file is written under a temporary name and renamed atomically. Only one block of the file is cached in memory.
+ * Not thread-safe.
  */
 final class SegmentIndex
 {
@@ -48,7 +51,7 @@ final class SegmentIndex
     private static final int HISTORY_COUNT_OFFSET = STORED_COUNT_OFFSET + Integer.BYTES;
     private static final int HEADER_LENGTH = HISTORY_COUNT_OFFSET + Integer.BYTES;
 
-    /** Sanity limit for the range counts in an index header, which no valid journal reaches. */
+    /** An index header that declares more sequence ranges than this is rejected as corrupt. */
     private static final int MAX_COUNT = 4 * 1024 * 1024;
 
     private static final int BLOCK_COUNT = 512;
@@ -56,7 +59,10 @@ final class SegmentIndex
     private final Path path;
     private final int storedCount;
     private final int historyCount;
-    /** The last origin ID in each block of sequence ranges, which is used to find the block to search. */
+    /**
+     * The highest origin ID in each block of the index file. The entries are sorted by origin ID, so a lookup can use
+     * this array to select the block to read.
+     */
     private final long[] lastOrigins;
     /** The most recently read index block. With up to a few hundred origins, the whole index fits in one block. */
     private final UnsafeBuffer block;
@@ -222,7 +228,7 @@ final class SegmentIndex
         {
             if (channel.read(bytes, position + bytes.position()) < 0)
             {
-                throw new InvalidFileException(path + " is truncated.");
+                throw new InvalidFileException(path + " is truncated: the journal index ends unexpectedly.");
             }
         }
     }
@@ -292,7 +298,10 @@ final class SegmentIndex
         return sum;
     }
 
-    /** Searches an index block for the first range whose origin ID is at least the given ID, and returns its index. */
+    /**
+     * Returns the entry number of the first sequence range whose origin ID is at least the given ID, using a binary
+     * search within one block of the index file.
+     */
     private int lowest(final int number, final long origin) throws IOException
     {
         final int from = number * BLOCK_COUNT;
@@ -301,7 +310,7 @@ final class SegmentIndex
             return storedCount;
         }
 
-        offset(from); // Load the index block.
+        offset(from); // This call is needed only for its side effect of loading the block from disk.
         int low = 0;
         int high = Math.min(BLOCK_COUNT, storedCount - from);
         while (low < high)

@@ -16,8 +16,9 @@ import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A segment mapped with Chronicle Bytes, which unmaps it on release instead of on garbage collection. One thread
- * creates, syncs and closes the mapping. Another thread may access the memory while the mapping is open.
+ * The memory mapping of a journal segment. Chronicle Bytes is used so that the file can be unmapped explicitly, without
+ * waiting for garbage collection. One thread creates, syncs and closes the mapping. Another thread may access the
+ * memory while the mapping is open.
  */
 final class SegmentMemory implements AutoCloseable
 {
@@ -75,7 +76,10 @@ final class SegmentMemory implements AutoCloseable
         throw new IOException(FLAGS);
     }
 
-    /** Maps a segment. The limit must not exceed the file length, because an access beyond the file causes a SIGBUS. */
+    /**
+     * Maps a segment and makes its first <code>limit</code> bytes accessible. The limit must not exceed the file
+     * length, because an access beyond the end of the file causes a SIGBUS.
+     */
     static SegmentMemory map(final Path path, final int length, final int limit, final boolean isReadOnly)
         throws IOException
     {
@@ -110,8 +114,8 @@ final class SegmentMemory implements AutoCloseable
     }
 
     /**
-     * Syncs only the given byte range to disk. The kernel write-protects synced pages, so syncing the unused pages too
-     * would cause page faults that make later appends about 40 times slower.
+     * Syncs only the given byte range to disk. The kernel write-protects each page that it syncs, so the next write to
+     * that page causes a page fault. Syncing the still unused pages too would make later appends about 40 times slower.
      */
     void force(final int from, final int to) throws IOException
     {
@@ -124,7 +128,8 @@ final class SegmentMemory implements AutoCloseable
                     // Mapping the truncated file would extend it again and hide the data loss.
                     throw new IOException(file.file() + " was truncated while the journal was writing to it.");
                 }
-                // This second mapping is used only for syncing, because MappedBytes.sync has no effect without JNA.
+                // Map the file a second time through the JDK, only to call force(). Chronicle's MappedBytes.sync has no
+                // effect without the JNA library.
                 forced = file.raf().getChannel().map(FileChannel.MapMode.READ_WRITE, 0, length);
             }
             forced.force(from, to - from);
@@ -148,7 +153,7 @@ final class SegmentMemory implements AutoCloseable
         }
     }
 
-    /** Unmaps the segment and waits for the background release by Chronicle Bytes to complete. Idempotent. */
+    /** Closes the segment, and waits until Chronicle Bytes has finished unmapping it in the background. Idempotent. */
     void unmap()
     {
         close();

@@ -18,14 +18,17 @@ import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 /**
- * Preallocates the next segment in bounded steps on the maintenance thread. It fills a temporary file with zeros,
- * renames it, maps it and touches every page. A sparse file would instead cause a SIGBUS on the agent thread when the
- * disk is full.
+ * Preallocates the next journal segment in bounded steps on the maintenance thread. A temporary file is filled with
+ * zeros, renamed and mapped, and then every page is touched. Writing the zeros reserves the disk space. With a sparse
+ * file, an append would cause a SIGBUS if the disk were full.
  */
 final class SegmentPreparation implements AutoCloseable
 {
     private static final int BLOCK_LENGTH = 1024 * 1024;
-    /** Blocks written per step. Preallocation must outpace appends, so that the next segment is ready in time. */
+    /**
+     * Maximum number of blocks of a new segment to write per maintenance cycle. The value must be high enough for the
+     * new segment to be ready before the current segment fills up.
+     */
     private static final int MAX_STEP_BLOCKS = 8;
     private static final int PAGE_LENGTH = 4_096;
 
@@ -74,11 +77,13 @@ final class SegmentPreparation implements AutoCloseable
         {
             if (context.isForced())
             {
-                // Persist the rename first. Otherwise a power failure could leave overwritten data under the old name.
+                // This file belonged to a removed segment and was renamed for reuse. Sync the rename before overwriting
+                // the file, or a power failure could bring back the old segment with corrupt contents.
                 JournalDirectory.force(context.directory());
             }
             channel = FileChannel.open(temporary, WRITE, NOFOLLOW_LINKS);
-            // Clear the header first, because readers detect file reuse by checking it after copying a record.
+            // Clear the old segment's header before overwriting its records. A reader that still maps the file checks
+            // the header after copying each record, and discards the copy if the header has changed.
             block.clear().limit(SegmentDescriptor.HEADER_LENGTH);
             BlockWriter.writeFully(channel, block, 0);
             return true;
@@ -94,7 +99,10 @@ final class SegmentPreparation implements AutoCloseable
         }
     }
 
-    /** Writes the next blocks. Returns the segment if it is ready, or null. If this fails, the file is deleted. */
+    /**
+     * Writes the next few blocks of the segment that is being preallocated. Returns the segment once it is ready, or
+     * null if more steps are needed. On failure, the file is deleted.
+     */
     ActiveSegment step() throws IOException
     {
         try

@@ -16,7 +16,7 @@ final class SegmentScan
     }
 
     /**
-     * Scans a segment, and adds its sequence ranges to the deduplication history unless that is null.
+     * Scans a segment, and adds its sequence ranges to the deduplication history if a history is given.
      *
      * @return {@link RecordCursor#END} if the segment is complete, {@link RecordCursor#OPEN} if only zeros follow the
      *     last record, {@link RecordCursor#TORN} if only zeros follow an uncommitted record,
@@ -33,7 +33,8 @@ final class SegmentScan
             int offset = -1;
             while (garbage >= 0 && offset != cursor.offset())
             {
-                // The unexpected bytes may be records that were appended during the scan, so resume scanning.
+                // Nonzero bytes follow the last record. They may be newly appended records rather than corruption, so
+                // resume scanning.
                 offset = cursor.offset();
                 result = walk(segment, history);
                 garbage = garbageAfter(result);
@@ -100,8 +101,8 @@ final class SegmentScan
     }
 
     /**
-     * Returns the offset of the first nonzero 8-byte word or trailing byte, or -1 if all remaining bytes are zero. The
-     * start offset must be a multiple of 8.
+     * Searches for nonzero data, starting at an offset that must be a multiple of 8. Returns the offset of the first
+     * nonzero 8-byte word, or -1 if only zeros remain. A partial word at the end is checked byte by byte.
      */
     static int firstNotZero(final UnsafeBuffer buffer, final int from)
     {

@@ -1,8 +1,8 @@
 package io.hearsay.internal.journal;
 
 /**
- * Scans the headers of newly appended records to collect their sequence ranges for the index and the deduplication
- * history. Runs on the maintenance thread.
+ * Scans the headers of newly appended journal records to collect their sequence numbers. The numbers are needed to
+ * index the segment and to detect duplicate messages after a restart. Runs on the maintenance thread.
  */
 final class SegmentTail
 {
@@ -37,7 +37,8 @@ final class SegmentTail
             if (result == RecordCursor.RECORD)
             {
                 segment.onRecord(cursor, history);
-                // Advance the offset last, so that the record is scanned again after an OutOfMemoryError.
+                // Mark the record as scanned only after processing it, so that the record is retried if processing
+                // throws an OutOfMemoryError.
                 segment.scannedOffset(cursor.nextOffset());
             }
             else
@@ -47,7 +48,8 @@ final class SegmentTail
                     // Another process has overwritten the segment file while this engine was running.
                     damage.onDamage(
                         stored.path, cursor.offset(),
-                        "A journal record was modified by another process after it was appended.");
+                        "A journal record was modified by another process after it was appended. Ensure that only " +
+                        "the engine writes to the journal directory.");
                 }
                 cursor.moveTo(active.endOffset());
             }

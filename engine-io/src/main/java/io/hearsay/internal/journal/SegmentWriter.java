@@ -89,7 +89,10 @@ final class SegmentWriter
         return commit(length, kind, flags, timeMs);
     }
 
-    /** Adds the header to the buffered record body, writes the record to the segment, and returns its end position. */
+    /**
+     * Completes the buffered record by filling in its header, and copies the record to the segment. Returns the journal
+     * position after the record.
+     */
     private long commit(final int length, final byte kind, final byte flags, final long timeMs)
     {
         final ActiveSegment segment = active;
@@ -109,7 +112,8 @@ final class SegmentWriter
     private static void store(final UnsafeBuffer segment, final int offset, final UnsafeBuffer record, final int length)
     {
         segment.putInt(offset + RecordDescriptor.LENGTH_OFFSET, -length);
-        // Store the negative length before the contents, so that recovery can recognize a partially written record.
+        // A negative length marks the record as incomplete. The fence ensures that this marker is stored before the
+        // contents, so that recovery can recognize a partially written record.
         VarHandle.storeStoreFence();
         segment.putBytes(
             offset + RecordDescriptor.CRC_OFFSET,

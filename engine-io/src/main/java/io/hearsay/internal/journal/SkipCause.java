@@ -5,9 +5,12 @@ package io.hearsay.internal.journal;
  */
 public enum SkipCause
 {
-    /** The retention policy removed the range, or recovery skipped it after finding an unreadable segment. */
+    /**
+     * The skipped journal positions have no readable segment. Either the retention policy removed the segment, or
+     * recovery found an unreadable segment and resumed writing at a later position.
+     */
     REMOVED,
 
-    /** The range does not contain a valid record. */
+    /** The skipped journal positions contain corrupt data instead of valid records. */
     CORRUPT
 }

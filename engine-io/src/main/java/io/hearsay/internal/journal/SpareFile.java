@@ -17,16 +17,19 @@ import java.util.Set;
 final class SpareFile implements AutoCloseable
 {
     /**
-     * The attributes checked before reuse. A file with another hard link, such as a backup, must not be overwritten.
+     * The file attributes to check before an old segment file is reused. The link count matters because overwriting the
+     * file would also destroy a backup that was made with a hard link.
      */
     private static final String ATTRIBUTES = "unix:isRegularFile,size,nlink,permissions";
-    /** The permissions required for reuse. New messages must not be written to a file that other users can read. */
+    /**
+     * The permissions that an old segment file must have to be reused, so that other users cannot read new messages.
+     */
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rw-------");
 
     private final int length;
     private Path path;
 
-    /** Creates an empty holder that accepts only files of the given segment length. */
+    /** Creates an instance that has no spare file yet. Only a file of the given length in bytes is kept for reuse. */
     SpareFile(final int length)
     {
         this.length = length;
@@ -82,7 +85,7 @@ final class SpareFile implements AutoCloseable
             return taken;
         }
 
-        // The file has changed since it was set aside, for example because a backup linked it just before the rename.
+        // The spare file is no longer safe to overwrite, for example because a backup has created a hard link to it.
         Files.deleteIfExists(taken);
         return null;
     }

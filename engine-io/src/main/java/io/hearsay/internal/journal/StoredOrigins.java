@@ -6,9 +6,10 @@ import io.hearsay.internal.core.ids.SecretHash;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
- * Tracks the sequence number from which the journal retains each origin's messages, so that the agent can check
- * availability without I/O. When the table is full, the least recently updated origin is evicted and reported as not
- * stored. This class is confined to the agent thread, and does not allocate after startup.
+ * Tracks the lowest sequence number that is still available in the journal for each origin (publishing node). This lets
+ * the agent check without I/O whether a message can be read. When the table is full, the least recently updated origin
+ * is evicted, and its messages are then reported as unavailable. This class is confined to the agent thread, and does
+ * not allocate after startup.
  */
 final class StoredOrigins
 {
@@ -23,7 +24,10 @@ final class StoredOrigins
     private final int[] older;
     private final int[] newer;
     private int count;
-    /** Sentinel slot of the circular LRU list. Its newer link is the oldest slot, and its older link is the newest. */
+    /**
+     * Array index of the sentinel of the circular LRU list. Because the list wraps around, <code>newer[sentinel]</code>
+     * is the least recently updated entry and <code>older[sentinel]</code> is the most recently updated entry.
+     */
     private final int sentinel;
 
     StoredOrigins(final int capacity)
@@ -41,7 +45,10 @@ final class StoredOrigins
         newer[sentinel] = sentinel;
     }
 
-    /** Rebuilds the table at startup from the recovered segments, in position order, and the deduplication history. */
+    /**
+     * Determines at startup which messages are still in the journal. A message counts as removed if it is in the
+     * history of received messages but in none of the segments. The segments must be ordered oldest first.
+     */
     void restore(final Iterable<StoredSegment> segments, final RangeTable history) throws IOException
     {
         final RangeTable union = history.emptyCopy();
@@ -79,7 +86,10 @@ final class StoredOrigins
         }
     }
 
-    /** Records that a message was removed. The origin's lower sequence numbers are then also treated as unavailable. */
+    /**
+     * Records that a message was removed from the journal. All earlier messages from the same origin are then also
+     * treated as unavailable.
+     */
     void onRemoved(final long origin, final long sequence)
     {
         final int slot = (int)slots.get(SecretHash.mix(origin));

@@ -31,7 +31,10 @@ final class StoredSegment
     private long lastMs;
     private long recordCount;
 
-    /** Creates the metadata of an empty segment. The range table collects its sequence ranges until it is indexed. */
+    /**
+     * Creates the metadata of an empty segment. The given table holds the segment's sequence ranges until the index
+     * file is written.
+     */
     StoredSegment(final Path path, final long firstPosition, final int length, final RangeTable ranges)
     {
         this.path = path;
@@ -131,7 +134,10 @@ final class StoredSegment
         recordCount = value;
     }
 
-    /** Adds the cursor's current record to this metadata, and to the deduplication history unless that is null. */
+    /**
+     * Updates the segment's statistics and sequence ranges with the cursor's current record. If <code>history</code> is
+     * not null, the record's sequence range is also added there.
+     */
     void onRecord(final RecordCursor cursor, final RangeTable history)
     {
         if (cursor.kind() == RecordDescriptor.BATCH)
@@ -185,7 +191,10 @@ final class StoredSegment
         }
     }
 
-    /** Unmaps a fully scanned segment. If a disk sync is required, the segment stays pending until it is synced. */
+    /**
+     * Unmaps a segment whose records have all been scanned. If <code>needsForce</code> is true, records that the file
+     * still has to be synced to disk.
+     */
     void close(final boolean needsForce)
     {
         unforcedEnd = needsForce ? active.endPosition() : 0;
@@ -205,7 +214,7 @@ final class StoredSegment
         return index != null || !isReadable;
     }
 
-    /** Replaces the sequence ranges on the heap with the index on disk. */
+    /** Switches lookups to the segment's index file, and frees the in-memory copy of the segment's sequence ranges. */
     void indexed(final SegmentIndex segmentIndex)
     {
         index = segmentIndex;

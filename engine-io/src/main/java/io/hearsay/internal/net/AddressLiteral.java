@@ -62,8 +62,8 @@ public final class AddressLiteral
     }
 
     /**
-     * Returns true if the text before the colon is syntactically a host name. A numeric last label is rejected because
-     * it indicates a mistyped IP address.
+     * Returns true if the text before the colon is syntactically a host name. Text whose last dot-separated label is
+     * numeric, such as <code>10.0.0.256</code>, is rejected as a mistyped IP address.
      */
     public static boolean isName(final String text, final int colon)
     {
@@ -96,7 +96,10 @@ public final class AddressLiteral
             ":" + address.getPort();
     }
 
-    /** Parses an IPv4 address or a bracketed IPv6 address. Checking the syntax first prevents a DNS lookup. */
+    /**
+     * Parses an IPv4 address or a bracketed IPv6 address. The syntax is checked first, because the JDK would treat
+     * other text as a host name and query DNS.
+     */
     private static InetAddress parseHost(final String text)
     {
         final boolean isV6 = text.charAt(0) == '[';

@@ -12,11 +12,11 @@ import io.hearsay.internal.core.ids.SecretHash;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
- * A bounded map from socket addresses to the small integer handles of
- * {@link io.hearsay.internal.core.spi.PacketTransport}. An unknown sender has a provisional handle while its datagram
- * is processed.
+ * A bounded map from socket addresses to handles, the small integers by which
+ * {@link io.hearsay.internal.core.spi.PacketTransport} identifies peers. An unknown sender gets a provisional handle,
+ * which is valid only while its datagram is processed. Retaining a handle keeps it valid until it is released.
  * <p>
- * A lookup allocates only if the sender is an IPv6 address that differs from the previous sender. As in
+ * A lookup allocates memory only for an IPv6 address that differs from the address of the previous lookup. As in
  * {@link java.net.Inet6Address#equals}, IPv6 scopes are ignored.
  */
 final class AddressTable
@@ -24,7 +24,7 @@ final class AddressTable
     private static final int INITIAL_CAPACITY = 64;
 
     private final int limit;
-    /** Maps the hash of each retained address, computed by {@link #key}, to its handle. */
+    /** The handles of the stored addresses, keyed by the address hash that {@link #key} computes. */
     private final Long2LongHashMap retained = new Long2LongHashMap(NULL_ADDRESS);
     private InetSocketAddress lastFound;
     private int lastHandle;
@@ -45,16 +45,21 @@ final class AddressTable
         return handle >= 0 && handle < end ? addresses[handle] : null;
     }
 
-    /** Returns true if the handle is in use and is not provisional. */
+    /**
+     * Returns true if the address handle stays valid until it is released. Returns false for an unused handle, and for
+     * the temporary handle of an unknown sender.
+     */
     boolean isRetained(final int handle)
     {
         return handle != provisional && get(handle) != null;
     }
 
-    /** Returns the handle of a retained address, or NULL_ADDRESS if the address is not retained. */
+    /** Returns the handle of an address that was stored with {@link #retain}, or NULL_ADDRESS for any other address. */
     int find(final InetSocketAddress address)
     {
-        if (address != lastFound) // The JDK returns the same address object until the sender changes.
+        // Comparing references is enough to skip most repeated lookups, because the JDK reuses one address object for
+        // consecutive datagrams from the same sender.
+        if (address != lastFound)
         {
             final int handle = (int)retained.get(key(address));
             lastHandle = address.equals(get(handle)) ? handle : NULL_ADDRESS;
@@ -75,7 +80,10 @@ final class AddressTable
         return end;
     }
 
-    /** Returns an exclusive upper bound for all handles. The bound can grow only when a handle is assigned. */
+    /**
+     * Returns the length needed for an array that is indexed by address handle. Only assigning a handle can increase
+     * this length.
+     */
     int capacity()
     {
         return addresses.length;
@@ -131,7 +139,10 @@ final class AddressTable
         return handle;
     }
 
-    /** Keeps a provisional handle valid until it is released. Has no effect on any other handle. */
+    /**
+     * Keeps the temporary handle of an unknown sender valid until {@link #release} is called. Has no effect on any
+     * other handle.
+     */
     void retain(final int handle)
     {
         if (handle == provisional && handle != NULL_ADDRESS)
@@ -141,7 +152,9 @@ final class AddressTable
         }
     }
 
-    /** Releases a retained handle. Returns false and has no effect if the handle is not retained. */
+    /**
+     * Removes a stored address and frees its handle. Returns false and does nothing for an unused or temporary handle.
+     */
     boolean release(final int handle)
     {
         if (!isRetained(handle))
@@ -162,8 +175,9 @@ final class AddressTable
     }
 
     /**
-     * Hashes an address with a secret key, because an attacker could spoof addresses whose JDK hash codes collide. Two
-     * IPv6 addresses collide with a probability of 2^-64, in which case lookups of one address fail.
+     * Hashes an address with a secret key. With the JDK's predictable hash codes, an attacker could slow down lookups
+     * by spoofing colliding addresses. Two IPv6 addresses have the same keyed hash with a probability of 2^-64, in
+     * which case only one of them can be looked up.
      */
     private static long key(final InetSocketAddress address)
     {

@@ -18,13 +18,19 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Selects the address to advertise for a socket. For a wildcard socket, the order of preference is the source address
- * of the route to a seed, that of the default route, and the address of any active interface. Loopback is the last
- * resort even if all seeds are local, because a node on another machine may join later. Not thread-safe.
+ * Selects the address that a node advertises to its peers. If the node is bound to a wildcard address, the first choice
+ * is the local address that the kernel would use to reach a seed node. The second choice is the local address of the
+ * default route, followed by the address of any active interface.
+ * <p>
+ * Loopback is the last resort, even if all seeds are on this machine, because a remote node that joins later could not
+ * reach a loopback address. Not thread-safe.
  */
 public final class AdvertisedAddress
 {
-    /** Documentation addresses (RFC 5737 and RFC 3849), which normally match only the default route. */
+    /**
+     * Destinations used to look up the default route. These addresses are reserved for documentation (RFC 5737 and RFC
+     * 3849), so they normally match no other route.
+     */
     private static final List<String> DEFAULT_ROUTE = List.of("192.0.2.1:9", "[2001:db8::1]:9");
     private static final int MAX_ROUTE_LOOKUPS = 16;
 
@@ -33,7 +39,7 @@ public final class AdvertisedAddress
     private final Supplier<List<InetAddress>> interfaces;
     private InetAddress selected;
 
-    /** Creates a selector for the socket that is bound to this literal address and port. */
+    /** Creates an instance for the node's socket, given the IP address and port that the socket is bound to. */
     public AdvertisedAddress(final String bound)
     {
         this(bound, AdvertisedAddress::sourceAddress, AdvertisedAddress::interfaceAddresses);
@@ -49,7 +55,10 @@ public final class AdvertisedAddress
         this.interfaces = interfaces;
     }
 
-    /** Returns true if the address refers to the socket that is bound to <code>bound</code>. */
+    /**
+     * Returns true if a datagram sent to <code>address</code> would arrive at this node's socket, whose bind address is
+     * <code>bound</code>.
+     */
     public static boolean isLocal(final String bound, final String address)
     {
         final InetSocketAddress socket = AddressLiteral.parse(bound, 1);
@@ -62,7 +71,9 @@ public final class AdvertisedAddress
             (other.getAddress().isLoopbackAddress() || LocalAddress.isLocal(other.getAddress()));
     }
 
-    /** Returns the address to advertise. Keeps the previous selection unless there is a better one. */
+    /**
+     * Returns the address to advertise to peers. The previous address is kept while it is among the best candidates.
+     */
     public String select(final List<String> seeds)
     {
         if (!bound.getAddress().isAnyLocalAddress())
@@ -81,7 +92,8 @@ public final class AdvertisedAddress
         {
             selected = candidates.isEmpty() ? null : candidates.get(0);
         }
-        return selected == null ? // Both the IPv4 and the IPv6 wildcard accept IPv4 traffic.
+        // 127.0.0.1 works as the fallback even for a socket bound to [::], which also accepts IPv4.
+        return selected == null ?
             "127.0.0.1:" + bound.getPort() : AddressLiteral.format(new InetSocketAddress(selected, bound.getPort()));
     }
 
@@ -117,7 +129,10 @@ public final class AdvertisedAddress
         }
     }
 
-    /** Returns the addresses of active interfaces, IPv4 first. Physical interfaces usually have the lowest indexes. */
+    /**
+     * Returns the addresses of the active network interfaces, with IPv4 before IPv6. Each family is sorted by interface
+     * index, which usually puts physical interfaces before virtual interfaces.
+     */
     private static List<InetAddress> interfaceAddresses()
     {
         final List<InetAddress> addresses = new ArrayList<>();

@@ -22,7 +22,10 @@ final class DatagramBatch
     private int segmentLength;
     private int socketSegmentLength;
 
-    /** Creates a batch for a connected channel, with a limit of 2 to {@link UdpSegmentation#MAX_SEGMENTS} datagrams. */
+    /**
+     * Creates a batch for a connected channel. The limit is the maximum number of datagrams in the batch, and must be
+     * between 2 and {@link UdpSegmentation#MAX_SEGMENTS}.
+     */
     DatagramBatch(final DatagramChannel channel, final int limit, final int maxDatagramLength)
     {
         this.channel = channel;
@@ -77,7 +80,10 @@ final class DatagramBatch
         return isWritten;
     }
 
-    /** Configures the socket so that GSO does not split a datagram that is sent outside the batch. */
+    /**
+     * Prepares the socket for sending one unbatched datagram. Otherwise the GSO segment length left over from the
+     * previous batch could make the kernel split that datagram.
+     */
     void prepareSingleSend(final int length) throws IOException
     {
         prepare(length, false);
@@ -88,7 +94,8 @@ final class DatagramBatch
     {
         final int end = bytes.position();
         final int start = index * segmentLength;
-        final ByteBuffer datagram = bytes.duplicate(); // This allocation occurs only after a send has failed.
+        // Allocating is acceptable here, because this method runs only after a send has failed.
+        final ByteBuffer datagram = bytes.duplicate();
         return datagram.limit(Math.min(end, start + segmentLength)).position(start);
     }
 
@@ -110,8 +117,9 @@ final class DatagramBatch
     }
 
     /**
-     * Updates the socket's GSO segment length if necessary. For a single datagram, GSO is turned off if it would split
-     * the datagram or if the kernel has previously rejected a GSO send.
+     * Sets the socket's GSO segment length for the next write, if a change is needed. Before a single datagram is
+     * written, GSO is turned off in two cases: the datagram exceeds the current segment length, or the kernel has
+     * rejected an earlier GSO send.
      */
     private void prepare(final int length, final boolean isSegmented) throws IOException
     {

@@ -8,14 +8,17 @@ import java.util.Map;
 import org.agrona.ErrorHandler;
 
 /**
- * Rate-limits socket errors, which can occur on every datagram, by reporting an error only when its occurrence count is
- * a power of two. Up to 32 errors are distinguished by class, message and peer. All further errors share one count.
+ * Rate-limits the reporting of socket errors, which can occur on every datagram. An error is reported on its 1st, 2nd,
+ * 4th, 8th occurrence, and so on. Occurrences are counted separately for up to 32 combinations of exception class,
+ * message and peer. All further combinations share one count.
  */
 final class ErrorReporter
 {
     private static final int MAX_DISTINCT = 32;
 
-    /** The shared key for errors that occur after the limit of distinct errors has been reached. */
+    /**
+     * The map key under which all new kinds of error are counted once {@link #MAX_DISTINCT} kinds are being tracked.
+     */
     private static final Cause OTHERS = new Cause(null, null, null);
 
     private final ErrorHandler errorHandler;

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * The address that a transport is bound to, which determines the remote addresses that it can reach. Immutable.
+ * The local address of a UDP socket. This address determines which remote addresses the socket can reach. Immutable.
  */
 public final class LocalAddress
 {
@@ -65,7 +65,10 @@ public final class LocalAddress
             resolve(text, () -> InetAddress.getByName(text.substring(0, colon)), LOOKUP_TIMEOUT_MS), port);
     }
 
-    /** Runs the lookup in a daemon thread, because the system resolver has no timeout parameter. */
+    /**
+     * Resolves a host name with a timeout. The system resolver has no timeout parameter, so the lookup runs in a daemon
+     * thread that the caller can stop waiting for.
+     */
     static InetAddress resolve(final String text, final Callable<InetAddress> lookup, final long timeoutMs)
     {
         final FutureTask<InetAddress> task = new FutureTask<>(lookup);
@@ -79,7 +82,8 @@ public final class LocalAddress
         catch (final ExecutionException ex)
         {
             throw new IllegalArgumentException(
-                "Cannot bind to " + text + ": the host name could not be resolved.", ex.getCause());
+                "Cannot bind to " + text +
+                ": the host name could not be resolved. Check the name, or bind to an IP address.", ex.getCause());
         }
         catch (final TimeoutException ex)
         {
@@ -106,7 +110,10 @@ public final class LocalAddress
         return new UncheckedIOException("Cannot bind to " + AddressLiteral.format(address) + ": " + reason, cause);
     }
 
-    /** Creates an exception for a failed send that states both addresses, the likely cause and the remedy. */
+    /**
+     * Creates the exception for a failed send. The message states the local and remote addresses, the likely cause and
+     * the remedy.
+     */
     IOException sendFailure(final InetSocketAddress peer, final IOException cause)
     {
         final String message = String.valueOf(cause.getMessage());
@@ -180,7 +187,8 @@ public final class LocalAddress
         }
         catch (final SocketException ignore)
         {
-            // An incomplete list is harmless, because the kernel also rejects sends to broadcast addresses.
+            // The list of broadcast addresses serves only to reject them as peers. Missing an address is harmless,
+            // because the kernel also rejects sends to broadcast addresses.
         }
 
         return found;

@@ -11,7 +11,10 @@ public interface LossGenerator
     /** Returns true if a datagram should be dropped, given the sender's address handle and the length in bytes. */
     boolean shouldDrop(int address, int length);
 
-    /** Creates a generator that drops each datagram with a probability from 0 to 1. The seed makes it deterministic. */
+    /**
+     * Creates a generator that drops each datagram with the given probability, from 0 to 1. The same seed always
+     * produces the same sequence of drops.
+     */
     static LossGenerator uniform(final double probability, final long seed)
     {
         if (!(probability >= 0.0 && probability <= 1.0))

@@ -11,7 +11,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Injects packet loss by dropping received datagrams. Dropped datagrams count toward the limit of a poll.
+ * Injects packet loss by dropping received datagrams. Dropped datagrams count toward the maximum number of datagrams
+ * that one call to {@link #poll} reads.
  */
 public final class LossyTransport implements PacketTransport
 {

@@ -17,8 +17,10 @@ final class MaxDatagramLength
     /** The 576 bytes that every IPv4 host must accept (RFC 1122 §3.3.2), minus the largest IP and UDP headers. */
     static final int MIN_LENGTH = 508;
 
-    private static final int V4_HEADERS_LENGTH = 20 + 8; // IPv4 (RFC 791) and UDP (RFC 768) headers.
-    private static final int V6_HEADERS_LENGTH = 40 + 8; // IPv6 (RFC 8200) and UDP (RFC 768) headers.
+    // Combined length in bytes of the IPv4 (RFC 791) and UDP (RFC 768) headers.
+    private static final int V4_HEADERS_LENGTH = 20 + 8;
+    // Combined length in bytes of the IPv6 (RFC 8200) and UDP (RFC 768) headers.
+    private static final int V6_HEADERS_LENGTH = 40 + 8;
 
     /** The minimum IPv6 link MTU (RFC 8200 §5), which is assumed if no interface reports an MTU. */
     private static final int FALLBACK_MTU = 1_280;
@@ -62,7 +64,8 @@ final class MaxDatagramLength
             return networkInterface.getMTU();
         }
 
-        // Any address in 127.0.0.0/8 can be bound, although the loopback interface lists only 127.0.0.1.
+        // The JDK may find no interface for a valid loopback address such as 127.0.0.2, because the loopback interface
+        // lists only 127.0.0.1. Use the loopback MTU for such an address.
         return bound.isLoopbackAddress() ? smallestMtu(true) : 0;
     }
 

@@ -37,7 +37,8 @@ record MulticastGroup(InetSocketAddress address, NetworkInterface networkInterfa
         }
         if (group.getPort() == local.getPort())
         {
-            throw new IllegalArgumentException("The multicast port must differ from the node's bind port.");
+            throw new IllegalArgumentException(
+                "The multicast port must differ from the node's bind port, but both are " + local.getPort() + ".");
         }
 
         return new MulticastGroup(group, find(interfaceName, local.getAddress()), ttl);
@@ -63,7 +64,10 @@ record MulticastGroup(InetSocketAddress address, NetworkInterface networkInterfa
             "Unknown network interface " + name + ". Run 'ip address' to list the interfaces.");
     }
 
-    /** Returns the active non-loopback interface that supports multicast, or null unless there is exactly one. */
+    /**
+     * Returns the machine's only active, multicast-capable interface, not counting loopback. Returns null if there is
+     * no such interface or more than one.
+     */
     private static NetworkInterface only(final InetAddress local) throws SocketException
     {
         final List<NetworkInterface> found = new ArrayList<>();

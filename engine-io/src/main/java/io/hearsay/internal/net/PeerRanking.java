@@ -5,12 +5,14 @@ import static io.hearsay.internal.core.spi.PacketTransport.NULL_ADDRESS;
 import java.util.Arrays;
 
 /**
- * Ranks peers by traffic to decide which of them get a connected socket.
+ * Ranks peers by traffic to decide which peers get one of the limited number of connected UDP sockets.
  * <p>
- * A sweep sets each peer's score to <code>score / 2 + datagrams</code>, and processes a bounded number of peers per
- * poll. Once all connected sockets are in use, a sweep starts only every <code>max(256, 32 × peers)</code> datagrams,
- * so that equally active peers do not displace each other by chance. Datagrams sent to a silent peer are ignored,
- * because connected sockets mainly benefit receiving.
+ * A sweep is a pass over all peers, which may be spread over several polls. It halves each peer's score and adds the
+ * number of datagrams exchanged since the previous sweep. Nothing is added for a peer that has sent nothing, because
+ * connected sockets mainly speed up receiving.
+ * <p>
+ * Once all connected sockets are in use, sweeps are <code>max(256, 32 × peers)</code> datagrams apart. With shorter
+ * intervals, random variation would keep moving sockets between equally active peers.
  */
 final class PeerRanking
 {
@@ -20,7 +22,10 @@ final class PeerRanking
     private static final int STEP = 256;
     private static final int MAX_COUNT = 1 << 28;
 
-    /** To take over a connected socket, a peer must exceed twice the current peer's score by this margin. */
+    /**
+     * A peer takes over another peer's connected socket only if its traffic score exceeds <code>2 × otherScore +
+     * MIN_GAIN</code>.
+     */
     private static final int MIN_GAIN = 32;
 
     private int[] received = new int[0];
@@ -64,8 +69,8 @@ final class PeerRanking
     }
 
     /**
-     * Continues the current scoring sweep, or starts a sweep if one is due. Returns true when a sweep has completed,
-     * which makes {@link #best()} valid.
+     * Updates the traffic scores of the next few peers, if a pass over all peers is due or in progress. Returns true
+     * when the pass is complete, after which {@link #best()} may be called.
      */
     boolean sweep(final AddressTable addresses, final UdpChannel[] connections, final boolean isFull)
     {
@@ -110,7 +115,10 @@ final class PeerRanking
         return worst;
     }
 
-    /** Returns true if the most active unconnected peer should replace the least active connected peer. */
+    /**
+     * Returns true if the busiest peer without a connected socket has enough traffic to take over the socket of the
+     * least active connected peer.
+     */
     boolean isBestClearlyBetter()
     {
         return best != NULL_ADDRESS && worst != NULL_ADDRESS &&

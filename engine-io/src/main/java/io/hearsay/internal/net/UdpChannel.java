@@ -17,8 +17,8 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 
 /**
- * A UDP socket that is either unconnected or connected to a peer or a multicast group. After a registered channel is
- * closed, its file descriptor is not released until the next select.
+ * A UDP socket, which may be unconnected, connected to a peer, or connected to a multicast group. If the socket is
+ * registered with a selector, closing it releases the file descriptor only at the next select operation.
  */
 final class UdpChannel
 {
@@ -57,7 +57,10 @@ final class UdpChannel
         return isGroEnabled;
     }
 
-    /** Opens the unconnected channel. It binds without SO_REUSEPORT, so that a port conflict is detected. */
+    /**
+     * Opens the node's main, unconnected UDP socket. SO_REUSEPORT is off during the bind, so that the bind fails if the
+     * port is already in use.
+     */
     static UdpChannel open(final InetSocketAddress local, final int bufferLength) throws IOException
     {
         return open(local, NULL_ADDRESS, null, bufferLength, (opened) -> opened.channel.bind(local));
@@ -157,7 +160,9 @@ final class UdpChannel
         return (InetSocketAddress)channel.getLocalAddress();
     }
 
-    /** Records that the channel was readable in the select operation with the given sequence number. */
+    /**
+     * Records that the selector reported this channel as readable. The argument is the running count of select calls.
+     */
     void onReady(final int select)
     {
         isBusy = select - readyAt == 1;
@@ -165,8 +170,9 @@ final class UdpChannel
     }
 
     /**
-     * Returns true if the channel was readable in two consecutive selects. Only then is another datagram likely enough
-     * to justify an extra read system call.
+     * Returns true if two consecutive select calls reported this channel as readable. The receiver reads such a busy
+     * channel repeatedly. Other channels are read once per poll, because a second read would probably find nothing and
+     * waste a system call.
      */
     boolean isBusy()
     {
@@ -217,11 +223,11 @@ final class UdpChannel
         }
         catch (final IOException ignore)
         {
-            // Keep the kernel's default socket buffer sizes.
+            // The kernel rejected the requested socket buffer size, so keep the default size.
         }
     }
 
-    /** Binds, joins and connects a new channel. */
+    /** Sets up a newly opened channel, for example by binding it, joining a multicast group or connecting it. */
     @FunctionalInterface
     private interface Setup
     {

@@ -18,7 +18,10 @@ final class UdpChannels
     /** Number of consecutive connect failures after which no more connected channels are opened. */
     private static final int MAX_FAILURES = 3;
 
-    /** Maximum time for which a single channel is polled directly without checking the selector. */
+    /**
+     * Maximum time between select calls while the receiver bypasses the selector to read one channel directly. This
+     * limits how long datagrams on the other channels go unnoticed.
+     */
     private static final long SELECT_INTERVAL_NS = 50_000;
 
     final UdpChannel unconnected;
@@ -40,10 +43,16 @@ final class UdpChannels
     private int readyIndex;
     private int selectCount;
 
-    /** The only channel returned by the last nonempty select. Null if there were several or the channel was busy. */
+    /**
+     * The readable channel from the last select call that found data. Null if several channels were readable, or if the
+     * channel was receiving continuously (see {@link UdpChannel#isBusy()}).
+     */
     private UdpChannel soleReady;
 
-    /** The channel to poll directly, because it was the only ready channel in two nonempty selects, or null. */
+    /**
+     * The channel to read without calling the selector, or null. A channel is chosen after the selector has twice in a
+     * row reported it as the only readable channel, not counting empty selects.
+     */
     private UdpChannel directPollChannel;
     private long selectedNs;
 
@@ -125,7 +134,8 @@ final class UdpChannels
     }
 
     /**
-     * Opens a connected channel to a peer, which allocates. On failure, the peer keeps using the unconnected channel.
+     * Opens a connected UDP channel to a peer. This method allocates memory. If it fails, the peer's traffic continues
+     * to use the shared unconnected channel.
      */
     void connect(final int address, final InetSocketAddress peer) throws IOException
     {
@@ -188,9 +198,9 @@ final class UdpChannels
     }
 
     /**
-     * Finds the channels that may be readable, and rotates the starting channel for fairness. If occasional datagrams
-     * keep arriving on the same channel, that channel is briefly polled without the selector, which halves the receive
-     * time.
+     * Finds the channels that may be readable. For fairness, the channel to be read first changes with each select. If
+     * traffic is light and keeps arriving on one channel, that channel is briefly assumed to be readable without
+     * calling the selector. Skipping the selector halves the time needed to receive a datagram.
      */
     void select() throws IOException
     {
@@ -257,7 +267,8 @@ final class UdpChannels
 
     private void onReady(final SelectionKey key)
     {
-        // The selector never reports closed channels, so the array of ready channels cannot overflow.
+        // The ready array cannot overflow: it has an element for every channel that can be open, and the selector
+        // reports only open channels.
         final UdpChannel channel = (UdpChannel)key.attachment();
         channel.onReady(selectCount);
         ready[readyCount++] = channel;

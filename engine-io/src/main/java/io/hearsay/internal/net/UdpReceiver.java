@@ -49,8 +49,8 @@ final class UdpReceiver
     }
 
     /**
-     * Receives datagrams and returns the number dispatched. The last read may exceed the limit if it contains coalesced
-     * datagrams.
+     * Passes received datagrams to the handler and returns their number. The number can exceed the limit, because with
+     * GRO a single read can return several datagrams.
      */
     int poll(final PacketHandler handler, final int limit)
     {
@@ -160,13 +160,15 @@ final class UdpReceiver
     }
 
     /**
-     * Infers the length of the datagrams that GRO has coalesced into one buffer, because the JDK does not expose the
-     * kernel's segment length. The last datagram may be shorter.
+     * Infers where to split a buffer into which GRO has coalesced several datagrams, and returns the datagram length.
+     * All datagrams have that length, except that the last may be shorter. The kernel knows the length, but the JDK
+     * does not expose it.
      * <p>
-     * Each datagram starts with a length field that is not yet authenticated. This method therefore picks the length
-     * that is consistent with the most bytes, which limits the effect of a forged datagram. The buffer is treated as a
-     * single datagram if its first length field is valid and covers it completely, or if no later length field is
-     * consistent.
+     * Each datagram starts with a length field. If the first field is valid and covers the whole buffer, the buffer is
+     * a single datagram. Otherwise the first field is not trusted, because a forged value would ruin the genuine
+     * datagrams that follow. Each candidate length is instead checked against the fields at the resulting datagram
+     * boundaries, and the candidate that accounts for the most bytes wins. If no candidate matches, the buffer is
+     * treated as a single datagram.
      */
     static int inferSegmentLength(final UnsafeBuffer buffer, final int end)
     {
@@ -202,7 +204,10 @@ final class UdpReceiver
         return length;
     }
 
-    /** Counts the bytes in all datagrams after the first whose length fields match a candidate GRO segment length. */
+    /**
+     * Scores a candidate datagram length for a buffer that GRO has coalesced. Splits the buffer into pieces of that
+     * length, and sums the sizes of the pieces that start with a matching length field. The first piece is not counted.
+     */
     private static int matchingBytes(final UnsafeBuffer buffer, final int length, final int end)
     {
         int result = 0;

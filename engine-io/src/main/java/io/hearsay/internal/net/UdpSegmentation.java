@@ -18,7 +18,7 @@ import org.agrona.SystemUtil;
  */
 final class UdpSegmentation
 {
-    /** Maximum number of datagrams per send that every kernel with GSO accepts. */
+    /** Maximum number of datagrams in one GSO send. Every kernel that supports UDP GSO accepts this many. */
     static final int MAX_SEGMENTS = 64;
 
     /** Maximum bytes per GSO send, which is the largest IP packet minus the UDP and IPv6 headers. */
@@ -51,7 +51,9 @@ final class UdpSegmentation
             }
             catch (final ReflectiveOperationException | RuntimeException ignore)
             {
-                setOption = null; // The --add-opens flag is missing, or this JDK does not have the internal method.
+                // GSO and GRO are unavailable: --add-opens is missing, or this JDK does not have the internal methods
+                // for setting the socket options.
+                setOption = null;
             }
         }
         GET_DESCRIPTOR = getDescriptor;
@@ -76,7 +78,7 @@ final class UdpSegmentation
         }
         catch (final Throwable ex)
         {
-            throw new IllegalStateException(ex); // This cannot happen, because getFD only reads a field.
+            throw new IllegalStateException(ex); // Unreachable: getFD only reads a field and never throws.
         }
     }
 
@@ -87,8 +89,8 @@ final class UdpSegmentation
     }
 
     /**
-     * Enables GRO on a socket, and returns false if it is unsupported. The JDK does not expose the segment length, so
-     * the receiver must infer it from the data.
+     * Enables GRO on a socket, and returns false if GRO is unsupported. One read may then return several concatenated
+     * datagrams. The JDK does not expose their length, so the receiver must infer it from the data.
      */
     static boolean enableGro(final DatagramChannel channel)
     {

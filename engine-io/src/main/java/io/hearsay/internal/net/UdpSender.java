@@ -15,7 +15,8 @@ import io.hearsay.internal.core.counters.EngineCounters;
 import org.agrona.DirectBuffer;
 
 /**
- * Sends datagrams immediately, or queues them in a {@link DatagramBatch} until {@link #flush()} if GSO is available.
+ * Sends UDP datagrams. If GSO is available, datagrams for connected channels are queued in a {@link DatagramBatch}
+ * until {@link #flush()}. All other datagrams are sent immediately.
  */
 final class UdpSender
 {
@@ -76,7 +77,7 @@ final class UdpSender
     }
 
     /**
-     * Sends a datagram on the unconnected channel. The result is as for
+     * Sends a datagram on the unconnected channel. Returns the datagram length, BACK_PRESSURED or FAILED, like
      * {@link io.hearsay.internal.core.spi.PacketTransport#send}.
      */
     int send(final InetSocketAddress target, final DirectBuffer packet, final int offset, final int length)
@@ -129,7 +130,10 @@ final class UdpSender
         packetView.free();
     }
 
-    /** Converts the number of bytes written into a send result. UDP never performs a partial write. */
+    /**
+     * Returns BACK_PRESSURED if the socket accepted no bytes of a nonempty datagram. Otherwise returns the datagram's
+     * full length, because UDP never performs a partial write.
+     */
     static int resultOf(final int sentLength, final int length)
     {
         return sentLength == 0 && length != 0 ? BACK_PRESSURED : length;

@@ -23,19 +23,19 @@ import static io.hearsay.internal.core.counters.CounterDescriptor.TRANSPORT_UNRE
  * The UDP implementation of {@link PacketTransport}. It is set up by the launching thread and then confined to the
  * agent thread.
  * <p>
- * One unconnected channel receives from all senders. On that channel the JDK allocates an address object whenever the
- * sender changes, so up to <code>connectedPeers</code> of the most active peers get a connected channel on the same
- * local port. Opening such a channel allocates, and happens at most once per poll. Without SO_REUSEPORT, only the
- * unconnected channel is used.
+ * One unconnected channel receives from all senders. On that channel, the JDK allocates an address object whenever the
+ * sender changes. Connected channels avoid this allocation, so the most active peers, up to
+ * <code>connectedPeers</code>, each get a connected channel on the same local port. At most one such channel is opened
+ * per poll, because opening allocates memory. Without SO_REUSEPORT, only the unconnected channel is used.
  * <p>
- * The transport retains at most twice <code>maxPeers</code> addresses. Datagrams from further senders are dropped and
+ * The transport stores at most <code>2 × maxPeers</code> addresses. Datagrams from further senders are dropped and
  * counted.
  */
 public final class UdpTransport implements PacketTransport
 {
     /**
-     * Number of consecutive ICMP port unreachable errors after which a connected channel is closed, because each error
-     * allocates an exception.
+     * Number of consecutive ICMP port unreachable errors after which a peer's connected channel is closed. The JDK
+     * allocates an exception for each such error on a connected channel, but not on the shared unconnected channel.
      */
     private static final int MAX_UNREACHABLE = 8;
 
@@ -112,7 +112,9 @@ public final class UdpTransport implements PacketTransport
         catch (final UnsupportedOperationException ex)
         {
             throw LocalAddress.bindFailure(
-                address, new IOException("This JVM does not support the address family.", ex));
+                address,
+                new IOException(
+                    "This JVM does not support the address family. Bind to an IPv4 address, or enable IPv6.", ex));
         }
     }
 

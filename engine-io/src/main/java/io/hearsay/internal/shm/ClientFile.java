@@ -132,11 +132,13 @@ public final class ClientFile implements AutoCloseable
             if (info.id() != clientId || !isRingLength(info.publicationRingLength()) ||
                 !isRingLength(info.deliveryRingLength()) || length(info) != channel.size())
             {
-                throw new InvalidFileException(path + " is truncated or corrupt: " + info);
+                throw new InvalidFileException(path + " is truncated or corrupt: its header specifies " + info + ".");
             }
             if (topicCount < ALL_TOPICS || topicCount > MAX_TOPICS)
             {
-                throw new InvalidFileException(path + " is corrupt: its header specifies " + topicCount + " topics.");
+                throw new InvalidFileException(
+                    path + " is corrupt: its header specifies " + topicCount + " topics (the maximum is " + MAX_TOPICS +
+                    ").");
             }
 
             return new ClientInfo(
@@ -274,7 +276,10 @@ public final class ClientFile implements AutoCloseable
         header.putIntRelease(STATE_OFFSET, state);
     }
 
-    /** Returns the client's heartbeat timestamp. The client's clock is untrusted, so only changes are meaningful. */
+    /**
+     * Returns the client's heartbeat timestamp. The client's clock may be wrong, so check whether the timestamp changes
+     * instead of comparing it with the current time.
+     */
     public long heartbeatMs()
     {
         return header.getLongVolatile(HEARTBEAT_OFFSET);
@@ -310,15 +315,18 @@ public final class ClientFile implements AutoCloseable
         header.putIntRelease(LIVE_REQUESTED_OFFSET, 1);
     }
 
-    /** Returns the publication ring position up to which every live node has received the client's messages. */
+    /**
+     * Returns the position in the client's publication ring up to which every live node has received the messages,
+     * apart from possible losses that {@link #unconfirmed()} reports.
+     */
     public long confirmed()
     {
         return header.getLongVolatile(CONFIRMED_OFFSET);
     }
 
     /**
-     * Returns the publication ring position up to which a live node may have missed messages. Read {@link #confirmed()}
-     * first to obtain a consistent pair of positions.
+     * Returns the end position, in the client's publication ring, of the latest message that a live node may have
+     * missed. To get a consistent pair of positions, call {@link #confirmed()} before this method.
      */
     public long unconfirmed()
     {
@@ -326,8 +334,9 @@ public final class ClientFile implements AutoCloseable
     }
 
     /**
-     * Publishes both delivery confirmation positions. The unconfirmed position is written first, so that the client
-     * never mistakes an unconfirmed message for a confirmed message.
+     * Updates the positions that the client reads with {@link #confirmed()} and {@link #unconfirmed()}. The unconfirmed
+     * position, which reports possible losses, is written first. Otherwise the client could see the confirmed position
+     * advance past a lost message before seeing the loss.
      */
     public void settled(final long confirmed, final long unconfirmed)
     {

@@ -75,8 +75,8 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  *  |   delivery ring and its trailer, padded to whole pages       ...
  *  +---------------------------------------------------------------+
  * </pre>
- * The engine writes the state, the reason and the positions. The client writes all other fields. Because clocks can be
- * stepped, the engine only checks whether the heartbeat changes.
+ * The engine writes the state, the reason and the positions. The client writes all other fields. The system clock can
+ * jump, so the engine checks only whether the heartbeat timestamp changes, not how old it is.
  */
 public final class ClientFileDescriptor
 {
@@ -112,16 +112,21 @@ public final class ClientFileDescriptor
     /** Requests delivery of messages that were published by clients of the same engine. */
     public static final int FLAG_LOCAL = 2;
 
-    /** Requests delivery of the messages retained in the engine's log before new messages. */
+    /** Requests that delivery start with the older messages that are still in the engine's in-memory log. */
     public static final int FLAG_RETAINED = 4;
 
     /** Indicates that the client replays the journal before it receives live messages. */
     public static final int FLAG_REPLAYS = 8;
 
-    /** Indicates that the client reads all messages from the journal, so the engine delivers only gap notifications. */
+    /**
+     * Indicates that the client reads all messages directly from the journal files. The engine sends such a client only
+     * gap notifications, which report lost messages.
+     */
     public static final int FLAG_FOLLOWS = 16;
 
-    /** Indicates that the client exerts no back pressure: the engine may evict messages that it has not yet read. */
+    /**
+     * Indicates that the client exerts no back pressure: the engine may evict messages before the client has read them.
+     */
     public static final int FLAG_OBSERVES = 32;
 
     /** Indicates that the client has a request handler. */

@@ -17,10 +17,10 @@ public final class CommandDescriptor
     /** Requests that the engine map the client's file and start serving the client. */
     public static final int ATTACH_TYPE_ID = 1;
 
-    /** Requests that the engine publish the client's remaining messages and then release its file. */
+    /** Requests that the engine publish the client's remaining messages and then release the client's file. */
     public static final int DETACH_TYPE_ID = 2;
 
-    /** Requests that the engine list or change its keys and write the result to the response buffer. */
+    /** Requests that the engine list or change its encryption keys. The engine replies through the response buffer. */
     public static final int KEYRING_TYPE_ID = 3;
     public static final int CLIENT_ID_OFFSET = 0;
     public static final int LENGTH = CLIENT_ID_OFFSET + Long.BYTES;

@@ -16,15 +16,17 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Exclusive ownership of a directory, enforced by a file lock that the kernel releases when the process exits. POSIX
- * also releases the lock when the process closes any descriptor of the file, so this class tracks the locked
- * directories to avoid opening a lock file twice.
+ * Exclusive ownership of a directory, enforced by a file lock that the kernel releases when the process exits.
+ * <p>
+ * POSIX also releases the lock when the process closes any descriptor of the lock file. A second, failed attempt to
+ * lock the directory from the same process would therefore unlock it. To prevent that, this class remembers which
+ * directories the process has locked, and does not open their lock files again.
  */
 public final class DirectoryLock implements AutoCloseable
 {
     /**
-     * The paths of the directories locked by this process, by file key (inode). The path is needed because the file
-     * system may reuse the key of a deleted directory.
+     * Maps the file key (inode) of each directory locked by this process to the directory's path. The file system may
+     * give a deleted directory's key to a new directory, so an entry counts only while its path still exists.
      */
     private static final Map<Object, Path> HELD = new ConcurrentHashMap<>();
 
@@ -93,8 +95,9 @@ public final class DirectoryLock implements AutoCloseable
      */
     boolean isLinked() throws IOException
     {
-        // Reopening and closing the file would release the lock. Instead, give the file a distinctive length through
-        // the channel, and check that length through the path.
+        // The file cannot be opened again for comparison, because closing any descriptor releases a POSIX lock.
+        // Instead, extend the locked file to a pseudorandom length, and check that the file at the path has that
+        // length.
         final long mark = 1 + (System.nanoTime() + ProcessHandle.current().pid() * 7_919 & 0xF_FFFF);
         channel.write(ByteBuffer.allocate(1), mark - 1);
         final boolean isLinked = Files.size(file) == mark;
@@ -111,7 +114,8 @@ public final class DirectoryLock implements AutoCloseable
         }
         finally
         {
-            HELD.remove(key, directory); // This is also required if an interrupt has already closed the channel.
+            // Always unregister the directory, even if an interrupt has already closed the lock file.
+            HELD.remove(key, directory);
         }
     }
 }

@@ -33,7 +33,10 @@ public final class EngineDirectory implements AutoCloseable
 
     private final Path path;
     private final DirectoryLock lock;
-    /** File keys (inodes) by path. A key is null if the file system has none. Not modified after the launch. */
+    /**
+     * The file key (inode) that each of the engine's files had at startup, used to detect deleted or replaced files. A
+     * key is null if the file system does not provide keys. The map does not change after startup.
+     */
     private final Map<Path, Object> trackedFiles = new LinkedHashMap<>();
     private volatile boolean isClosed;
 
@@ -69,7 +72,10 @@ public final class EngineDirectory implements AutoCloseable
         }
     }
 
-    /** Opens the file of a running engine after checking that other users cannot modify its directory. */
+    /**
+     * Opens the <code>engine.dat</code> file of a running engine, after checking that other users cannot modify the
+     * engine's directory.
+     */
     public static EngineFile openEngine(final Path path) throws IOException
     {
         if (Files.notExists(path))
@@ -117,7 +123,8 @@ public final class EngineDirectory implements AutoCloseable
 
         throw new FileSystemException(
             path.resolve(LOCK_FILE_NAME).toString(), null,
-            "cannot be locked because another process keeps deleting it.");
+            "cannot be locked because another process keeps deleting it. Stop that process or choose another " +
+            "directory.");
     }
 
     private static IllegalStateException inUse(final Path path)
@@ -129,7 +136,8 @@ public final class EngineDirectory implements AutoCloseable
         }
         catch (final IOException ignore)
         {
-            // The other engine is starting or shutting down, so its process ID is unavailable.
+            // The engine that holds the lock is starting or shutting down and has no readable engine.dat. Report the
+            // conflict without a process ID.
         }
 
         return new IllegalStateException(
@@ -145,7 +153,7 @@ public final class EngineDirectory implements AutoCloseable
         }
         catch (final IOException ignore)
         {
-            // The directory has no valid engine file, so there are no clients to notify.
+            // No previous engine left a valid engine.dat, so no clients are watching that file for a shutdown.
         }
     }
 
@@ -175,7 +183,7 @@ public final class EngineDirectory implements AutoCloseable
         Files.writeString(file, journal.toAbsolutePath().toString());
     }
 
-    /** Returns the journal directory of the engine in the given directory, or null if the engine has no journal. */
+    /** Returns the journal path that an engine has recorded in its directory, or null if the engine has no journal. */
     public static Path journalOf(final Path directory) throws IOException
     {
         try (InputStream in = Files.newInputStream(directory.resolve(JOURNAL_PATH_FILE_NAME), NOFOLLOW_LINKS))
@@ -188,11 +196,16 @@ public final class EngineDirectory implements AutoCloseable
         }
         catch (final InvalidPathException ex)
         {
-            throw new IOException(JOURNAL_PATH_FILE_NAME + " does not contain a valid path.", ex);
+            throw new IOException(
+                JOURNAL_PATH_FILE_NAME + " does not contain a valid path. Restart the engine to recreate the file.",
+                ex);
         }
     }
 
-    /** Records the identity of the engine's files for {@link #findLostFile()}. Call once, after creating them. */
+    /**
+     * Records the inodes of the engine's files, so that {@link #findLostFile()} can detect a deleted or replaced file.
+     * Call this once, after creating the files.
+     */
     public void trackFiles() throws IOException
     {
         for (final String name : List.of(
@@ -216,7 +229,8 @@ public final class EngineDirectory implements AutoCloseable
         {
             if (isLost(file))
             {
-                return isClosed ? null : file; // Check isClosed last, because a concurrent close deletes the files.
+                // Check isClosed after the file, so that a file deleted by a concurrent close is not reported as lost.
+                return isClosed ? null : file;
             }
         }
         return null;
@@ -279,7 +293,7 @@ public final class EngineDirectory implements AutoCloseable
         }
         catch (final IOException ignore)
         {
-            // The directory contains other files, already belongs to a new engine, or is a mount point.
+            // Leave the directory in place. It contains other files, belongs to a new engine, or is a mount point.
         }
     }
 }

@@ -184,7 +184,7 @@ public final class EngineFile implements AutoCloseable
             !ClientFileDescriptor.isRingLength(header.getInt(PUBLICATION_RING_LENGTH_OFFSET)) ||
             !ClientFileDescriptor.isRingLength(header.getInt(DELIVERY_RING_LENGTH_OFFSET)))
         {
-            throw new InvalidFileException(path + " is truncated or corrupt.");
+            throw new InvalidFileException(path + " is truncated or corrupt. Restart the engine to recreate the file.");
         }
 
         return new EngineFile(

@@ -1,7 +1,8 @@
 package io.hearsay.internal.shm;
 
 /**
- * The attributes that an engine writes to its file header. The ring lengths are the defaults for clients, in bytes.
+ * The attributes that an engine writes to the header of <code>engine.dat</code>. The two ring lengths are the default
+ * sizes of each client's ring buffers, in bytes.
  */
 public record EngineInfo(
     long pid,

@@ -29,8 +29,8 @@ public final class FileFailure
         final String reason = ex.getReason();
         if (reason != null)
         {
-            // Operating system messages are capitalized and need a colon after the file name. Hearsay's lowercase
-            // messages continue a sentence whose subject is the file name.
+            // A capitalized reason comes from the operating system and needs a colon: "FILE: Permission denied". A
+            // lowercase reason comes from Hearsay and continues the sentence: "FILE is locked".
             return (Character.isUpperCase(reason.charAt(0)) ? ": " : " ") + reason;
         }
 

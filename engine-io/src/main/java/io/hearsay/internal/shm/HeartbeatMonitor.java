@@ -1,9 +1,11 @@
 package io.hearsay.internal.shm;
 
 /**
- * Detects that another process has died by checking whether its heartbeat value keeps changing, which requires no
- * synchronized clocks. Each check counts at most a quarter of the timeout as elapsed. A pause of the monitoring
- * process, such as a machine suspend, therefore does not cause a false timeout.
+ * Detects that another process has died by checking whether its heartbeat value keeps changing. This requires no
+ * synchronized clocks.
+ * <p>
+ * The time between two checks is counted as at most a quarter of the timeout. A timeout therefore takes at least four
+ * checks, and cannot be caused by a single long pause of the monitoring process, such as a machine suspend.
  */
 public final class HeartbeatMonitor
 {

@@ -3,7 +3,8 @@ package io.hearsay.internal.shm;
 import org.agrona.ErrorHandler;
 
 /**
- * Checks for the JVM flag that Agrona requires, because Agrona's error does not mention the missing flag.
+ * Checks that the JVM has the <code>--add-exports</code> flag that Agrona requires. Without this check, Agrona would
+ * fail with an error that does not mention the flag.
  */
 public final class JvmFlags
 {
@@ -13,10 +14,14 @@ public final class JvmFlags
     {
     }
 
-    /** Throws a descriptive exception if the JVM flag is missing. Call this before loading Agrona's buffer classes. */
+    /**
+     * Throws a descriptive exception if the JVM is missing the <code>--add-exports</code> flag that Agrona requires.
+     * Call this before loading Agrona's buffer classes.
+     */
     public static void require()
     {
-        final Module agrona = ErrorHandler.class.getModule(); // This interface can be loaded without the JVM flag.
+        // Find Agrona's module through ErrorHandler, because that interface loads even without --add-exports.
+        final Module agrona = ErrorHandler.class.getModule();
         if (!Object.class.getModule().isExported(PACKAGE, agrona))
         {
             final String reader = agrona.isNamed() ? agrona.getName() : "ALL-UNNAMED";

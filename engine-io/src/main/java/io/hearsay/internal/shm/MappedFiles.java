@@ -31,7 +31,10 @@ public final class MappedFiles
     {
     }
 
-    /** Creates a zero-filled file. On failure, deletes the file and throws an exception that states the free space. */
+    /**
+     * Creates a zero-filled file. If writing fails, deletes the file and throws an exception that reports the required
+     * and the available disk space.
+     */
     static FileChannel create(final Path file, final long length) throws IOException
     {
         final FileChannel channel = FileChannel.open(

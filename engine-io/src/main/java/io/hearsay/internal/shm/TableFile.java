@@ -123,7 +123,10 @@ public final class TableFile implements AutoCloseable
         }
     }
 
-    /** Locates the table file of the engine in the given directory, and opens it in read-only mode. */
+    /**
+     * Opens an engine's <code>table.dat</code> in read-only mode, given the engine's directory. If the engine has a
+     * journal, the file is read from the journal directory.
+     */
     public static TableFile ofEngine(final Path directory) throws IOException
     {
         final Path journal = EngineDirectory.journalOf(directory);
@@ -161,7 +164,10 @@ public final class TableFile implements AutoCloseable
             final int length = header.getInt(LENGTH_OFFSET);
             if (Integer.bitCount(length) != 1 || length < 0 || fileLength(length) != mapped.capacity())
             {
-                throw new InvalidFileException(path + " is truncated or corrupt.");
+                throw new InvalidFileException(
+                    path +
+                    " is truncated or corrupt. If another node has a copy of the table, delete the file and restart " +
+                    "the engine.");
             }
 
             return new TableFile(mapped, length);

@@ -113,7 +113,8 @@ class DnsDiscoveryTest
         server.hosts("nodes.example");
         nowNs += RETRY_NS;
         assertEquals(Set.of("10.0.0.6:7400"), resolve(discovery), "An empty response must count as a failure.");
-        assertEquals("nodes.example has no A or AAAA records in DNS.", errors.get(2).getMessage());
+        assertEquals(
+            "nodes.example has no A or AAAA records in DNS. Check hearsay.discovery.", errors.get(2).getMessage());
         server.hosts("nodes.example", "10.0.0.8");
         nowNs += RETRY_NS;
         assertEquals(Set.of("10.0.0.8:7400"), resolve(discovery), "A failed lookup must be retried early.");
@@ -164,7 +165,9 @@ class DnsDiscoveryTest
         server.service("_hearsay._udp.example");
         nowNs += INTERVAL_NS;
         assertEquals(Set.of("10.0.0.6:7400"), resolve(discovery));
-        assertEquals("_hearsay._udp.example has no usable SRV records in DNS.", errors.get(0).getMessage());
+        assertEquals(
+            "_hearsay._udp.example has no usable SRV records in DNS. Check hearsay.discovery.",
+            errors.get(0).getMessage());
         assertEquals(1, errors.size());
     }
 

@@ -210,9 +210,9 @@ class JournalCommandTest
     void shouldReportDirectoryWithoutJournal(@TempDir final Path empty)
     {
         run(1, "journal", "list", empty.toString());
-        assertEquals("hearsay: " + empty + " does not contain a journal.\n", err.toString());
+        assertEquals("hearsay: " + empty + " does not contain a journal. Check the path.\n", err.toString());
         run(1, "journal", "print", empty.toString());
-        assertEquals("hearsay: " + empty + " does not contain a journal.\n", err.toString());
+        assertEquals("hearsay: " + empty + " does not contain a journal. Check the path.\n", err.toString());
     }
 
     @Test
