@@ -190,7 +190,7 @@ public final class AeronBridge implements Agent, AutoCloseable
     }
 
     /**
-     * Checks whether a bridge republished an Aeron message that originated at the given node.
+     * Checks whether an Aeron message is a republished Hearsay message from the given node.
      *
      * @param reservedValue the reserved value from the Aeron message header.
      * @param nodeId the node ID, of which only the low 48 bits are compared.
@@ -225,7 +225,7 @@ public final class AeronBridge implements Agent, AutoCloseable
     /**
      * Checks the connection to the media driver.
      *
-     * @return true if all publications and subscriptions are registered, even if they have no counterpart yet.
+     * @return true if the driver has registered all of the bridge's streams, even if no application uses them yet.
      */
     public boolean isConnected()
     {
@@ -295,7 +295,7 @@ public final class AeronBridge implements Agent, AutoCloseable
         }
 
         /**
-         * Sets the engine to attach to, which is required. By default, the bridge reattaches after an engine restart.
+         * Sets the engine to attach to (required). By default, the bridge reattaches after an engine restart.
          *
          * @param directory the engine directory.
          * @return this context.
@@ -307,9 +307,10 @@ public final class AeronBridge implements Agent, AutoCloseable
         }
 
         /**
-         * Replaces the default client options, which enable reattachment and use the bridge's error handler. A custom
-         * context must set both explicitly. The bridge overrides the topics and the delivery of local messages. With
-         * {@link ClientContext#manualKeepAlive}, the bridge sends client heartbeats from its duty cycle.
+         * Replaces the options of the bridge's Hearsay client. Unlike the default options, custom options must
+         * explicitly enable reattachment after an engine restart and set an error handler. The bridge always overrides
+         * the topic filter and the {@code deliverLocal} option. If {@link ClientContext#manualKeepAlive} is enabled,
+         * the bridge sends the client's heartbeats from its duty cycle.
          *
          * @param context the options of the client that attaches to the engine.
          * @return this context.
@@ -333,7 +334,7 @@ public final class AeronBridge implements Agent, AutoCloseable
         }
 
         /**
-         * Sets the Aeron client configuration. The bridge overrides its error handler and runs its conductor.
+         * Configures the Aeron client. The bridge replaces the client's error handler and runs the client conductor.
          *
          * @param contexts supplies a new Aeron context for each connection attempt.
          * @return this context.
@@ -383,12 +384,12 @@ public final class AeronBridge implements Agent, AutoCloseable
 
         /**
          * Sets whether messages wait while their Aeron stream has no subscriber or the media driver is down. Waiting
-         * stalls all topics of this bridge and eventually applies back pressure to the engine. The engine then
-         * disconnects the bridge if it consumes less than a quarter of the log within
-         * {@code hearsay.clientLivenessTimeout}.
+         * stalls all topics of this bridge and eventually applies back pressure to the engine. The bridge must then
+         * consume a quarter of the engine's message log within {@code hearsay.clientLivenessTimeout}, or be
+         * disconnected.
          * <p>
-         * By default such messages are dropped and counted, except during one {@linkplain #retryIntervalNs(long) retry
-         * interval} after a publication is reopened.
+         * By default such messages are dropped and counted. After reopening an Aeron publication, however, the bridge
+         * always gives subscribers one {@linkplain #retryIntervalNs(long) retry interval} to reconnect.
          *
          * @param awaitsSubscribers true to wait for a subscriber, false to drop the messages.
          * @return this context.
@@ -426,7 +427,7 @@ public final class AeronBridge implements Agent, AutoCloseable
         }
 
         /**
-         * Limits the Hearsay messages, and the fragments per Aeron stream, that are polled in one duty cycle.
+         * Sets how many Hearsay messages one duty cycle polls. The same limit applies to each Aeron stream's fragments.
          *
          * @param count the poll limit; the default is 64.
          * @return this context.

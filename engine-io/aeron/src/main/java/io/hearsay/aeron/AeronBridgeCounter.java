@@ -11,7 +11,7 @@ public enum AeronBridgeCounter
     /** Aeron messages accepted by the Hearsay client. */
     OFFERED("messages offered", "Aeron messages accepted by the Hearsay client."),
 
-    /** Hearsay messages skipped because of their origin, or because they are point-to-point. */
+    /** Hearsay messages not forwarded to Aeron because they are point-to-point or excluded by {@link Origins}. */
     FILTERED(
         "messages filtered", "Hearsay messages skipped because of their origin, or because they are point-to-point."),
 
@@ -19,7 +19,7 @@ public enum AeronBridgeCounter
     NOT_CONNECTED_DROPPED(
         "messages dropped, not connected", "Hearsay messages dropped because no Aeron subscriber was connected."),
 
-    /** Aeron messages skipped because a bridge had republished them. */
+    /** Aeron messages that originally came from Hearsay and were not forwarded back, to prevent a loop. */
     LOOPED_BACK("messages looped back", "Aeron messages skipped because a bridge had republished them."),
 
     /** Messages dropped because they exceed the destination's maximum length. */
@@ -46,11 +46,11 @@ public enum AeronBridgeCounter
     /** Connections lost because the media driver shut down or timed out. */
     DRIVER_LOSSES("driver losses", "Connections lost because the media driver shut down or timed out."),
 
-    /** Publications reopened after closing or reaching their maximum position. */
+    /** Aeron publications that the bridge reopened because they were closed or reached their maximum position. */
     PUBLICATION_REOPENS(
         "publication reopens", "Publications reopened after closing or reaching their maximum position."),
 
-    /** Bridge errors, including suppressed duplicates. */
+    /** All bridge errors, including consecutive duplicates that were not passed to the error handler. */
     ERRORS("errors", "Bridge errors, including suppressed duplicates.");
 
     private final String label;

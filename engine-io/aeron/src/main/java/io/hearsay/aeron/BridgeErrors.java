@@ -23,7 +23,7 @@ final class BridgeErrors implements ErrorHandler
     @Override
     public void onError(final Throwable error)
     {
-        // The Aeron client throws this exception to stop its conductor, after it has already reported the cause.
+        // Ignore AgentTerminationException. The Aeron client throws it only after reporting the underlying error.
         if (error instanceof AgentTerminationException)
         {
             return;

@@ -43,8 +43,8 @@ final class DriverLink
     }
 
     /**
-     * Connects to the media driver or runs the client conductor. Losing the driver closes all publications and
-     * subscriptions.
+     * Runs the Aeron client's conductor if connected to the media driver, and otherwise tries to connect. If the
+     * connection is lost, closes all publications and subscriptions.
      */
     int doWork(final long nowNs)
     {
@@ -53,7 +53,7 @@ final class DriverLink
             return hasTried && retryDeadlineNs - nowNs > 0 ? 0 : connect(nowNs);
         }
 
-        // Skip the conductor after a driver shutdown, which the Aeron client would report as an error.
+        // Do not run the Aeron client after the media driver has shut down, or it would report an error.
         final int workCount = cnc.isDriverClosed() ? 0 : conductor.invoke();
         if (cnc.isDriverClosed() || aeron.isClosed())
         {

@@ -5,11 +5,15 @@ package io.hearsay.aeron;
  */
 public enum Origins
 {
-    /** Messages from all nodes, including this bridge. Use this value if only one bridge publishes to the stream. */
+    /**
+     * Republishes messages from all nodes, including messages that this bridge published to the cluster. Use this value
+     * if only one bridge publishes to the Aeron stream.
+     */
     ALL,
     /**
-     * Messages published through the local engine, including by this bridge and before an engine restart. Use this
-     * value if bridges on several nodes publish to one stream, so that each message appears only once.
+     * Republishes only messages that were published through the local engine. This includes messages that this bridge
+     * published and messages from before an engine restart. Use this value if bridges on several nodes publish to one
+     * Aeron stream, so that each message appears only once.
      */
     LOCAL,
     /** Messages from other nodes only. */

@@ -21,7 +21,7 @@ final class OutboundStream implements Registration.Kind<ExclusivePublication>
         registration = new Registration<>(this, errorHandler, intervalNs);
     }
 
-    /** Returns true if the length exceeds the publication's maximum message length, which is one eighth of a term. */
+    /** Returns true if a message is too long for the Aeron publication, whose limit is 1/8 of its term buffer. */
     boolean isTooLong(final int length)
     {
         final ExclusivePublication publication = registration.resource();
@@ -29,7 +29,8 @@ final class OutboundStream implements Registration.Kind<ExclusivePublication>
     }
 
     /**
-     * Offers a message that fits the publication. Returns the new position or a negative {@link Publication} result.
+     * Offers a message to the Aeron publication. The caller must have checked {@link #isTooLong}. Returns the new
+     * stream position or a negative {@link Publication} error code.
      */
     long offer(final DirectBuffer buffer, final int offset, final int length, final ReservedValueSupplier mark)
     {

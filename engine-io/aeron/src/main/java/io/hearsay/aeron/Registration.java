@@ -43,13 +43,19 @@ final class Registration<T extends AutoCloseable>
         return resource;
     }
 
-    /** Returns true during one retry interval after reopening, when subscribers may still be reconnecting. */
+    /**
+     * Returns true if the Aeron publication was reopened less than one retry interval ago. Its subscribers may still be
+     * reconnecting.
+     */
     boolean isReopening()
     {
         return isReopening;
     }
 
-    /** Advances a pending registration or checks the channel status. Returns 1 if any work was done. */
+    /**
+     * Takes the next step in registering the Aeron publication or subscription. After registration, periodically checks
+     * the channel for errors. Returns 1 if any work was done, otherwise 0.
+     */
     int step(final Aeron aeron, final long nowNs)
     {
         if (resource != null || isWaiting)
@@ -114,7 +120,7 @@ final class Registration<T extends AutoCloseable>
         drop();
     }
 
-    /** Discards the registration after it was closed or the media driver was lost. */
+    /** Discards the Aeron publication or subscription after it was closed or the media driver was lost. */
     void drop()
     {
         resource = null;

@@ -9,8 +9,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
 
 /**
- * Republishes each Hearsay message on its topic's Aeron stream, with a loop prevention marker. Under back pressure, the
- * message remains in the client's delivery ring.
+ * Republishes each Hearsay message on the Aeron stream for its topic, and marks the message so that no bridge forwards
+ * it back. If Aeron applies back pressure, the message stays queued in the Hearsay client and is retried.
  */
 final class Republisher implements ControlledMessageHandler, ReservedValueSupplier
 {

@@ -67,7 +67,7 @@ public final class HearsayAutoConfiguration
             final Map<String, Member.State> others = new TreeMap<>();
             members.stream().filter(member -> member.nodeId() != localId && member.state() != Member.State.LEFT)
                 .forEach(member -> others.merge(member.name(), member.state(), (one, other) ->
-                    // If a node has several incarnations, report the healthiest state.
+                    // A restarted node can appear several times under one name. Report its healthiest state.
                     one.compareTo(other) < 0 ? one : other));
             final boolean isConnected = others.isEmpty() || others.containsValue(Member.State.ALIVE);
             return (isConnected && isSynced && problems.isEmpty() ? Health.up() : Health.down())

@@ -19,9 +19,9 @@ import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Registers the methods annotated with {@link HearsayListener} or {@link HearsayGapListener}. Listeners use the default
- * lifecycle phase, so they start after the web server and stop before it. The node closes later, after the beans that
- * depend on it.
+ * Registers the methods annotated with {@link HearsayListener} or {@link HearsayGapListener}. The listeners use
+ * Spring's default lifecycle phase, which starts after the web server starts and stops before the web server stops. The
+ * Hearsay node stays open until the beans that depend on it have been destroyed.
  */
 final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
 {
@@ -64,7 +64,7 @@ final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
         {
             throw new IllegalStateException(
                 "@HearsayListener method " + method + " must have one parameter of type String or " +
-                Message.class.getName());
+                Message.class.getName() + ".");
         }
 
         ReflectionUtils.makeAccessible(method);
@@ -77,11 +77,12 @@ final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
         if (method.getParameterCount() != 1 || method.getParameterTypes()[0] != Gap.class)
         {
             throw new IllegalStateException(
-                "@HearsayGapListener method " + method + " must have one parameter of type " + Gap.class.getName());
+                "@HearsayGapListener method " + method + " must have one parameter of type " + Gap.class.getName() +
+                ".");
         }
 
         ReflectionUtils.makeAccessible(method);
-        // Gap listeners are registered first, so that they cover every message listener from its start.
+        // Register gap listeners before message listeners, so that no early message loss goes unreported.
         subscriptions.addFirst(() -> node.getObject().onGap(gap -> call(bean, method, gap)));
     }
 
@@ -134,7 +135,8 @@ final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
     }
 
     /**
-     * Runs the callback once all active listener calls have returned. Spring's shutdown phase timeout limits the wait.
+     * Stops the listeners, and runs the callback once all listener calls in progress have returned. Spring waits for
+     * the callback no longer than its shutdown phase timeout.
      */
     @Override
     public void stop(final Runnable callback)

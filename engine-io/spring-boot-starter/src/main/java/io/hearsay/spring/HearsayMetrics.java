@@ -31,7 +31,10 @@ public final class HearsayMetrics implements MeterBinder
     private static final long LAST_US = 1L << 23;
     private static final double US_PER_S = 1e6;
 
-    /** Time for which a latency snapshot is cached, so that a scrape does not reread it for every bucket. */
+    /**
+     * Time for which the latency histograms are cached. Each histogram bucket is a separate meter, so without the cache
+     * one metrics scrape would read the histograms once per bucket.
+     */
     private static final long SNAPSHOT_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final GossipEngine engine;
@@ -100,7 +103,7 @@ public final class HearsayMetrics implements MeterBinder
             }
             catch (final IOException ignore)
             {
-                // The engine is closed, so keep reporting the last snapshot.
+                // The engine is closed, so keep reporting the latency histograms that were last read.
             }
         }
 

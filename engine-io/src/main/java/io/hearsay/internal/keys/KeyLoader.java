@@ -10,8 +10,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import io.hearsay.internal.crypto.keys.ClusterKey;
 
 /**
- * Reads key files and derives keys from passphrases on a short-lived daemon thread, one load at a time. All methods are
- * called on the agent thread. Keys that have not been polled when the engine closes are zeroed.
+ * Reads key files and derives keys from passphrases on a short-lived daemon thread, one request at a time. All methods
+ * are called on the agent thread, which collects the loaded keys with {@link #poll}. Closing the loader zeroes any keys
+ * that have not been collected.
  */
 final class KeyLoader implements AutoCloseable
 {
@@ -32,20 +33,21 @@ final class KeyLoader implements AutoCloseable
         this.reader = reader;
     }
 
-    /** Returns true if a load has started and its result has not been polled yet. */
+    /** Returns true from the start of loading keys until {@link #poll} has returned the keys or the failure. */
     boolean isBusy()
     {
         return isBusy;
     }
 
-    /** Starts loading keys in the background. A missing file is an error unless its source is optional. */
+    /** Starts reading key files in the background. A missing file is an error unless it is in {@code optional}. */
     void start(final long correlationId, final List<KeySource> sources, final Set<KeySource> optional)
     {
         final LoadedKeys unexpected =
             new LoadedKeys(correlationId, sources, List.of(), "The key loader thread terminated unexpectedly.");
         final Thread thread = new Thread(() ->
         {
-            // Always publish a result, because otherwise the loader would stay busy forever.
+            // Hand a result to the agent thread even if loading throws. The key loader accepts no further request until
+            // that thread has collected a result.
             LoadedKeys loaded = unexpected;
             try
             {
@@ -82,7 +84,7 @@ final class KeyLoader implements AutoCloseable
         return loaded;
     }
 
-    /** Zeroes the loaded keys without blocking. A load in progress zeroes its keys when it finishes. */
+    /** Zeroes the loaded keys without blocking. Keys that are still being read are zeroed when reading ends. */
     @Override
     public void close()
     {

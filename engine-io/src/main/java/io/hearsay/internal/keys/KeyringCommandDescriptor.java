@@ -47,7 +47,7 @@ public final class KeyringCommandDescriptor
         return TEXT_OFFSET + bytes.length;
     }
 
-    /** Decodes the text argument of a command, whose length must be at least {@link #TEXT_OFFSET}. */
+    /** Decodes the text argument of a keyring command. The command must have at least {@link #TEXT_OFFSET} bytes. */
     static String text(final DirectBuffer buffer, final int offset, final int length)
     {
         requireLength(length - TEXT_OFFSET);

@@ -23,7 +23,8 @@ import org.agrona.concurrent.broadcast.BroadcastTransmitter;
 
 /**
  * Executes keyring commands and sends a response to each. Errors are returned to the requester, or logged if no
- * response is possible. Only one command at a time can read files; other commands execute immediately.
+ * response is possible. Commands that read key files run in the background, and only one may be in progress. Commands
+ * that need no file execute immediately.
  */
 public final class KeyringCommands implements AutoCloseable
 {
@@ -38,7 +39,10 @@ public final class KeyringCommands implements AutoCloseable
     private final UnsafeBuffer response = new UnsafeBuffer(ByteBuffer.allocateDirect(KeyringResponse.MAX_LENGTH));
     private final ErrorHandler errorHandler;
     private final KeyLoader loader;
-    /** The key ID last read from each file. A reload skips unchanged files, so it does not restore a removed key. */
+    /**
+     * The ID of the key last read from each file. A reload skips files that still contain the same key. Otherwise it
+     * would add back a key that the operator has removed from the keyring.
+     */
     private final Map<KeySource, Integer> keyIdBySource;
     private final OfferedKeys offered = new OfferedKeys();
     private Consumer<LoadedKeys> onLoaded;
@@ -69,7 +73,7 @@ public final class KeyringCommands implements AutoCloseable
         keyIdBySource = new LinkedHashMap<>(initialKeys.sources());
     }
 
-    /** Returns the handoff through which the engine's process supplies keys that are not stored in files. */
+    /** Returns the object through which application threads in this process pass in-memory keys to the engine. */
     public OfferedKeys offered()
     {
         return offered;
@@ -130,7 +134,7 @@ public final class KeyringCommands implements AutoCloseable
         return 1;
     }
 
-    /** Broadcasts a response without blocking. A slow receiver may miss it. */
+    /** Writes a command response to the shared broadcast buffer without blocking. A slow reader may miss it. */
     private void send(final int length)
     {
         try
@@ -159,7 +163,7 @@ public final class KeyringCommands implements AutoCloseable
         {
             case LIST ->
             {
-                // No action is needed, because every successful response lists the keyring.
+                // The LIST command needs no action, because every success response includes the keyring entries.
             }
             case ADD_KEY_FILE -> add(correlationId, new KeySource(path(text), false));
             case ADD_PASSPHRASE_FILE -> add(correlationId, new KeySource(path(text), true));
@@ -179,7 +183,8 @@ public final class KeyringCommands implements AutoCloseable
         if (!keyIdBySource.containsKey(source) && keyIdBySource.size() == MAX_SOURCES)
         {
             throw new IllegalArgumentException(
-                "Keys were already loaded from " + MAX_SOURCES + " different files. Reuse one of those paths.");
+                "Keys were already loaded from " + MAX_SOURCES +
+                " different files, which is the limit. Reuse one of those paths.");
         }
 
         onLoaded = this::onAdded;
@@ -198,7 +203,9 @@ public final class KeyringCommands implements AutoCloseable
         requireReady();
         if (keyIdBySource.isEmpty())
         {
-            throw new IllegalArgumentException("Cannot reload keys: this engine has not loaded any key from a file.");
+            throw new IllegalArgumentException(
+                "Cannot reload keys: this engine has not loaded any key from a file. Add a key file with 'hearsay " +
+                "keys add FILE'.");
         }
 
         final Set<KeySource> optional = new HashSet<>(keyIdBySource.keySet());
@@ -261,7 +268,8 @@ public final class KeyringCommands implements AutoCloseable
     {
         if (keyring.algorithm() == Algorithm.NONE.number())
         {
-            throw new IllegalArgumentException("Cannot change keys: this node is insecure and sends plaintext.");
+            throw new IllegalArgumentException(
+                "Cannot change keys: this node is insecure and sends plaintext. Restart it with a cluster key.");
         }
         if (loader.isBusy())
         {
@@ -295,7 +303,7 @@ public final class KeyringCommands implements AutoCloseable
         }
         if (!path.isAbsolute())
         {
-            throw new IllegalArgumentException("The key file path is not absolute.");
+            throw new IllegalArgumentException("The key file path is not absolute. Specify the full path.");
         }
 
         return path.normalize();

@@ -8,7 +8,7 @@ public enum KeyringOperation
     /** Lists the keyring entries. Takes no argument. */
     LIST(1, false),
 
-    /** Adds the key in a key file. The argument is the file's absolute path. */
+    /** Reads a key file and adds its key to the keyring. The argument is the file's absolute path. */
     ADD_KEY_FILE(2, true),
 
     /** Adds the key derived from a passphrase file. The argument is the file's absolute path. */
@@ -23,7 +23,10 @@ public enum KeyringOperation
     /** Removes a key. The argument is the key ID. */
     REMOVE_KEY(6, false),
 
-    /** Adds the key stored in {@link OfferedKeys} under the command's correlation ID. Takes no argument. */
+    /**
+     * Adds a key that the application supplied in memory. Takes no argument: the engine uses the command's correlation
+     * ID to find the key in {@link OfferedKeys}.
+     */
     ADD_OFFERED_KEY(7, false);
 
     private static final KeyringOperation[] OPERATIONS = values();

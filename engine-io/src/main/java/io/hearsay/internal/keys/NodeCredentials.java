@@ -34,7 +34,7 @@ public final class NodeCredentials implements Handshakes.Worker
     private final ScheduledExecutorService thread;
     private volatile ErrorHandler errorHandler = ErrorLogger.INSTANCE;
     private Handshakes handshakes;
-    /** The origin authenticator, or null if origin authentication is disabled. */
+    /** Authenticates the original publisher of each message. Null if origin authentication is disabled. */
     private MacVector authenticator;
 
     // After startup, only the handshake thread accesses the following fields.
@@ -131,7 +131,10 @@ public final class NodeCredentials implements Handshakes.Worker
         }
     }
 
-    /** Reloads the trust list file once its new modification time has been stable for two consecutive polls. */
+    /**
+     * Reloads the trust list file if it has changed. To avoid reading a partially written file, waits until two
+     * consecutive polls see the same modification time.
+     */
     private void pollFile()
     {
         final long modifiedMs = file.toFile().lastModified();

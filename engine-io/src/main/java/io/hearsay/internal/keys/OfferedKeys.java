@@ -16,7 +16,10 @@ public final class OfferedKeys implements AutoCloseable
     private final Map<Long, ClusterKey> keys = new ConcurrentHashMap<>();
     private volatile boolean isClosed;
 
-    /** Takes ownership of a key and stores it for a command. The key is closed if it cannot be stored. */
+    /**
+     * Stores a key until the engine executes the keyring command with the given correlation ID. Takes ownership of the
+     * key, and closes the key if it cannot be stored.
+     */
     public void offer(final long correlationId, final ClusterKey key)
     {
         if (keys.size() >= MAX_COUNT)
@@ -29,12 +32,12 @@ public final class OfferedKeys implements AutoCloseable
         keys.put(correlationId, key);
         if (isClosed)
         {
-            close(); // A concurrent close may have missed the key that was just added.
+            close(); // Close again, because a concurrent close may not have zeroed the key that was just added.
             throw new IllegalStateException("Cannot add the key: the engine is closed.");
         }
     }
 
-    /** Removes and returns a command's key, which the caller must close. Returns null if there is none. */
+    /** Removes and returns the key stored for a keyring command, or null if none. The caller must close the key. */
     public ClusterKey take(final long correlationId)
     {
         return keys.remove(correlationId);

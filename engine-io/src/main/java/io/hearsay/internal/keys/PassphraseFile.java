@@ -72,7 +72,8 @@ final class PassphraseFile
         }
         catch (final CharacterCodingException ex)
         {
-            throw new FileSystemException(file.toString(), null, "The passphrase file is not valid UTF-8.");
+            throw new FileSystemException(
+                file.toString(), null, "The passphrase file is not valid UTF-8. Save it with UTF-8 encoding.");
         }
     }
 }

@@ -154,7 +154,7 @@ public final class TestCluster
     /**
      * Stops all threads of a node, as a long garbage collection does. Returns immediately.
      *
-     * @param name     of the node.
+     * @param name     the node name.
      * @param duration virtual time until the node resumes.
      * @throws IllegalArgumentException if there is no such node.
      */

@@ -184,7 +184,7 @@ class TestClusterTest
         });
     }
 
-    /** As in production: with its own address, key file and discovery. */
+    /** Joins as a production service would, with an explicit address, key file and discovery setting. */
     private static Hearsay production()
     {
         return Hearsay.join(new GossipEngine.Context()

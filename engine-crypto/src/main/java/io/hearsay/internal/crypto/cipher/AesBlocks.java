@@ -7,8 +7,9 @@ import javax.crypto.ShortBufferException;
 import javax.crypto.spec.IvParameterSpec;
 
 /**
- * Encrypts or decrypts whole AES blocks. The JCE cipher is initialized once per key and never finalized, so a sequence
- * of blocks takes one call to the JVM's AES intrinsic and allocates nothing.
+ * Encrypts or decrypts whole AES blocks. The JCE cipher is initialized once per key, and after that only
+ * {@code Cipher.update} is called. Processing a sequence of blocks takes one call to the JVM's AES intrinsic and
+ * allocates nothing.
  */
 final class AesBlocks
 {
@@ -33,8 +34,8 @@ final class AesBlocks
     }
 
     /**
-     * Creates an instance that encrypts in CBC mode. The chain continues across calls and starts with a zero IV after
-     * {@link #init}.
+     * Creates an instance that encrypts in CBC mode. The first call after {@link #init} uses a zero IV. Each later call
+     * uses the last ciphertext block of the previous call as its IV.
      */
     static AesBlocks encipherChained()
     {
@@ -42,9 +43,11 @@ final class AesBlocks
     }
 
     /**
-     * Creates an instance that decrypts in CBC mode. The chain continues across calls and starts with a zero IV after
-     * {@link #init}. The JVM decrypts several CBC blocks in parallel, whereas ECB takes up to four times as long on
-     * processors without AVX-512 (measured on JDK 17 and 25).
+     * Creates an instance that decrypts in CBC mode. The first call after {@link #init} uses a zero IV. Each later call
+     * uses the last ciphertext block of the previous call as its IV.
+     * <p>
+     * CBC is also the fastest way to decrypt independent blocks, because the JVM decrypts several CBC blocks in
+     * parallel. ECB takes up to four times as long on processors without AVX-512 (measured on JDK 17 and 25).
      */
     static AesBlocks decipherChained()
     {

@@ -133,9 +133,10 @@ final class CbcHmacCipher implements PacketCipher
     }
 
     /**
-     * Computes the IV from the nonce. Overwrites the first block of the target array.
+     * Computes the CBC initialization vector from the nonce. Uses the first block of the {@code target} array as
+     * temporary space.
      *
-     * @param scratchOffset offset of a block in the source array that may be overwritten.
+     * @param scratchOffset offset of a block in the {@code source} array that is also used as temporary space.
      */
     private void computeIv(final int nonceHigh, final long nonceLow, final int scratchOffset)
     {

@@ -12,7 +12,7 @@ public final class HkdfSha256 implements AutoCloseable
     private final HmacSha256 mac = new HmacSha256();
 
     /**
-     * Extracts the pseudorandom key.
+     * Performs HKDF's extract step, which computes the pseudorandom key from which all output keys are derived.
      *
      * @param keyMaterial the input key material, which the caller must zero.
      * @param salt the salt; an empty array is equivalent to 32 zero bytes.

@@ -51,7 +51,8 @@ final class JceCipher implements PacketCipher
     public void wipe()
     {
         key.wipe();
-        // The JDK's GCM cipher retains a copy of the last encryption key, which must be overwritten too.
+        // The JDK's GCM cipher retains a copy of the last encryption key. Overwrite that copy by initializing the
+        // cipher with an all-zero key.
         replaceState(Cipher.ENCRYPT_MODE, 0, 0);
     }
 
@@ -102,8 +103,9 @@ final class JceCipher implements PacketCipher
         }
         if (!isGcm && nonceHigh == lastNonceHigh && nonceLow == lastNonceLow)
         {
-            // JDK 17's ChaCha20 rejects a repeated key and nonce even for decryption, so a forged packet could block
-            // the genuine packet with the same number. Initializing with a different nonce resets that check.
+            // JDK 17's ChaCha20 rejects the same key and nonce twice in a row, even for decryption. The nonce is the
+            // packet number, so a forged packet could make the genuine packet with the same number fail. Initialize the
+            // cipher with a different nonce in between.
             replaceState(Cipher.DECRYPT_MODE, ~nonceHigh, nonceLow);
         }
 
@@ -117,8 +119,8 @@ final class JceCipher implements PacketCipher
         }
         catch (final GeneralSecurityException | RuntimeException ex)
         {
-            // The usual cause is a tag mismatch. The input is untrusted, so any exception just rejects the packet. The
-            // next call reinitializes the cipher.
+            // The usual cause of a decryption failure is a wrong authentication tag. An untrusted packet may cause
+            // other exceptions too, and is rejected in the same way. The cipher is reinitialized for the next packet.
             return NOT_AUTHENTIC;
         }
 
@@ -127,8 +129,8 @@ final class JceCipher implements PacketCipher
     }
 
     /**
-     * Copies the packet to the source array with the body first, because JDK 17's ChaCha20-Poly1305 makes two extra
-     * copies of input that does not start at offset 0.
+     * Copies the packet body to offset 0 of the cipher's input array, followed by the associated data. The body comes
+     * first because JDK 17's ChaCha20-Poly1305 makes two extra copies of input at any other offset.
      */
     private void copyToSource(final MutableDirectBuffer packet, final int offset, final int aadLength, final int length)
     {
@@ -144,7 +146,7 @@ final class JceCipher implements PacketCipher
         }
         catch (final GeneralSecurityException ignore)
         {
-            // The JDK cipher is already initialized with this key and nonce.
+            // Ignore the failure, which means that the JDK cipher already has the requested key and nonce.
         }
     }
 

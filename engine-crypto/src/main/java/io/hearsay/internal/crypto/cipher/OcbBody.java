@@ -10,12 +10,12 @@ import static io.hearsay.internal.crypto.cipher.AesBlocks.BLOCK_LENGTH;
  */
 final class OcbBody
 {
-    /** Body length above which the vectorized loops are faster (measured on JDK 17 and 25). */
+    /** Packet body length in bytes above which vectorized loops are faster than scalar loops (JDK 17 and 25). */
     private static final int SHORT_LENGTH = 16 * BLOCK_LENGTH;
 
     private static final int UNROLL_LENGTH = 4 * BLOCK_LENGTH;
 
-    /** The OCB offset of the most recently masked block. */
+    /** The OCB offset (the 128-bit XOR mask of RFC 7253) of the most recently processed block. */
     long offsetHigh;
     long offsetLow;
 
@@ -74,8 +74,10 @@ final class OcbBody
     }
 
     /**
-     * Recovers the plaintext and computes its checksum. AES decrypts in CBC mode for speed, so each block is XORed with
-     * the preceding input block as well as its OCB offset. The arguments supply the block that precedes the first.
+     * Turns the output of AES decryption into OCB plaintext, and computes the plaintext's checksum. Each output block
+     * is XORed with its OCB offset. For speed, AES ran in CBC mode, so each block is also XORed with the preceding AES
+     * input block to undo the chaining. For the first block, {@code chainedHigh} and {@code chainedLow} supply that
+     * preceding block.
      */
     void unmaskDeciphered(final long chainedHigh, final long chainedLow, final int length)
     {
@@ -162,8 +164,9 @@ final class OcbBody
     }
 
     /**
-     * Computes Offset_1 to Offset_m of RFC 7253. The loop is unrolled, because the first three of every four blocks
-     * always use L_0, L_1 and L_0.
+     * Computes the OCB offset (XOR mask) of each block: Offset_1 to Offset_m in RFC 7253. Each offset is the previous
+     * offset XOR a precomputed value L_i. The loop handles four blocks at a time, because the first three always use
+     * L_0, L_1 and L_0 and need no table lookup.
      */
     private void putOffsets(final long[] l, final OcbNonce nonce, final int length)
     {

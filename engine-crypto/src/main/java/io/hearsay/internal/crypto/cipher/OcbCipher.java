@@ -16,8 +16,9 @@ import static io.hearsay.internal.crypto.cipher.AesBlocks.BLOCK_LENGTH;
  *   open:  C_1 … C_m  Tag  [Pad]  A_1 … A_n
  *          ◄─ decipher ─►  ◄── encipher ──►
  * </pre>
- * Each block is masked with its offset. Pad encrypts a final partial block, A_i is the associated data, and
- * {@link OcbBody} handles the plaintext P_i and ciphertext C_i.
+ * P_i are the plaintext blocks, C_i the ciphertext blocks, and A_i the blocks of associated data. Pad is the keystream
+ * for a final partial block. Before AES, each block is XORed with a mask that the RFC calls its offset. {@link OcbBody}
+ * does this for P_i and C_i.
  * <p>
  * The tag is verified by decrypting it together with the body, which saves an AES call. With x = Checksum ^ Offset ^
  * L_$, Tag equals ENCIPHER(x) ^ HASH(A) if and only if DECIPHER(Tag ^ HASH(A)) equals x, because AES is a permutation.
@@ -162,8 +163,8 @@ final class OcbCipher implements PacketCipher
         Lanes.put(source, tagAt, tagHigh, tagLow);
         decipher.transform(source, 0, tagAt + BLOCK_LENGTH, target, 0);
 
-        // CBC mode XORed the preceding input block into the decrypted tag. If the body has no full block, the preceding
-        // block belongs to the previous call.
+        // The tag was decrypted in CBC mode, which XORed the preceding AES input block into it. Find that block in
+        // order to undo the XOR. If the packet body has no full block, use the previous packet's last input block.
         final long lastHigh = whole == 0 ? chainHigh : Lanes.high(source, whole - BLOCK_LENGTH);
         final long lastLow = whole == 0 ? chainLow : Lanes.low(source, whole - BLOCK_LENGTH);
         body.unmaskDeciphered(chainHigh, chainLow, whole);
@@ -187,7 +188,7 @@ final class OcbCipher implements PacketCipher
         return bodyLength;
     }
 
-    /** Writes Offset_* of RFC 7253, which is encrypted to produce the pad for a final partial block. */
+    /** Writes Offset_* of RFC 7253 to the AES input. Encrypting it yields the keystream for a final partial block. */
     private void putPad(final int at)
     {
         body.offsetHigh ^= key.starHigh;
@@ -195,7 +196,10 @@ final class OcbCipher implements PacketCipher
         Lanes.put(source, at, body.offsetHigh, body.offsetLow);
     }
 
-    /** XORs the final partial block with its pad. Output bytes beyond the partial block are undefined. */
+    /**
+     * Encrypts or decrypts a packet's final partial block by XORing it with a keystream block (Pad in RFC 7253). Writes
+     * a full block, in which the bytes beyond the partial block are undefined.
+     */
     private void xorPartialBlock(final int textAt, final int padAt, final int targetAt)
     {
         Lanes.put(
@@ -205,7 +209,10 @@ final class OcbCipher implements PacketCipher
             Lanes.low(text, textAt) ^ Lanes.low(target, padAt));
     }
 
-    /** Writes the masked blocks of the associated data for HASH (RFC 7253 §4.1) and returns their end offset. */
+    /**
+     * Prepares the associated data for OCB's HASH function (RFC 7253 §4.1): XORs each block with its mask and writes it
+     * to the AES input array. Returns the array index after the last block written.
+     */
     private int putAad(final int length, final int firstAt)
     {
         final long[] l = key.table;

@@ -5,7 +5,10 @@ import java.util.Arrays;
 /** Values that OCB precomputes for a key (RFC 7253 §4.1): L_*, L_$ and L_0 … L_11, each as two {@link Lanes lanes}. */
 final class OcbKey
 {
-    /** L_0 to L_11 are sufficient for 4,095 blocks (64 KiB), which exceeds the maximum datagram length. */
+    /**
+     * Number of precomputed OCB values L_i (RFC 7253). Twelve values suffice to encrypt 4,095 blocks (64 KiB), which is
+     * more than any datagram contains.
+     */
     private static final int COUNT = 12;
 
     private static final int REDUCTION = 0x87;
@@ -18,12 +21,12 @@ final class OcbKey
     /** The values L_i of RFC 7253, each stored as two longs at indexes 2i and 2i + 1. */
     final long[] table = new long[2 * COUNT];
 
-    /** Precomputes the key-dependent values from L_*, the encryption of the zero block. */
+    /** Precomputes L_$ and L_i of RFC 7253. The arguments are the halves of L_*, the encrypted all-zero block. */
     void init(final long high, final long low)
     {
         starHigh = high;
         starLow = low;
-        // Doubling in GF(2^128) is defined on big-endian values.
+        // Convert from little-endian, because OCB defines doubling in GF(2^128) on big-endian values.
         long lastHigh = Long.reverseBytes(high);
         long lastLow = Long.reverseBytes(low);
         for (int i = -2; i < table.length; i += 2)
@@ -53,7 +56,10 @@ final class OcbKey
         Arrays.fill(table, 0);
     }
 
-    /** Returns the index in {@link #table} of L_ntz(i) for block number i, starting at 1. */
+    /**
+     * Returns the index in {@link #table} of the value that RFC 7253 uses for block i: L_ntz(i), where ntz is the
+     * number of trailing zero bits. Block numbers start at 1.
+     */
     static int index(final int block)
     {
         return Integer.numberOfTrailingZeros(block) << 1;

@@ -3,8 +3,8 @@ package io.hearsay.internal.crypto.cipher;
 import static io.hearsay.internal.crypto.cipher.AesBlocks.BLOCK_LENGTH;
 
 /**
- * Computes OCB's initial offset from a 96-bit nonce (RFC 7253 §4.2). The intermediate value Ktop is cached, so only one
- * in 64 consecutive nonces needs an AES call.
+ * Computes OCB's initial offset from a 96-bit nonce (RFC 7253 §4.2). The AES step of this computation ignores the last
+ * six bits of the nonce. Its result, Ktop, is cached, so 64 consecutive nonces share one AES call.
  */
 final class OcbNonce
 {
@@ -19,7 +19,10 @@ final class OcbNonce
     private long ktopHigh;
     private long ktopLow;
 
-    /** Computes the initial offset for a nonce. May overwrite the first block of the source and target arrays. */
+    /**
+     * Computes OCB's initial offset (Offset_0 in RFC 7253) for a nonce. May use the first block of the source and
+     * target arrays as temporary space.
+     */
     void init(
         final int nonceHigh,
         final long nonceLow,
@@ -31,7 +34,7 @@ final class OcbNonce
         final long topLow = nonceLow - bottom;
         if (!hasKtop || ktopNonceLow != topLow || ktopNonceHigh != nonceHigh)
         {
-            // Ktop is the encryption of the block 0…01 ‖ nonce with its last six bits cleared.
+            // Compute Ktop of RFC 7253: clear the nonce's last six bits, prepend the 32-bit value 1, and encrypt.
             final long blockHigh = 1L << 32 | Integer.toUnsignedLong(nonceHigh);
             Lanes.put(source, 0, Long.reverseBytes(blockHigh), Long.reverseBytes(topLow));
             encipher.transform(source, 0, BLOCK_LENGTH, target, 0);
@@ -47,7 +50,7 @@ final class OcbNonce
         offset0Low = Long.reverseBytes(shifted(ktopLow, stretch, bottom));
     }
 
-    /** Zeroes the cached values. Must be called when the key changes. */
+    /** Zeroes the values cached for the last nonce. Must be called when the AES key changes. */
     void wipe()
     {
         hasKtop = false;
@@ -60,8 +63,8 @@ final class OcbNonce
     }
 
     /**
-     * Returns the upper 64 bits of a 128-bit value shifted left by 0 to 63 bits. The right shift takes two steps,
-     * because Java treats a shift by 64 as a shift by 0.
+     * Shifts the 128-bit value {@code lane ‖ next} left by 0 to 63 bits and returns the upper 64 bits. This requires
+     * {@code next >>> (64 - bits)}, which is done in two steps because Java treats a shift by 64 as a shift by 0.
      */
     private static long shifted(final long lane, final long next, final int bits)
     {

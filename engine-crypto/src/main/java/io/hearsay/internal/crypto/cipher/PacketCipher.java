@@ -5,7 +5,7 @@ import org.agrona.MutableDirectBuffer;
 /**
  * Authenticated encryption with one key. Seals (encrypts) and opens (verifies and decrypts) packet bodies in place;
  * replay protection is the caller's responsibility. The associated data precedes the body. The 12-byte nonce is
- * {@code nonceHigh ‖ nonceLow}, which the protocol sets to zero and the packet number.
+ * {@code nonceHigh ‖ nonceLow}. Hearsay passes zero as {@code nonceHigh} and the packet number as {@code nonceLow}.
  */
 public interface PacketCipher
 {

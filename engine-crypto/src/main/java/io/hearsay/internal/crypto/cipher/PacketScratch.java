@@ -16,7 +16,10 @@ import static io.hearsay.internal.crypto.cipher.AesBlocks.BLOCK_LENGTH;
  */
 record PacketScratch(byte[] source, byte[] target, byte[] packet, byte[] offsets)
 {
-    /** Extra blocks for OCB: the partial blocks of the body and associated data, and the computed and received tags. */
+    /**
+     * Number of 16-byte blocks that AES-OCB needs in addition to the packet: one each for the body's last partial
+     * block, the associated data's last partial block, the computed tag and the received tag.
+     */
     private static final int SPARE_BLOCKS = 4;
 
     /** @param length maximum combined length of the associated data and the encrypted body, in bytes. */
@@ -25,7 +28,6 @@ record PacketScratch(byte[] source, byte[] target, byte[] packet, byte[] offsets
         this(newArray(length), newArray(length), newArray(length), newArray(length));
     }
 
-    /** Zeroes all scratch arrays. */
     void wipe()
     {
         Arrays.fill(source, (byte)0);

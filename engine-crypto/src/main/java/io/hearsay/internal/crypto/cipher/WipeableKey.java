@@ -42,7 +42,7 @@ final class WipeableKey implements SecretKey
         return "RAW";
     }
 
-    /** Returns a copy of the key, because the JDK's ciphers zero the returned array. */
+    /** Returns a copy of the key. The JDK's ciphers zero the returned array, which would destroy the original. */
     @Override
     public byte[] getEncoded()
     {

@@ -21,9 +21,9 @@ import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * Exchanges sender keys with the members of the trust list, using one {@link IkHandshake} per peer. Both node IDs are
- * bound into the handshake, so a member cannot use another member's ID. A duplicate request receives the cached
- * response, so the initiator can retransmit after a loss. A {@link Worker} performs the cryptographic steps.
+ * Exchanges sender keys (the per-node keys that encrypt datagrams) with the members of the trust list, using one
+ * {@link IkHandshake} per peer. The handshake authenticates both node IDs, so a member cannot use another member's ID.
+ * A retransmitted request receives the cached response. A {@link Worker} performs the cryptographic steps.
  */
 public final class Handshakes implements SenderKeys
 {
@@ -53,8 +53,8 @@ public final class Handshakes implements SenderKeys
     private final Queue<Step> finished = new ConcurrentLinkedQueue<>();
     private long localId;
     /**
-     * The handshake session with any clone that uses this node's ID. It is kept until the ID changes, so that a
-     * reflected copy of this node's request is never mistaken for a clone's request.
+     * The session for handshakes with another process that has this node's ID. It is kept until the ID changes, because
+     * it stores the last request sent. An echo of that request could otherwise be mistaken for such a process.
      */
     private Session cloneSession = new Session(new Side(), new Side());
 
@@ -102,7 +102,7 @@ public final class Handshakes implements SenderKeys
     {
         if (id != localId)
         {
-            // Add the old ID's session to the map, so that it is wiped together with the other sessions.
+            // Move the handshake session for the previous node ID into the session map, to be wiped with the rest.
             sessions.put(localId, cloneSession);
             localId = id;
             cloneSession = new Session(new Side(), new Side());
@@ -132,7 +132,7 @@ public final class Handshakes implements SenderKeys
     public void generateKey(final long nodeId)
     {
         onId(nodeId);
-        discardSessions(); // Leftover handshake state could be used to decrypt earlier sender keys.
+        discardSessions(); // An attacker who stole old handshake state could recover earlier sender keys.
         nodeKeys.generateKey();
     }
 
@@ -147,7 +147,7 @@ public final class Handshakes implements SenderKeys
     {
         final Session session = session(peerId, address, true);
         final Side side = session.initiator;
-        // A handshake started by the peer also delivers its keys, so a second handshake is unnecessary.
+        // Do not initiate while responding to the same peer: either handshake exchanges the keys of both nodes.
         if (side.isBusy || session.responder.isBusy)
         {
             return false;
@@ -203,14 +203,14 @@ public final class Handshakes implements SenderKeys
         final Session session, final long peerId, final int address, final byte[] request, final int clusterKeyId)
     {
         final Side side = session.responder;
-        // Resend the cached response, even after completion, so that a replayed request costs no computation.
+        // Resend the cached response to a duplicate request, so that replays cause no cryptographic work.
         if (Arrays.equals(request, side.lastRequest))
         {
             return retransmit(side, peerId, address);
         }
         if (session == cloneSession && (cloneSession.initiator.isBusy || cloneSession.initiator.hasSent(request)))
         {
-            return false; // This node's request may have been reflected back to it, which does not indicate a clone.
+            return false; // This may be an echo of this node's request, not a second process with the same ID.
         }
 
         final byte[] handshakeKey = nodeKeys.handshakeKey(clusterKeyId);
@@ -282,7 +282,7 @@ public final class Handshakes implements SenderKeys
         {
             step.side.isBusy = false;
             final Reply reply = step.reply == null ? NO_REPLY : step.reply;
-            // The peer may have been revoked while the worker computed this step.
+            // The peer may have been removed from the trust list while the worker computed this handshake step.
             final boolean isAdmitted = isAdmitted(step.peerId);
             if (reply.keys != null && isAdmitted)
             {
@@ -295,8 +295,8 @@ public final class Handshakes implements SenderKeys
     }
 
     /**
-     * Returns the handshake session for a peer ID and address. Including the address prevents an impostor elsewhere
-     * from occupying a member's session. Only a request creates a session; otherwise the result may be null.
+     * Returns the handshake session for a peer ID and address. If none exists, creates one for a request and otherwise
+     * returns null. Sessions are per address, so an impostor at another address cannot disturb a member's handshake.
      */
     private Session session(final long peerId, final int address, final boolean isRequest)
     {
@@ -355,7 +355,7 @@ public final class Handshakes implements SenderKeys
     {
         if (!Arrays.equals(text, list.bytes()) && pendingList.getAndSet(text) == null)
         {
-            // At most one parse is queued, so that a flood of trust lists cannot overload the worker.
+            // Queue at most one parsing task, so that a flood of trust lists cannot overload the worker thread.
             worker.execute(this::readList);
         }
     }
@@ -368,7 +368,8 @@ public final class Handshakes implements SenderKeys
         }
         catch (final ParseException ex)
         {
-            lists.add(Optional.empty()); // Reporting the rejection makes this node republish its current trust list.
+            // Report the received trust list as invalid. The node responds by republishing its current list.
+            lists.add(Optional.empty());
         }
     }
 
@@ -385,7 +386,7 @@ public final class Handshakes implements SenderKeys
         lists.add(Optional.of(next));
     }
 
-    /** Caches the secret shared with a member, so that the agent thread does not have to compute it for MACs. */
+    /** Precomputes the Diffie-Hellman secret shared with a member, to keep that work off the agent thread. */
     private void cacheSharedSecret(final TrustList.Member member)
     {
         try
@@ -423,7 +424,7 @@ public final class Handshakes implements SenderKeys
         worker.close();
     }
 
-    /** The two possible handshakes with one peer, in which this node is the initiator and the responder. */
+    /** The two possible handshakes with one peer: one initiated by this node and one initiated by the peer. */
     private record Session(Side initiator, Side responder)
     {
     }
@@ -465,7 +466,10 @@ public final class Handshakes implements SenderKeys
             return lastSent != null && Arrays.equals(lastSent.message, message);
         }
 
-        /** Completes the handshake if the peer's keys were decrypted. Otherwise returns null and keeps the state. */
+        /**
+         * Completes the handshake and returns its output. If the peer's keys could not be decrypted, returns null and
+         * leaves the handshake open for a genuine message.
+         */
         private Reply finish(final int kind, final byte[] message, final byte[] keys)
         {
             if (keys == null)

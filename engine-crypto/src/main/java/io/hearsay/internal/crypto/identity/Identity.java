@@ -68,7 +68,7 @@ public final class Identity implements AutoCloseable
         return known == null ? compute(otherPublicKey) : known.clone();
     }
 
-    /** Computes the secret shared with a member, and caches it for later handshakes and MAC keys. */
+    /** Computes the Diffie-Hellman secret shared with a member, and caches it for later handshakes and MAC keys. */
     byte[] agreeWithMember(final byte[] memberKey) throws InvalidKeyException
     {
         final byte[] secret = agree(memberKey);

@@ -176,7 +176,7 @@ final class IkHandshake implements AutoCloseable
         return next.decryptAndHash(take(source, source.remaining()));
     }
 
-    /** Writes the initiator's transport message. The response must have been read first. */
+    /** Encrypts the initiator's final message (a Noise transport message). Call after reading the response. */
     byte[] writeLast(final byte[] payload)
     {
         try

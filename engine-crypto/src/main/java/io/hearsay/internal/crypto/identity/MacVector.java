@@ -74,8 +74,8 @@ public final class MacVector implements OriginAuthenticator, AutoCloseable
     }
 
     /**
-     * Switches to a new trust list between duty cycles. This is fast if the secrets shared with new members are already
-     * cached.
+     * Updates the pairwise MAC keys to match a new trust list. Call between duty cycles. Each new member requires a
+     * slow Diffie-Hellman computation, unless the {@link Identity} has already cached the shared secret.
      */
     public void update(final TrustList next)
     {
@@ -148,7 +148,9 @@ public final class MacVector implements OriginAuthenticator, AutoCloseable
             number < authenticatorLength / Long.BYTES;
         if (!isWellFormed)
         {
-            return INVALID; // A well-formed authenticator has an entry for every member up to and including the origin.
+            // The authenticator is an array of MACs indexed by member number. A valid array is at least long enough to
+            // include the member that published the messages.
+            return INVALID;
         }
         if (localNumber >= authenticatorLength / Long.BYTES)
         {
@@ -173,7 +175,8 @@ public final class MacVector implements OriginAuthenticator, AutoCloseable
         int at = offset + PacketFlyweight.BODY_OFFSET;
         int length = Long.BYTES + rest;
         final boolean hasBatches = PacketFlyweight.hasBatches(type);
-        while (at >= 0 && at < end) // Hashing stops at a malformed batch; validation rejects such a packet later.
+        // Stop hashing at a malformed message batch. Packet validation rejects such a packet later.
+        while (at >= 0 && at < end)
         {
             final int chunkLength = hasBatches ? Math.min(BatchFlyweight.HEADER_LENGTH, end - at) : end - at;
             input.putBytes(length, packet, at, chunkLength);

@@ -130,12 +130,16 @@ public final class TrustList
             final byte[] operator = parseKey(value(lines[line], OPERATOR));
             line++;
             final long serial = Long.parseLong(value(lines[line], SERIAL));
-            require(serial >= 0 && serial <= MAX_SERIAL, "Serial number " + serial + " is out of range.");
+            require(
+                serial >= 0 && serial <= MAX_SERIAL,
+                "Serial number " + serial + " is out of range. Use 0 to " + MAX_SERIAL + ".");
             final List<Member> members = new ArrayList<>();
             for (line++; line < lines.length - 1; line++)
             {
                 final Member member = member(lines[line]);
-                require(member.number == members.size(), "The member number must be " + members.size() + ".");
+                require(
+                    member.number == members.size(),
+                    "The member number must be " + members.size() + ", but is " + member.number + ".");
                 requireUnique(members, member);
                 members.add(member);
             }
@@ -254,7 +258,8 @@ public final class TrustList
     }
 
     /**
-     * Returns a signed copy of this list with a member marked as removed. Only the member's name can be reused.
+     * Returns a signed copy of this list with a member marked as removed. A later member may reuse the removed member's
+     * name, but not its number or public key.
      *
      * @throws IllegalArgumentException if no active member has the name, or the operator key does not match.
      */

@@ -10,9 +10,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * The 32-byte secret shared by all nodes of a cluster, from a {@link KeyFile} or a {@link Passphrase}. Unless nodes
- * have identities, this key is sufficient to decrypt all traffic and impersonate any node.
+ * also have individual key pairs (identities), this key is sufficient to decrypt all traffic and impersonate any node.
  * <p>
- * The key is never printed. A keyring retains only derived keys, so close the cluster key once the keyring is built.
+ * The key is never printed. The keyring needs only derived keys, so close this key once the keyring is built.
  */
 public final class ClusterKey implements AutoCloseable
 {

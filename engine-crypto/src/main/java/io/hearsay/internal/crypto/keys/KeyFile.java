@@ -45,7 +45,8 @@ public final class KeyFile
                 throw new FileSystemException(
                     file.toString(),
                     null,
-                    "This is not a key file. It must contain " + DIGITS + " hexadecimal digits and a newline.");
+                    "This is not a key file. It must contain " + DIGITS +
+                    " hexadecimal digits and a newline. Generate a key file with 'hearsay keygen FILE'.");
             }
             return key;
         }
@@ -82,7 +83,7 @@ public final class KeyFile
     {
         try
         {
-            // Unlike an atomic move, creating a hard link fails if the target already exists.
+            // Use a hard link instead of an atomic move, which could overwrite an existing key file.
             Files.createLink(file, tempFile);
         }
         catch (final FileAlreadyExistsException ignore)

@@ -25,7 +25,10 @@ public final class Passphrase
     private static final int LANES = 1;
     private static final int MIB = 1024 * 1024;
 
-    /** Heap increase recommended after an OutOfMemoryError: Argon2id's memory plus object and GC overhead. */
+    /**
+     * The heap increase in MiB that the error message recommends if key derivation runs out of memory. It covers the 64
+     * MiB that Argon2id uses, plus object and GC overhead.
+     */
     private static final int MISSING_HEAP_MIB = 80;
 
     private Passphrase()
@@ -106,7 +109,8 @@ public final class Passphrase
         }
         catch (final CharacterCodingException ignore)
         {
-            throw new IllegalArgumentException("The passphrase is not valid Unicode text.");
+            throw new IllegalArgumentException(
+                "The passphrase is not valid Unicode text. Remove any unpaired surrogate characters.");
         }
     }
 }

@@ -10,8 +10,8 @@ import java.util.Arrays;
 final class PassphraseStrength
 {
     /**
-     * Minimum passphrase score. Twelve random letters have 56 bits of entropy, which takes about 200 million core-years
-     * to search at 0.1 s per Argon2id guess.
+     * Minimum strength score of a passphrase, at one point per unpredictable character. Twelve random letters have 56
+     * bits of entropy. Guessing them by brute force takes about 200 million core-years at 0.1 s per Argon2id guess.
      */
     static final int MIN_SCORE = 12;
 
@@ -31,7 +31,7 @@ final class PassphraseStrength
 
     /**
      * Returns the reason for rejecting a passphrase, or null if it is acceptable. The reason never quotes the
-     * passphrase. The cluster name counts as a common word.
+     * passphrase. If the passphrase contains the cluster name, that portion is treated as easy to guess.
      */
     static String rejectionReason(final char[] passphrase, final String clusterName)
     {

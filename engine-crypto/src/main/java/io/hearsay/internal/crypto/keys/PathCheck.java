@@ -31,7 +31,7 @@ import com.sun.security.auth.module.UnixSystem;
 public final class PathCheck
 {
     private static final int ROOT = 0;
-    private static final int MAX_LINKS = 40; // Linux has the same limit on symbolic links per path.
+    private static final int MAX_LINKS = 40; // Maximum symbolic links followed per path, as in Linux.
     private static final int TYPE = 0170000;
     private static final int DIRECTORY = 0040000;
     private static final int LINK = 0120000;
@@ -66,7 +66,8 @@ public final class PathCheck
         }
         catch (final IOException ignore)
         {
-            // UnixSystem is only a fallback, because it reports a user without a passwd entry as root.
+            // Without /proc, get the user ID from UnixSystem. That class is not the first choice, because it reports a
+            // user without a passwd entry as root.
             return (int)new UnixSystem().getUid();
         }
     }
@@ -261,8 +262,8 @@ public final class PathCheck
     }
 
     /**
-     * Returns the forbidden permission bits that are set in a mode. Including {@link #STICKY} in {@code forbidden}
-     * exempts sticky directories.
+     * Returns the bits of a Unix file mode that are also in {@code forbidden}, or 0 if the mode is acceptable. If
+     * {@code forbidden} includes {@link #STICKY}, a directory with the sticky bit is always acceptable.
      */
     int violations(final int owner, final int mode, final int forbidden)
     {
@@ -272,7 +273,8 @@ public final class PathCheck
             return 0;
         }
 
-        // Group access is deliberate in a pod, and when root makes a secret readable by a group.
+        // Allow group permissions in two cases: in a Kubernetes pod, where the kubelet grants them, and for reading a
+        // file that root owns and has shared with a group.
         final int shared = isPod ? 0070 : owner == ROOT && userId != ROOT ? 0040 : 0;
         return mode & forbidden & ~shared;
     }

@@ -28,11 +28,13 @@ public final class SecretFile
     {
         if (!Files.exists(file))
         {
-            throw new NoSuchFileException(file.toString(), null, "The " + kind + " does not exist.");
+            throw new NoSuchFileException(file.toString(), null, "The " + kind + " does not exist. Check the path.");
         }
         if (!Files.isRegularFile(file))
         {
-            throw new FileSystemException(file.toString(), null, "The " + kind + " is not a regular file.");
+            throw new FileSystemException(
+                file.toString(), null,
+                "The " + kind + " is not a regular file. Check that the path is not a directory or pipe.");
         }
 
         PathCheck.ofProcess().requireSecret(file);

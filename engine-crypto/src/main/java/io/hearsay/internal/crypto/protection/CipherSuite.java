@@ -10,8 +10,9 @@ import io.hearsay.internal.crypto.cipher.Sha256;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
- * The combination of one algorithm and one key. Creates the per-sender ciphers and counts the packets that they accept.
- * Closing a suite does not wipe the key, which other suites may share, or the ciphers that are in use.
+ * The combination of one encryption algorithm and one key. A suite creates a cipher for each sender and counts the
+ * packets that those ciphers accept. Closing a suite does not wipe its key, because other suites may share the key.
+ * Ciphers that are still in use must also be wiped separately.
  */
 final class CipherSuite implements AutoCloseable
 {
@@ -38,8 +39,8 @@ final class CipherSuite implements AutoCloseable
     }
 
     /**
-     * Creates the plaintext suite. Its key ID is a hash of the cluster name, which prevents accidental traffic between
-     * clusters.
+     * Creates the cipher suite for unencrypted packets. It uses a hash of the cluster name as its key ID. Packets sent
+     * accidentally by another cluster have a different key ID and are rejected.
      */
     static CipherSuite plaintext(final String clusterName)
     {

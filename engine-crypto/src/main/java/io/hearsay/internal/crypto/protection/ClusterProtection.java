@@ -56,7 +56,7 @@ public final class ClusterProtection
     }
 
     /**
-     * Sets the key for outgoing packets, which every algorithm except NONE requires. The caller may close the key after
+     * Sets the key for outgoing packets. Every algorithm except NONE requires a key. The caller may close the key after
      * {@link #build()}.
      */
     public ClusterProtection key(final ClusterKey key)
@@ -90,7 +90,8 @@ public final class ClusterProtection
     }
 
     /**
-     * Enables per-node sender keys, which are used when nodes have identities.
+     * Makes each node encrypt its datagrams with a separate sender key instead of the shared cluster key. This mode is
+     * used when nodes have identities (individual key pairs).
      *
      * @param random generates this node's sender keys.
      * @param senderKeys creates the component that exchanges sender keys with other members.
@@ -114,7 +115,8 @@ public final class ClusterProtection
         if (isMixed)
         {
             throw new IllegalArgumentException(
-                "Algorithm NONE cannot be combined with another algorithm, because plaintext packets can be forged.");
+                "Algorithm NONE cannot be combined with another algorithm, because plaintext packets can be forged. " +
+                "Check hearsay.algorithm and hearsay.acceptedAlgorithms.");
         }
         if (algorithm.isKeyed() && key == null)
         {

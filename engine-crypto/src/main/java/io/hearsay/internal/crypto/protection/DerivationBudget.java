@@ -12,7 +12,10 @@ import java.util.concurrent.TimeUnit;
  */
 final class DerivationBudget
 {
-    /** Maximum key derivations per duty cycle, chosen so that all nodes of a cluster can start concurrently. */
+    /**
+     * Maximum key derivations per duty cycle. Each new sender needs one derivation, so the limit must allow for all
+     * nodes of a cluster starting concurrently.
+     */
     static final int LIMIT = 64;
 
     /** Maximum key derivations per duty cycle for addresses that discovery does not list. */
@@ -21,7 +24,10 @@ final class DerivationBudget
     /** Maximum burst of key derivations for packets that fail authentication. */
     static final int CAPACITY = 1_024;
 
-    /** Sustained rate of key derivations for packets that fail authentication. It costs a few percent of one core. */
+    /**
+     * Sustained key derivations per second allowed for packets that fail authentication. Deriving keys at this rate
+     * uses a few percent of one CPU core.
+     */
     static final int PER_SECOND = 8_000;
 
     private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(1) / PER_SECOND;
@@ -47,7 +53,10 @@ final class DerivationBudget
         refilledNs += refill * INTERVAL_NS;
     }
 
-    /** Acquires a permit for one key derivation. Returns false if the budget for this kind of address is exhausted. */
+    /**
+     * Acquires a permit for one key derivation, or returns false if the rate limit is reached. The limit is lower for
+     * source addresses that discovery does not list.
+     */
     boolean tryAcquire(final boolean discovered)
     {
         final boolean isExhausted = used == LIMIT || tokens == 0;
@@ -62,7 +71,10 @@ final class DerivationBudget
         return true;
     }
 
-    /** Refunds the token of a packet that passed authentication. The packet still counts toward the per-cycle limit. */
+    /**
+     * Returns a token to the rate limiter's token bucket after a packet passes authentication. The packet's key
+     * derivation still counts toward the separate limit per duty cycle.
+     */
     void onVerified()
     {
         tokens++;

@@ -7,7 +7,7 @@ import io.hearsay.internal.crypto.keys.ClusterKey;
 import org.agrona.CloseHelper;
 
 /**
- * One node's sender key, with a lazily created cipher suite for each algorithm.
+ * The key with which one node encrypts its datagrams, and a lazily created cipher suite for each algorithm.
  */
 final class NodeKey implements AutoCloseable
 {

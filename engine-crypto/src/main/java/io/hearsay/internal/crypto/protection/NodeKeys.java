@@ -12,20 +12,24 @@ import org.agrona.collections.Long2ObjectHashMap;
 
 /**
  * Stores the sender keys with which nodes encrypt their datagrams: the local key and the keys received from peers in
- * handshakes. A node has two keys during a rotation. Retired keys are zeroed to provide forward secrecy. Confined to
+ * handshakes. A node has two keys during a rotation. Replaced keys are zeroed to provide forward secrecy. Confined to
  * the agent thread.
  */
 public final class NodeKeys implements AutoCloseable
 {
     /**
-     * Length of a handshake's key payload: the active sender key, followed by the newest key, which may be the same.
+     * Length in bytes of the two keys that a node sends in a handshake: the key that it currently encrypts with,
+     * followed by its newest key. The two keys differ only during a key rotation.
      */
     public static final int LENGTH = 2 * ClusterKey.LENGTH;
 
-    /** Maximum number of node IDs (incarnations) with stored keys per identity. The oldest is evicted first. */
+    /**
+     * Maximum number of node IDs whose keys are stored for one trust list member. A member gets a new node ID on each
+     * restart. At the limit, the keys received longest ago are evicted.
+     */
     private static final int MAX_INCARNATIONS_PER_MEMBER = 8;
 
-    /** Interval between calls to {@link #sweep}. */
+    /** Interval in milliseconds between the calls to {@link #sweep} that zero expired keys. */
     static final int SWEEP_MS = 250;
 
     /** Lifetime of a peer's keys: 61 minutes, because a live peer sends a new key every hour. */
@@ -133,8 +137,11 @@ public final class NodeKeys implements AutoCloseable
     }
 
     /**
-     * Zeroes the keys of the matching nodes after a trust list change. The keys of all other peers expire in one second
-     * unless they are renewed, because a revoked member knows them and could impersonate a crashed node.
+     * Zeroes the sender keys of the nodes that were removed from the trust list.
+     * <p>
+     * A removed member also knows the keys of all other peers and could use them to impersonate those peers. Live peers
+     * replace their keys, but a crashed peer cannot. Therefore all remaining peer keys expire in one second unless a
+     * handshake renews them.
      */
     public void revoke(final LongPredicate isRevoked)
     {
@@ -167,16 +174,17 @@ public final class NodeKeys implements AutoCloseable
         return key == null ? null : key.suite(ring, algorithm);
     }
 
-    /** Records the local node ID, so that this node can decrypt its datagrams if they are reflected back to it. */
+    /** Records the local node ID, so that this node can decrypt its outgoing datagrams if they are echoed back. */
     void onSealed(final long nodeId)
     {
         localId = nodeId;
     }
 
     /**
-     * Zeroes retired and expired keys. Called every {@link #SWEEP_MS} milliseconds.
+     * Zeroes the peer keys that were replaced or have expired. Called every {@link #SWEEP_MS} milliseconds.
      *
-     * @return true if a key was closed since the last call, in which case the ciphers derived from it must be wiped.
+     * @return true if a key was zeroed since the last call. The caller must then wipe the ciphers derived from that
+     *     key.
      */
     boolean sweep()
     {
@@ -255,7 +263,7 @@ public final class NodeKeys implements AutoCloseable
         private NodeKey newest;
         private NodeKey previous;
         private boolean isNewestUsed;
-        /** Number of expiry sweeps since the peer last sent its keys. */
+        /** Time since the peer last sent its keys, in units of {@link NodeKeys#SWEEP_MS} milliseconds. */
         private int ageSweeps;
 
         private Node(final long id)
@@ -263,7 +271,10 @@ public final class NodeKeys implements AutoCloseable
             this.id = id;
         }
 
-        /** Retires the peer's previous key once its newest key is in use. Returns true if all its keys have expired. */
+        /**
+         * Zeroes the peer's previous key once the peer has started sending with its newest key. Returns true if all of
+         * the peer's keys have expired.
+         */
         private boolean sweep(final NodeKeys keys)
         {
             if (isNewestUsed && previous != null)

@@ -11,9 +11,11 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Packet protection for nodes with identities. Each node encrypts data with a separate sender key, and the cluster key
- * protects only handshake packets. Handshake packets bypass the replay window, because an attacker with the cluster key
- * could advance the window and block genuine handshakes.
+ * Packet protection for nodes with identities (individual key pairs). Each node encrypts data with a separate sender
+ * key, and the shared cluster key protects only handshake packets.
+ * <p>
+ * Handshake packets bypass the replay window. Otherwise an attacker with the cluster key could forge a high packet
+ * number, after which genuine handshake packets would be rejected as too old.
  */
 final class NodeProtection implements Keyring
 {
@@ -104,7 +106,8 @@ final class NodeProtection implements Keyring
             return protection.explain(code, packet, offset);
         }
 
-        // A missing sender key is normal during a handshake. Report only peers that send data with the cluster key.
+        // A peer's key is unknown until the handshake finishes, which is not an error. Report only a peer that encrypts
+        // data with the shared cluster key, which shows that the peer has no identity configured.
         return ring.hasKey(PacketFlyweight.keyId(packet, offset)) ?
             "the sender has no identity, but this node accepts only members of the trust list. " +
             "Set hearsay.identity and hearsay.trust on the sender." : null;

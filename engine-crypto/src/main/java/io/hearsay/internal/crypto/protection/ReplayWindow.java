@@ -47,7 +47,8 @@ final class ReplayWindow
             return PacketProtection.TOO_OLD;
         }
 
-        // If the bitmap has not grown yet, no packet number outside it has been accepted.
+        // The bitmap may be smaller than the replay window, but it covers every accepted packet number in that window.
+        // A number outside the bitmap is therefore not a replay.
         final boolean isCovered = age < capacity();
         return isCovered && (words[word(packetNumber)] & bit(packetNumber)) != 0 ? PacketProtection.REPLAYED : 0;
     }

@@ -3,8 +3,9 @@ package io.hearsay.internal.crypto.protection;
 import io.hearsay.internal.crypto.cipher.PacketCipher;
 
 /**
- * Provides the cipher for outgoing packets, and replaces it when the key, key epoch or node ID changes. Rejects a
- * reused packet number, because nonce reuse breaks the encryption.
+ * Provides the cipher for outgoing packets. Replaces the cipher when the key, the node ID or the key epoch (the upper
+ * 32 bits of the packet number) changes. Rejects a reused packet number, because the packet number is the nonce and
+ * nonce reuse breaks the encryption.
  */
 final class Sealer
 {

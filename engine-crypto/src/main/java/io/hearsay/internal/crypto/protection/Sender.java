@@ -3,9 +3,9 @@ package io.hearsay.internal.crypto.protection;
 import io.hearsay.internal.crypto.cipher.PacketCipher;
 
 /**
- * Receive state for one authenticated sender: its replay window, last activity and two most recent packet keys. A
- * packet key covers one cipher suite and one epoch of 2^32 packet numbers. Two keys are cached because packets with
- * both can be in flight during a key change.
+ * The state kept for receiving from one authenticated sender: its replay window, last activity and two most recent
+ * packet keys. A packet key is valid for one cipher suite and one range of 2^32 packet numbers (an epoch). Two keys are
+ * cached because, during a key change, packets encrypted with the old key may still be in flight.
  */
 final class Sender
 {

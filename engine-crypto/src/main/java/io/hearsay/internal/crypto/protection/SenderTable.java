@@ -119,7 +119,8 @@ final class SenderTable implements AutoCloseable
             }
             else
             {
-                // The sender's clock was ahead, so its last packets could be replayed if it were evicted now.
+                // Keep this idle sender. Its clock was ahead, so its last packets can still pass the timestamp check,
+                // and only its replay window prevents them from being accepted again.
                 append(sender);
             }
         }
@@ -173,7 +174,8 @@ final class SenderTable implements AutoCloseable
     {
         if (sweep != null)
         {
-            // Wipe retired ciphers now, because the incremental sweep could miss a sender that moves in the list.
+            // An incremental pass over the sender list is wiping the ciphers of removed keys. This sender is leaving
+            // its position and could be skipped by that pass, so wipe its affected ciphers here.
             sender.wipeClosedSuites();
             sweep = sweep == sender ? sender.next() : sweep;
         }

@@ -27,8 +27,9 @@ final class SuiteProtection implements Keyring
     private static final int NONCE_HIGH = 0;
 
     /**
-     * Maximum time by which a known sender's clock may be ahead. A sender is retained until its latest timestamp is
-     * stale, so without this limit a key holder could fill the sender table permanently with future timestamps.
+     * Maximum time by which a known sender's timestamps may be ahead of the local clock. A sender stays in the sender
+     * table until its highest timestamp is in the past. Without this limit, an attacker with the key could fill the
+     * table permanently by sending timestamps far in the future.
      */
     private static final long MAX_AHEAD_US = TimeUnit.HOURS.toMicros(1);
 
@@ -53,8 +54,8 @@ final class SuiteProtection implements Keyring
 
     /**
      * @param nodeKeys the per-node sender keys, or null if packets are encrypted with the cluster key.
-     * @param hasReplayWindows true to keep a replay window per sender. If false, only timestamps are checked, so that a
-     *     key holder cannot block another sender by advancing its window.
+     * @param hasReplayWindows true to keep a replay window per sender, or false to check only timestamps. Without
+     *     replay windows, an attacker who has the key cannot block a sender by forging a high packet number.
      */
     SuiteProtection(
         final Settings settings, final SuiteRing ring, final NodeKeys nodeKeys, final boolean hasReplayWindows)
@@ -312,9 +313,11 @@ final class SuiteProtection implements Keyring
     }
 
     /**
-     * Returns the sender table key for a packet. With identities, each sender key has a separate replay window, because
-     * a revoked member may have advanced the window of an old key. The lowest byte remains the member number, so
-     * entries of different members cannot collide.
+     * Returns the ID under which a packet's sender and its replay window are stored in the sender table.
+     * <p>
+     * If nodes use separate encryption keys, the ID combines the node ID and the key ID, giving each key a new replay
+     * window. A revoked member who forged high packet numbers with an old key then cannot block packets that use the
+     * new key. The ID's lowest byte is still the member number, so different members never share an ID.
      */
     private long senderId(final DirectBuffer packet, final int offset)
     {
@@ -328,8 +331,9 @@ final class SuiteProtection implements Keyring
     }
 
     /**
-     * Checks a known sender's packet for replay. Packets that may predate the replay window must also have a fresh
-     * timestamp, because this node may have accepted them before it restarted or evicted the sender.
+     * Checks a known sender's packet against the sender's replay window. The window has no record of packets accepted
+     * before it was created, for example before this node restarted. A packet that may have been sent that early must
+     * therefore also have a timestamp close to the current time.
      */
     private int checkKnown(final Sender sender, final MutableDirectBuffer packet, final int offset)
     {

@@ -14,8 +14,8 @@ import io.hearsay.internal.crypto.keys.ClusterKey;
 
 /**
  * Holds one cipher suite per combination of accepted key and algorithm, and tracks the suite used for sending. Removing
- * a key closes its suites, which signals that their ciphers must be wiped. Lookups are linear, because there are at
- * most {@link Keyring#MAX_KEYS} keys.
+ * a key closes its suites. Any cipher created from a closed suite must then be wiped by its owner. A linear lookup is
+ * fast enough, because there are at most {@link Keyring#MAX_KEYS} keys.
  */
 final class SuiteRing implements AutoCloseable
 {
@@ -233,7 +233,8 @@ final class SuiteRing implements AutoCloseable
     {
         if (!sending.algorithm().isKeyed())
         {
-            throw new IllegalArgumentException("Cannot change keys: this node is insecure and sends plaintext.");
+            throw new IllegalArgumentException(
+                "Cannot change keys: this node is insecure and sends plaintext. Restart it with a cluster key.");
         }
     }
 
@@ -242,7 +243,8 @@ final class SuiteRing implements AutoCloseable
         requireKeyed();
         if (!hasKey(keyId))
         {
-            throw new IllegalArgumentException("The keyring has no key " + ClusterKey.format(keyId) + ".");
+            throw new IllegalArgumentException(
+                "The keyring has no key " + ClusterKey.format(keyId) + ". Run 'hearsay keys list' to see the key IDs.");
         }
 
         return find(keyId, sending.algorithm().number());

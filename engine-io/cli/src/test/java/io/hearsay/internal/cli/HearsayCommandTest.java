@@ -153,7 +153,8 @@ class HearsayCommandTest
         err.getBuffer().setLength(0);
         assertEquals(1, run("keys", "id", directory.resolve("nowhere").toString()));
         assertEquals(
-            "hearsay: " + directory.resolve("nowhere") + ": The key file does not exist.\n", err.toString());
+            "hearsay: " + directory.resolve("nowhere") + ": The key file does not exist. Check the path.\n",
+            err.toString());
     }
 
     @Test

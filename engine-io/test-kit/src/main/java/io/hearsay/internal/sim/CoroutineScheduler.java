@@ -25,7 +25,7 @@ final class CoroutineScheduler implements Scheduler
         return thread;
     });
     private final Set<Coroutine> suspended = new LinkedHashSet<>();
-    /** Null while the test's thread runs. */
+    /** The running coroutine, or null while the test's thread has control. */
     private Coroutine current;
 
     CoroutineScheduler(final SimulatedNetwork network)
@@ -84,7 +84,7 @@ final class CoroutineScheduler implements Scheduler
             {
                 while (!hasBlocked && network.step(limitNs))
                 {
-                    // After an event has blocked, another coroutine owns the loop.
+                    // Process simulation events until one blocks. Another coroutine then takes over the event loop.
                 }
             }
             catch (final Throwable ex)

@@ -3,8 +3,9 @@ package io.hearsay.internal.sim;
 import io.hearsay.internal.simnet.SimulatedNetwork;
 
 /**
- * Runs the event loop on the stack of the waiting code. Everything stays on the test's thread, so an application's
- * monitors and thread-local state cannot block the simulation. Nested waits end in reverse order.
+ * Implements a simulated wait by running the simulation's event loop inside the waiting call. All code runs on the
+ * test's thread, so the application's monitors and thread-local state cannot block the simulation. If an event also
+ * waits, that inner wait must end before the outer wait can return.
  */
 final class InlineScheduler implements Scheduler
 {

@@ -1,12 +1,14 @@
 package io.hearsay.internal.sim;
 
-/** Decides what happens to a simulated thread while it waits for virtual time to pass. */
+/**
+ * A strategy for blocking a simulated thread while the rest of the simulation continues in virtual time.
+ */
 interface Scheduler extends AutoCloseable
 {
     /** Blocks the caller for at least the given virtual time, while other simulated threads run. */
     void sleep(long durationNs);
 
-    /** Unwinds the simulated threads that are still blocked. */
+    /** Resumes the simulated threads that are still blocked, so that they can terminate. */
     @Override
     default void close()
     {

@@ -22,16 +22,16 @@ import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 
 /**
- * One process on one simulated machine. Each of its threads is a duty cycle that backs off while it is idle, and that
- * runs promptly when a datagram arrives or another thread of the process has done work. The intervals are random, so
- * each seed interleaves the threads differently.
+ * One process on one simulated machine. Each thread is simulated by calling its duty cycle repeatedly. The interval
+ * between calls grows while the thread is idle. The next call comes promptly when a datagram arrives or another thread
+ * of the process has done work. The intervals are randomized, so each random seed interleaves the threads differently.
  */
 public final class SimulatedHost implements Host
 {
     private static final long MIN_IDLE_NS = 10_000;
     private static final int BACKOFF_FACTOR = 4;
     private static final int POLLS_PER_WAIT = 8;
-    /** The limit for a wait without a timeout. It is far longer than any of Hearsay's default timeouts. */
+    /** Virtual time after which an untimed wait fails. It is far longer than Hearsay's default timeouts. */
     private static final long MAX_WAIT_NS = TimeUnit.MINUTES.toNanos(10);
     /** The approximate capacity of the default socket receive buffer, in datagrams. */
     private static final int SOCKET_DATAGRAMS = 1_024;
@@ -64,7 +64,7 @@ public final class SimulatedHost implements Host
         clock = new SimulatedClock(network, random.nextLong());
     }
 
-    /** Calls code whose engines and clients run on this host. */
+    /** Runs an action and returns its result. Engines and clients that it creates run on this simulated host. */
     public <T> T call(final Supplier<T> action)
     {
         final Host previous = CURRENT.get();
@@ -142,7 +142,7 @@ public final class SimulatedHost implements Host
         return threads.size();
     }
 
-    /** Runs every thread promptly, because there may be work for it. */
+    /** Schedules all of this host's simulated threads to run promptly, because new work may be available. */
     public void wake()
     {
         for (int i = 0; i < threads.size(); i++)
@@ -213,7 +213,9 @@ public final class SimulatedHost implements Host
     @Override
     public void pause(final long durationNs)
     {
-        if (durationNs == 0) // A wait begins, so the caller may just have submitted work.
+        // A zero duration marks the start of a wait. Wake the other simulated threads, because the caller may be
+        // waiting for work that it just submitted to them.
+        if (durationNs == 0)
         {
             wake();
         }
@@ -271,7 +273,7 @@ public final class SimulatedHost implements Host
 
     private void onFailure(final Throwable ex)
     {
-        if (!isDead) // The blocked threads of a killed process end with an exception.
+        if (!isDead) // Ignore exceptions from a killed process, because killing it makes its blocked threads throw.
         {
             simulation.onFailure(ex);
         }
@@ -306,7 +308,7 @@ public final class SimulatedHost implements Host
         @Override
         public void run()
         {
-            // This event is stale if the duty cycle was rescheduled to an earlier time.
+            // Skip this scheduled call if the host was killed or the duty cycle has since been rescheduled.
             if (isDead || network.nowNs() != dueNs)
             {
                 return;
@@ -320,8 +322,8 @@ public final class SimulatedHost implements Host
             }
             else
             {
-                // During long idle periods with coarse timers, skip the gradual backoff, which would dominate the
-                // simulation cost.
+                // Tests raise the maximum idle interval to simulate long periods quickly. In that case, an idle thread
+                // sleeps for the maximum immediately, because a gradual backoff would add many costly wakeups.
                 final long maxIdleNs = simulation.maxIdleNs();
                 idleNs = work > 0 ? MIN_IDLE_NS : maxIdleNs > Simulation.DEFAULT_MAX_IDLE_NS ?
                     maxIdleNs : Math.min(maxIdleNs, BACKOFF_FACTOR * idleNs);

@@ -32,7 +32,10 @@ public final class Simulation implements AutoCloseable
     public static final long DEFAULT_MAX_IDLE_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
-    /** The free space required to use /dev/shm. A node maps about 30 MB, and containers often provide only 64 MB. */
+    /**
+     * The simulation stores its files in /dev/shm only if this many bytes are free there. Each node maps about 30 MB,
+     * and containers often limit /dev/shm to 64 MB.
+     */
     private static final long MIN_SHARED_MEMORY = 6L << 30;
     private static final int KEY_LENGTH = 32;
 
@@ -132,7 +135,7 @@ public final class Simulation implements AutoCloseable
         return host;
     }
 
-    /** Sets the longest interval between the duty cycles of an idle thread, which is the resolution of its timers. */
+    /** Sets the longest time that an idle simulated thread sleeps. Its timers can fire up to this much late. */
     public void maxIdleNs(final long intervalNs)
     {
         maxIdleNs = intervalNs;

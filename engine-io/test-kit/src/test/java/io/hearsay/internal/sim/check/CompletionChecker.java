@@ -4,7 +4,10 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Every future completes within its timeout and at the latest on close, and it fails only for a reason. */
+/**
+ * Checks that every future completes within its timeout, and at the latest when its node closes. A future may fail only
+ * because of an injected fault or a deliberately faulty request handler.
+ */
 record CompletionChecker(History history, Consumer<Violation> report)
 {
     private static final long RECEIPT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(30);

@@ -6,7 +6,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** A subscriber receives each message after its start position exactly once and in publisher order, or a gap. */
+/**
+ * Checks that a subscriber receives each message after its start position exactly once and in publisher order. A
+ * missing message is allowed only if the subscriber is notified of the gap.
+ */
 record DeliveryChecker(History history, Consumer<Violation> report)
 {
     void check()

@@ -6,12 +6,15 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** A node that cannot deliver or store data reports that in its health and its log, and only for that long. */
+/**
+ * Checks that a node reports a failure to deliver or store data in its health status and its log, and that it becomes
+ * healthy again when the failure ends.
+ */
 record HealthChecker(History history, Consumer<Violation> report)
 {
     private static final long DETECTION_NS = TimeUnit.SECONDS.toNanos(3);
 
-    /** Hearsay never reports these exceptions deliberately. */
+    /** Exception types that always indicate a bug if Hearsay reports them. */
     private static final List<Class<? extends Throwable>> BUGS = List.of(
         NullPointerException.class, IndexOutOfBoundsException.class, ArithmeticException.class,
         ClassCastException.class, ConcurrentModificationException.class, Error.class);

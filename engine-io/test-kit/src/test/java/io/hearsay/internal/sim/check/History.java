@@ -8,7 +8,9 @@ import java.util.Set;
 
 import static java.time.Duration.ofSeconds;
 
-/** The record of one cluster run. */
+/**
+ * The operations, observations and injected faults of one simulated cluster run.
+ */
 public final class History
 {
     public static final long NEVER = Long.MAX_VALUE;
@@ -21,7 +23,10 @@ public final class History
     {
     }
 
-    /** The times until two bursts in a row were confirmed and delivered everywhere, and an idle node's traffic. */
+    /**
+     * A performance measurement: the time that each of two consecutive message bursts took to be confirmed and
+     * delivered to all nodes, and the traffic per node while the cluster is idle.
+     */
     public record Performance(long firstBurstNs, long burstNs, long idleBytesPerSecond)
     {
     }

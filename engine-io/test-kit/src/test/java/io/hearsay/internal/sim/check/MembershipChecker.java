@@ -7,7 +7,10 @@ import java.util.function.Consumer;
 
 import io.hearsay.Member;
 
-/** Views converge to the running nodes, and a member's join event precedes its first message. */
+/**
+ * Checks that each node's member list converges to the set of running nodes, and that subscribers receive a member's
+ * join event before that member's first message.
+ */
 record MembershipChecker(History history, Consumer<Violation> report)
 {
     void check()

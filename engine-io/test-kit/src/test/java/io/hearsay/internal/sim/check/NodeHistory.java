@@ -23,7 +23,10 @@ public final class NodeHistory
     {
     }
 
-    /** The state at the end of the run. The two tables are from {@code get} and from the change listener. */
+    /**
+     * A node's state at the end of the simulation. {@code table} holds the values read with {@code get}, and
+     * {@code watchedTable} holds the values reported to the change listener.
+     */
     public record Snapshot(
         Set<Long> members, Map<String, String> table, Map<String, String> watchedTable, List<String> problems)
     {
@@ -72,7 +75,7 @@ public final class NodeHistory
         return subscribers.get(0);
     }
 
-    /** Records an ID of this process. A clock step gives it a new one. */
+    /** Records a node ID of this process. A process gets a new node ID when its wall clock jumps. */
     public void addNodeId(final long nodeId)
     {
         nodeIds.add(nodeId);
@@ -170,7 +173,7 @@ public final class NodeHistory
         return snapshot;
     }
 
-    /** Returns the time at which the process has been running, and not paused, for a duration. */
+    /** Returns the time that is {@code durationNs} after {@code fromNs}, not counting pauses of this process. */
     long afterRunning(final long fromNs, final long durationNs)
     {
         long timeNs = fromNs + durationNs;

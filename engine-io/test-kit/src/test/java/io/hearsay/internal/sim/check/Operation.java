@@ -42,7 +42,10 @@ public final class Operation
         failure = reason;
     }
 
-    /** Returns the message, value or request. It starts with the ID, and no two fragments of it are equal. */
+    /**
+     * Returns the payload of this operation: the operation ID followed by pseudorandom text. The text does not repeat,
+     * so misplaced fragments are detected.
+     */
     public String payload()
     {
         final StringBuilder text = new StringBuilder(length + 32).append(id).append(':');
@@ -64,7 +67,10 @@ public final class Operation
         return node;
     }
 
-    /** Returns the node ID under which the message was delivered, or 0. Each ID of a process is a separate stream. */
+    /**
+     * Returns the publisher's node ID as seen by subscribers, or 0 if the message was not delivered. A process that
+     * changes its node ID starts a separate message stream.
+     */
     public long nodeId()
     {
         return nodeId;

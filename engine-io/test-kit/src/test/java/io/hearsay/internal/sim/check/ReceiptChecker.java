@@ -14,7 +14,10 @@ import io.hearsay.GapCause;
  */
 record ReceiptChecker(History history, Consumer<Violation> report)
 {
-    /** Futures and member events use different threads, and a blocked callback delays other callbacks briefly. */
+    /**
+     * Maximum time by which a membership event may lag behind the completion of a future. The two use different
+     * threads, and a blocked callback briefly delays other callbacks.
+     */
     static final long EVENT_DELAY_NS = TimeUnit.SECONDS.toNanos(2);
 
     void check()

@@ -3,14 +3,19 @@ package io.hearsay.internal.sim.check;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** When the faults end, throughput and idle traffic return to their previous levels. Times are virtual. */
+/**
+ * Checks that throughput and idle traffic, measured in virtual time, return to their previous levels after faults.
+ */
 record RecoveryChecker(History history, Consumer<Violation> report)
 {
     /** The tolerance is large because both performance measurements are short and depend on random peer selection. */
     private static final int FACTOR = 3;
     private static final long BURST_TOLERANCE_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long RAMP_UP_NS = TimeUnit.SECONDS.toNanos(2);
-    /** Each of the five periodic syncs per second grows up to one datagram as more nodes publish. */
+    /**
+     * Allowed growth of idle traffic in bytes per second. A node sends five anti-entropy packets per second, and each
+     * can grow to a full datagram as more nodes publish.
+     */
     private static final long IDLE_TOLERANCE_BYTES = 5 * 1_500;
 
     void check()

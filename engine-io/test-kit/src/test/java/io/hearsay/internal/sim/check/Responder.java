@@ -15,7 +15,7 @@ public enum Responder
         this.reason = reason;
     }
 
-    /** Returns the reason in lower case, or null if requests succeed. */
+    /** Returns the expected failure text in lower case, or null if requests on this topic should succeed. */
     public String reason()
     {
         return reason;

@@ -5,8 +5,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * A new node starts each stream at the publisher's oldest unconfirmed message, a node with a journal resumes where it
- * stopped, and an existing member receives a new publisher's stream from its beginning.
+ * Checks where subscribers start in each publisher's message stream. A new node must start at the oldest unconfirmed
+ * message. A node with a journal must resume where it stopped. An existing member must receive a new publisher's stream
+ * from the beginning.
  */
 record StartPositionChecker(History history, Consumer<Violation> report)
 {
@@ -39,7 +40,7 @@ record StartPositionChecker(History history, Consumer<Violation> report)
                 "reached a process that started at " + History.format(node.startNs()))));
     }
 
-    /** Returns the time after which every message of the publisher is due to the subscriber. */
+    /** Returns the time after which the subscriber must receive every message that the publisher sends. */
     private long latestStartNs(final Subscriber subscriber, final NodeHistory publisher)
     {
         final NodeHistory node = subscriber.node();

@@ -29,7 +29,7 @@ final class StreamView
         this.publisher = publisher;
     }
 
-    /** Returns a view for each node that published. */
+    /** Returns the subscriber's view of each publisher's message stream. */
     static Collection<StreamView> of(final History history, final Subscriber subscriber)
     {
         final Map<NodeHistory, StreamView> views = new LinkedHashMap<>();
@@ -93,8 +93,9 @@ final class StreamView
     }
 
     /**
-     * A message whose future failed may never have been published, and the last messages of a stopped publisher may
-     * have left no trace. A subscriber that stopped is only accountable for the messages that it skipped.
+     * Returns true if the subscriber can be expected to detect that a message is missing. Detection is not expected if
+     * the message may never have been sent, or if no running node has it. A subscriber that has stopped must have
+     * detected the loss only if it received a later message of the same stream.
      */
     private boolean isDetectable(final Operation message, final boolean wasSkipped)
     {
@@ -109,8 +110,9 @@ final class StreamView
     }
 
     /**
-     * An application reloads its state on a gap. So the notification must follow the lost message and precede the next
-     * delivery, and the notifications up to there must not understate the loss.
+     * Returns true if gap notifications correctly report a lost message. A notification must arrive after the message
+     * was published and before the next message is delivered, so that the application can reload its state in time. The
+     * notifications up to that delivery must report at least as many messages as were lost.
      */
     private boolean isCovered(final Operation message, final long missingCount, final int successorIndex)
     {

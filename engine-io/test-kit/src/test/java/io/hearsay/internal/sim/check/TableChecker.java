@@ -10,12 +10,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A confirmed write is stored on every member unless a later write replaced it, replicas converge, removed keys stay
- * removed, and a node reads its own writes.
+ * Checks the guarantees of replicated tables. Every member stores a confirmed write unless a later write replaced it.
+ * Replicas converge, removed keys stay removed, and a node reads its own writes.
  */
 record TableChecker(History history, Consumer<Violation> report)
 {
-    /** Engines calibrate their microsecond clocks against a millisecond clock. */
+    /** Uncertainty of write timestamps. Engines calibrate their microsecond clocks against a millisecond clock. */
     private static final long CLOCK_RESOLUTION_NS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long CLOCK_CALIBRATION_NS = TimeUnit.SECONDS.toNanos(4);
 
@@ -77,14 +77,17 @@ record TableChecker(History history, Consumer<Violation> report)
                 "is newer than the stored value, " + source)));
     }
 
-    /** The last writer wins by the writers' clocks. A write whose future failed may still take effect later. */
+    /**
+     * Returns true if the second write must override the first under last-writer-wins, allowing for clock error. A
+     * write whose future failed may still take effect later, so it has no known order relative to other nodes' writes.
+     */
     private static boolean precedes(final Operation first, final Operation second, final long uncertaintyNs)
     {
         return first.node() == second.node() ? first.id() < second.id() :
             first.isConfirmed() && first.endNs() + uncertaintyNs < second.startNs();
     }
 
-    /** A wrong clock may affect the keys that were written with it, but no other key. */
+    /** Returns the largest error injected into the writer's clock around the time of a write, or 0 if none. */
     private static long clockErrorNs(final Operation write)
     {
         return write.node().clockErrors.stream()

@@ -27,7 +27,7 @@ final class CallbackScripts
         triggerCallbacks(cluster);
     }
 
-    /** No single call is slow enough to count as blocked. */
+    /** Makes a listener fall behind, although none of its calls is slow enough to be reported as blocked. */
     static void listenerFallsBehind(final Cluster cluster)
     {
         final Application node = cluster.start(2).node(1);
@@ -38,7 +38,10 @@ final class CallbackScripts
         assertFalse(node.node().errors.isEmpty());
     }
 
-    /** Delivering every intermediate value would delay all other callbacks for 40 s. */
+    /**
+     * Updates a table faster than its change listener can follow. The node must skip intermediate values, because
+     * delivering all of them would delay the other callbacks for 40 s.
+     */
     static void watcherFallsBehind(final Cluster cluster)
     {
         final Application node = cluster.start(2).node(1);
@@ -51,7 +54,10 @@ final class CallbackScripts
         cluster.node(0).request(node, Responder.ECHO, 100);
     }
 
-    /** Serving every request would delay all other callbacks for 100 s. */
+    /**
+     * Floods a slow request handler. The node must skip expired requests, because serving all of them would delay the
+     * other callbacks for 100 s.
+     */
     static void requestsExpireInQueue(final Cluster cluster)
     {
         final Application node = cluster.start(2).node(1);
@@ -67,7 +73,7 @@ final class CallbackScripts
     static void callbacksNeverReturn(final Cluster cluster)
     {
         cluster.start(2);
-        // The checkers observe the node through its listener and its watcher.
+        // Do not block the message listener or the table listener, which record the events that the test checks.
         EnumSet.complementOf(EnumSet.of(Callback.LISTENER, Callback.WATCHER))
             .forEach(callback -> cluster.node(1).block(callback, ofDays(1_000)));
         triggerCallbacks(cluster);

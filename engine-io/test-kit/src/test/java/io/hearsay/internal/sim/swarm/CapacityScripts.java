@@ -39,7 +39,7 @@ final class CapacityScripts
         awaitCounters(cluster, "pushes-delayed", "rejected-beyond-window", "rejected-too-old");
     }
 
-    /** Node 1 cannot request retransmissions, so each lost datagram leaves a hole. */
+    /** Fills the pool that tracks missing sequence ranges. Node 1 loses datagrams and cannot request them again. */
     static void holePool(final Cluster cluster)
     {
         start(cluster, Capacity.ORIGINS);

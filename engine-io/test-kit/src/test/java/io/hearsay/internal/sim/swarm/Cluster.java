@@ -36,17 +36,20 @@ import static java.time.Duration.ofNanos;
 import static java.time.Duration.ofSeconds;
 
 /**
- * A simulated deployment with a fixed number of slots. Each slot has one process at a time, which starts with one seed
- * address and, unless the scenario sets some, with default options.
+ * A simulated deployment with a fixed number of node positions, called slots. Each slot runs one process at a time. A
+ * process starts with one seed address, and uses default options unless the scenario overrides them.
  */
 final class Cluster implements AutoCloseable
 {
-    /** The recovery time exceeds the sum of the peer, delivery and gap timeouts. */
+    /** Time allowed for recovery from faults. It exceeds the sum of the peer, delivery and gap timeouts. */
     private static final Duration SETTLING_TIME = ofSeconds(35);
-    /** A full sender table keeps each entry until its packets are too old to be replayed. */
+    /** Time allowed for a full sender table to drain. Entries stay until their packets are too old to replay. */
     private static final Duration SENDER_EXPIRY = ofMinutes(5);
     private static final Duration STEP = ofMillis(20);
-    /** The coarse timer interval must be shorter than the timeout after which a client considers its engine dead. */
+    /**
+     * Sleep interval of idle threads while a long period is simulated. It must be shorter than the timeout after which
+     * a client considers its engine dead.
+     */
     private static final long COARSE_IDLE_NS = TimeUnit.MILLISECONDS.toNanos(400);
 
     private final Simulation simulation;
@@ -107,7 +110,7 @@ final class Cluster implements AutoCloseable
         return this;
     }
 
-    /** Returns the latest process in a slot. */
+    /** Returns the process most recently started at the given node index. */
     Application node(final int slot)
     {
         return slots.get(slot);
@@ -224,7 +227,7 @@ final class Cluster implements AutoCloseable
         return simulation.network().nowNs();
     }
 
-    /** Advances time. The middle of a long period has coarse timers, so that days can be simulated. */
+    /** Advances virtual time. In the middle of a long period, idle threads wake less often to save CPU time. */
     void run(final Duration duration)
     {
         final Duration middle = duration.minus(SETTLING_TIME.multipliedBy(2));
@@ -241,7 +244,7 @@ final class Cluster implements AutoCloseable
         simulation.run(SETTLING_TIME);
     }
 
-    /** Advances time until a condition holds, or returns false after the settling time. */
+    /** Advances virtual time until a condition holds. Returns false if {@link #SETTLING_TIME} passes first. */
     boolean runUntil(final BooleanSupplier condition)
     {
         final long deadlineNs = nowNs() + SETTLING_TIME.toNanos();
@@ -252,7 +255,7 @@ final class Cluster implements AutoCloseable
         return condition.getAsBoolean();
     }
 
-    /** Waits for the faults to end, refills the empty slots, lets the cluster settle, and runs every checker. */
+    /** Waits for the faults to end, replaces stopped nodes, lets the cluster recover, and runs every checker. */
     List<Violation> finish()
     {
         runUntil(() -> slots.stream().allMatch(Application::isIdle));
@@ -344,7 +347,8 @@ final class Cluster implements AutoCloseable
         network.attach(address, node);
         if (node.journalPredecessor() != null)
         {
-            // Listeners can only be added after join returns, and they miss the messages that were recovered earlier.
+            // Briefly isolate the restarted node. Listeners can be added only after join returns, and would miss any
+            // messages that the node fetched from its peers before then.
             network.partitionAtStart(node, STEP);
         }
         final SimulatedHost host = simulation.newHost(name, address, seed, properties);

@@ -10,7 +10,10 @@ import io.hearsay.internal.sim.check.Interval;
 import io.hearsay.internal.sim.check.NodeHistory;
 import io.hearsay.internal.sim.check.Operation;
 
-/** Records when one process received no datagram from another for about the peer timeout. */
+/**
+ * Records the periods of direct contact between processes. Contact ends when no datagram has arrived for about the
+ * failure detector's timeout.
+ */
 final class ContactLog
 {
     private static final long SILENCE_NS = TimeUnit.MILLISECONDS.toNanos(4_500);
@@ -29,7 +32,7 @@ final class ContactLog
         periods.add(new Interval(startNs, nowNs + SILENCE_NS));
     }
 
-    /** Returns true if the node of an operation had recent datagrams from a member during the whole operation. */
+    /** Returns true if the node that performed an operation was in direct contact with the member throughout. */
     boolean hadContact(final Operation operation, final NodeHistory member)
     {
         return contacts.getOrDefault(new Link(member, operation.node()), List.of()).stream()

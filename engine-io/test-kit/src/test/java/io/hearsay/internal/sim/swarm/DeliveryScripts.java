@@ -49,7 +49,10 @@ final class DeliveryScripts
         assertTrue(cluster.runUntil(() -> cluster.counter("journal-restored") > 0));
     }
 
-    /** The node's new ID takes the origin slot of the stopped node. */
+    /**
+     * Steps a node's clock, which gives the node a new ID. That ID reuses the origin table entry of a node that stopped
+     * earlier.
+     */
     static void clockStepAfterOriginExpires(final Cluster cluster)
     {
         cluster.start(2).stop(1);
@@ -65,7 +68,7 @@ final class DeliveryScripts
         cluster.start(10);
         for (int slot = 4; slot < 8; slot++)
         {
-            // A peer that falls silent is probed, which would reset its state.
+            // Keep the peer publishing. A silent peer would be probed, which would reset the state under test.
             final Application peer = cluster.node(slot);
             peer.host().newScheduler("traffic")
                 .scheduleAtFixedRate(() -> peer.hearsay().publish("other", ""), 1, 1, TimeUnit.SECONDS);

@@ -41,25 +41,28 @@ enum ExpectedFailure
 {
     // To be fixed by cumulative acknowledgements, one failure detector and a defined start position (issue 35).
 
-    /** Above 64 nodes, a majority of the push targets confirms a message. */
+    /** Above 64 nodes, a message is confirmed once a majority of the peers it was sent to have acknowledged it. */
     MAJORITY_RECEIPT(
         Set.of(FALSE_RECEIPT),
             (violation, cluster) -> cluster.size() > 64,
         Scenario.UNREACHABLE_MEMBER_OF_65, Scenario.UNREACHABLE_MEMBER_OF_130),
 
-    /** Receipts wait only for members in direct contact, but member events also count relayed messages. */
+    /** Delivery confirmation ignores a member that is reachable only via other nodes, although it counts as live. */
     RECEIPT_IGNORES_INDIRECT_MEMBER(
         Set.of(FALSE_RECEIPT),
             (violation, cluster) -> !cluster.network().contacts().hadContact(violation.operation(), violation.node()),
         Scenario.INDIRECT_MEMBER_PAUSES),
 
-    /** Crashed peers keep one of 64 acknowledgement bits, so two live peers can share a bit. */
+    /** ACKs are tracked in a 64-bit peer mask. Crashed peers keep their bits, so live peers may have to share one. */
     SHARED_PEER_BIT(
         Set.of(FALSE_RECEIPT),
             (violation, cluster) -> cluster.history().nodes.size() > 64,
         Scenario.HUNDREDS_OF_REPLACEMENTS),
 
-    /** The first ACKs of a peer that missed pushes are ignored, so receipts wait for a random periodic sync. */
+    /**
+     * After a peer has missed messages, its first ACKs are ignored. Delivery confirmation then waits until periodic
+     * anti-entropy happens to select that peer.
+     */
     ACK_OF_RECOVERED_PEER_IGNORED(
         Set.of(SLOW_RAMP_UP),
             (violation, cluster) -> cluster.counter("acks-unsolicited") > 0,
@@ -68,13 +71,16 @@ enum ExpectedFailure
     /** A new node receives the old messages that its peers happen to retain. */
     JOIN_HISTORY(Set.of(STARTED_TOO_EARLY), (violation, cluster) -> true, Scenario.LATE_JOINER),
 
-    /** During its first minute, a member treats the lost beginning of a new stream as history and reports no gap. */
+    /**
+     * During its first minute, a member reports no gap if it misses a new publisher's first messages. It wrongly
+     * assumes that they were published before it joined.
+     */
     LOSS_TAKEN_FOR_HISTORY(
         Set.of(STARTED_TOO_LATE),
             (violation, cluster) -> cluster.counter(violation.node(), "history-skipped") > 0,
         Scenario.PUBLISHER_STARTS_DURING_PARTITION),
 
-    /** Only the publisher can reveal that the end of its stream is missing, so no gap follows once it is gone. */
+    /** If a publisher's last messages are lost and it then stops, no other node reveals the loss to subscribers. */
     END_OF_STREAM_LOST_SILENTLY(
         Set.of(SILENT_LOSS, STARTED_TOO_LATE),
         ExpectedFailure::isEndOfEndedStream,
@@ -98,7 +104,7 @@ enum ExpectedFailure
             (violation, cluster) -> hasPartitionLongerThan(cluster, ofDays(1)),
         Scenario.PARTITION_FOR_DAYS),
 
-    /** The address of a member is dropped after an hour, so only a seed can heal a longer partition. */
+    /** Nodes drop an unreachable member's address after an hour. After that, they can reconnect only via a seed. */
     MEMBER_ADDRESS_EXPIRES(
         splitCluster(),
             (violation, cluster) -> hasPartitionLongerThan(cluster, ofHours(1)) && !cluster.isConnectedBySeeds(),

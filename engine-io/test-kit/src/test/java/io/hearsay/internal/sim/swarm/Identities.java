@@ -58,7 +58,10 @@ final class Identities
             EngineProperty.TRUST.key(), trustFile.toString());
     }
 
-    /** Adds and revokes an unused identity. The next node that starts spreads the list, and sender keys change. */
+    /**
+     * Adds an unused identity to the trust list and revokes it. The next node that starts distributes the new list,
+     * which makes all nodes rotate their sender keys.
+     */
     void revokeSpare()
     {
         try

@@ -13,13 +13,13 @@ import io.hearsay.internal.sim.check.Rule;
 import io.hearsay.internal.sim.check.Violation;
 
 /**
- * The result of one run.
+ * The result of one simulated scenario.
  *
- * @param name       of the scenario, or the seed of a random one.
- * @param steps      that were executed.
- * @param expected   the known defects that occurred.
+ * @param name the scenario name, or the seed of a random scenario.
+ * @param steps the steps that were executed.
+ * @param expected the known defects that occurred.
  * @param unexpected all other violations.
- * @param traceHash  covers the time and content of every datagram.
+ * @param traceHash a hash of the time and content of every datagram.
  */
 record Outcome(String name, String steps, Set<ExpectedFailure> expected, List<Violation> unexpected, long traceHash)
 {

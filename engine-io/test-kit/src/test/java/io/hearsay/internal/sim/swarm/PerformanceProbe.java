@@ -14,7 +14,7 @@ final class PerformanceProbe
 {
     private static final Duration IDLE_PERIOD = ofSeconds(3);
     private static final int MAX_PUBLISHERS = 4;
-    /** Deliveries in the whole cluster, so that the cost of a burst does not grow with its size. */
+    /** Total deliveries per message burst across all nodes. A fixed total keeps large clusters cheap to simulate. */
     private static final int DELIVERIES = 1_200;
     private static final int MESSAGE_LENGTH = 500;
 
@@ -29,7 +29,7 @@ final class PerformanceProbe
         cluster.run(IDLE_PERIOD);
         final long idleBytes = cluster.network().receivedBytes() - bytesBefore;
 
-        // The first burst after an idle period still uses the estimates from the time of the faults.
+        // Measure two bursts, because the first still uses network estimates that were made during the faults.
         final long firstBurstNs = measureBurst(cluster, nodes);
         final long burstNs = measureBurst(cluster, nodes);
         return new History.Performance(firstBurstNs, burstNs, idleBytes / nodes.size() / IDLE_PERIOD.toSeconds());

@@ -170,7 +170,10 @@ final class RandomScenario
         cluster.run(duration);
     }
 
-    /** Moves at most one node, because two nodes that both advertise a dead address cannot find each other. */
+    /**
+     * Changes a node's address, unless another running node has already changed its address. Both nodes would keep
+     * advertising their old addresses and could not find each other.
+     */
     private void move(final int slot)
     {
         if (cluster.running().stream().noneMatch(Application::hasMoved))

@@ -67,7 +67,7 @@ enum Scenario
         this.script = script;
     }
 
-    /** Returns true if the scenario needs many seconds or gigabytes. */
+    /** Returns true if the scenario runs for many seconds or needs gigabytes of memory. */
     boolean isLong()
     {
         return LONG.contains(this);
