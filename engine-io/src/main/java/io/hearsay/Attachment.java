@@ -11,13 +11,19 @@ import org.agrona.DirectBuffer;
  */
 final class Attachment
 {
-    /** The reconnector is null if reattachment is disabled. */
+    /** Replaces a lost connection to the engine. This field is null if reattachment is disabled. */
     private final Reconnector reconnector;
     private final Connector connector;
     private final boolean isPublishOnly;
-    /** The connection used for offers. Writes to this field and to {@link #polled} are guarded by this object. */
+    /**
+     * The connection through which messages are published. Writing this field or {@link #polled} requires this object's
+     * lock.
+     */
     private volatile ClientConnection current;
-    /** The connection used for polling. After a reattachment, this is the old connection until it is drained. */
+    /**
+     * The connection from which messages are polled. After the client reattaches to an engine, this field keeps the old
+     * connection until all of its messages have been read.
+     */
     private volatile ClientConnection polled;
     private volatile boolean isClosed;
     /**
@@ -26,9 +32,15 @@ final class Attachment
     final boolean isManualKeepAlive;
     private final Host host;
     private long heartbeatDeadlineNs;
-    /** The ID of the last request that may have been sent over a previous connection. */
+    /**
+     * The highest request ID issued before the client last reattached. Pending requests up to this ID must fail,
+     * because their responses may have been lost with the old connection.
+     */
     private volatile long lastStaleRequestId;
-    /** The connection for which the polling thread last reported a reattachment gap, to avoid duplicate reports. */
+    /**
+     * The latest connection for which the application was notified that reattaching may have lost messages. This field
+     * prevents a second notification for the same connection.
+     */
     private ClientConnection gapReportedFor;
 
     /** Attaches to the running engine, and throws an {@link IllegalStateException} if that fails. */
@@ -68,7 +80,8 @@ final class Attachment
             {
                 return null;
             }
-            connection = next; // Another thread reattached the client concurrently.
+            // Another thread has just replaced the closed connection, so retry with the new connection.
+            connection = next;
         }
 
         return connection;
@@ -164,7 +177,8 @@ final class Attachment
         final long position = connection.deliveryPosition();
         final int count = connection.reader.isCorrupt() ? 0 : connection.poll(handler, limit);
         final boolean isDrained = count == 0 && limit > 0 && !connection.reader.isAbortedByHandler() &&
-            // A poll that reads only gap records returns 0 but advances the position.
+            // A poll that reads only gap notifications also returns 0. The connection is therefore drained only if its
+            // read position did not move.
             connection.deliveryPosition() == position;
         if (!isDrained || isClosed)
         {
@@ -181,8 +195,8 @@ final class Attachment
     }
 
     /**
-     * Reports the gap and fails the pending requests after a reattachment. If a handler throws, the next poll delivers
-     * the remaining notifications.
+     * Notifies the application that messages may have been lost while the client was reattaching, and fails the
+     * requests sent before the reattachment. If a handler throws, the next poll delivers the remaining notifications.
      */
     private void reconcile(final ClientConnection previous, final ClientConnection next)
     {
@@ -197,7 +211,8 @@ final class Attachment
             else if (previous.isEvicted())
             {
                 context.errorHandler.onError(new IllegalStateException("The client may have missed messages: it " +
-                    "reattached after a disconnection (" + CloseReason.of(previous.reason()) + ")"));
+                    "reattached after a disconnection (" + CloseReason.of(previous.reason()) +
+                    "). Set a gapHandler to handle lost messages."));
             }
         }
         connector.requests.onDisconnected(lastStaleRequestId);
@@ -258,7 +273,10 @@ final class Attachment
         }
     }
 
-    /** Switches offers to a new connection. The old connection stays open if it is still being polled. */
+    /**
+     * Makes the client publish through a new connection. The old connection stays open if the application is still
+     * polling messages from it.
+     */
     private void replace(final ClientConnection old, final ClientConnection next)
     {
         final ClientConnection unused;

@@ -52,7 +52,10 @@ final class ClientConnection
     private volatile boolean isEngineAlive = true;
     private volatile int lastReason;
     private volatile long nodeId;
-    /** The base added to ring positions, so that message positions keep increasing across reattachments. */
+    /**
+     * The offset added to publication ring positions before they are returned to the application. Each new connection's
+     * ring starts at 0, and this offset keeps the returned positions increasing.
+     */
     private long firstPosition;
     private long confirmedBefore;
     private int engineGeneration;
@@ -132,7 +135,10 @@ final class ClientConnection
         return file.state() == ClientFileDescriptor.STATE_ATTACHED && isEngineAlive;
     }
 
-    /** Publishes a message as several fragments. Returns the position after it, or a negative result code. */
+    /**
+     * Publishes a message as several fragments. Returns the stream position after the message, or a negative result
+     * code.
+     */
     long offerFragmented(
         final DirectBuffer buffer, final int offset, final int length, final int topic, final int flags)
     {
@@ -224,8 +230,9 @@ final class ClientConnection
     }
 
     /**
-     * Returns the stream position after a claimed message. The engine cannot read past an uncommitted claim, so the
-     * tail of the ring is at most one ring length ahead of the message.
+     * Converts the ring buffer index of a claimed message to the stream position at the end of that message. The ring
+     * cannot wrap over an uncommitted message, so the position is within one ring length of the producer position. Only
+     * one position in that range matches the index.
      */
     long positionAfter(final int index, final int length)
     {
@@ -244,7 +251,10 @@ final class ClientConnection
             previous.readField(mapped -> mapped.publication().producerPosition() + mapped.publication().capacity(), 0);
     }
 
-    /** Returns a number that is equal for all connections of a client to the same engine. */
+    /**
+     * Returns how often the client has reattached to a different engine. Two connections of a client have the same
+     * count if they are connected to the same engine.
+     */
     int engineGeneration()
     {
         return engineGeneration;
@@ -257,13 +267,19 @@ final class ClientConnection
         return confirmed == 0 ? confirmedBefore : firstPosition + confirmed;
     }
 
-    /** Returns the position up to which delivery is uncertain. This includes all messages from earlier connections. */
+    /**
+     * Returns the stream position up to which the client's messages may not have reached every node. All messages
+     * published through earlier connections count as unconfirmed.
+     */
     long unconfirmedPosition()
     {
         return firstPosition + readField(ClientFile::unconfirmed, 0);
     }
 
-    /** Copies a message into a claim and commits it. Returns the position after it, or a negative result code. */
+    /**
+     * Copies a message into claimed ring buffer space and commits the message. Returns the stream position after the
+     * message, or a negative result code.
+     */
     long putAndCommit(final int index, final DirectBuffer buffer, final int offset, final int length)
     {
         publication.buffer().putBytes(index + PublicationDescriptor.PAYLOAD_OFFSET, buffer, offset, length);
@@ -272,8 +288,9 @@ final class ClientConnection
     }
 
     /**
-     * Commits or aborts a claim. Returns false if the engine has disconnected this client or skipped the claim after a
-     * heartbeat timeout. In rare cases, the message is published although the result is false.
+     * Commits or aborts a claimed message. Returns false if the engine has disconnected this client, or has skipped the
+     * message because the client's heartbeat timed out. In rare cases, the message is published although this method
+     * returns false.
      */
     private boolean release(final int index, final boolean isPublished)
     {
@@ -291,7 +308,7 @@ final class ClientConnection
         }
         catch (final IllegalStateException ignore)
         {
-            // The engine skipped the claim and counted it as abandoned.
+            // The engine considered this client dead, and has already skipped the uncommitted message.
             return false;
         }
     }
@@ -387,7 +404,8 @@ final class ClientConnection
     }
 
     /**
-     * Returns the client state that the engine has written to shared memory, or the closed state after a local close.
+     * Returns the client's state as the engine wrote it to shared memory, or STATE_CLOSED if the client has closed this
+     * connection.
      */
     int state()
     {
@@ -417,7 +435,7 @@ final class ClientConnection
         return isEngineAlive && state() == ClientFileDescriptor.STATE_ATTACHED;
     }
 
-    /** Returns true if the engine has died, closed, or evicted this client. */
+    /** Returns true if the engine has crashed, has shut down, or has disconnected this client. */
     boolean isLost()
     {
         return state() == ClientFileDescriptor.STATE_CLOSED || !isEngineAlive && !isRejected();
@@ -445,8 +463,8 @@ final class ClientConnection
     }
 
     /**
-     * Sends the detach command and unmaps the files. A running engine deletes the client file after publishing its
-     * remaining messages. Otherwise, this method deletes the file.
+     * Sends the detach command and unmaps the shared-memory files. The engine then publishes the messages left in the
+     * client's file and deletes that file. If the command cannot be sent, this method deletes the file itself.
      */
     private void free()
     {
@@ -463,7 +481,7 @@ final class ClientConnection
         }
         catch (final IOException ignore)
         {
-            // The next engine in this directory deletes the file.
+            // The leftover client file is deleted when the next engine starts in this directory.
         }
         finally
         {

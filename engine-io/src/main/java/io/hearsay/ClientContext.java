@@ -30,7 +30,10 @@ public final class ClientContext
     private boolean isObserver;
     private boolean isManualKeepAlive;
     boolean reattaches;
-    /** If false, the client reattaches only after a running engine has evicted it. */
+    /**
+     * Whether the client also reattaches after an engine restart. If false, the client reattaches only when an engine
+     * that is still running has disconnected it.
+     */
     boolean followsEngineRestarts = true;
     /** The earlier messages to deliver first, or null to deliver only new messages. */
     History history;
@@ -81,14 +84,15 @@ public final class ClientContext
      * Starts delivery with messages that the engine accepted before this client attached. These messages are marked by
      * {@link MessageHeader#isHistory()}.
      * <p>
-     * The client reads a journal directly from its files during <code>poll</code>, and then switches to live messages
-     * without a gap or duplicate. Such a client receives all messages in the order in which the engine accepted them,
-     * which can differ from publication order. Messages published by earlier incarnations of the engine count as local.
+     * If the history comes from the journal, <code>poll</code> reads the journal files directly, and then switches to
+     * live messages without a gap or duplicate. Such a client receives all messages in the order in which the engine
+     * accepted them, which can differ from publication order. Messages published by earlier incarnations of the engine
+     * count as local.
      * <p>
      * If {@link #reattach} is also enabled, the client keeps reading the journal and receives each message once across
-     * engine restarts. A restarted engine fetches unjournaled messages from its peers. The engine never waits for such
-     * a client, so the client receives a gap if it falls behind the journal's retention. Reattachment fails if the new
-     * engine has a different journal or no journal.
+     * engine restarts. A restarted engine fetches the messages that are missing from its journal from its peers. The
+     * engine deletes old journal files without waiting for the client, and the client receives a gap for any deleted
+     * messages that it had not read. Reattachment fails if the new engine has a different journal or no journal.
      *
      * @param source the source and starting point of the earlier messages.
      * @return this context.
@@ -153,8 +157,9 @@ public final class ClientContext
      * {@link GossipClient#NOT_CONNECTED} until the client has reattached.
      * <p>
      * If the engine crashes or closes, the client attaches to the next engine in the same directory. Messages that the
-     * old engine had not sent are lost. Messages that it had already delivered are polled first. The client retains
-     * unread messages from only one previous connection, so it may have to poll before it can reattach again.
+     * old engine had not sent are lost. Messages that the old engine had already queued for the client are polled
+     * first. If the new connection is lost too, the next reattachment may be delayed until the application has polled
+     * those messages.
      * <p>
      * The {@link #history} option also applies to the new engine. Without history, the client misses messages that
      * arrive while it is detached. In-memory history can repeat messages from other nodes. Journal history avoids both
@@ -187,8 +192,9 @@ public final class ClientContext
     }
 
     /**
-     * Sets the handler for reattachment failures. The thread that sends heartbeats calls the handler, and suppresses
-     * consecutive identical failures. If there is no gap handler, the polling thread also reports disconnections here.
+     * Sets the handler for failed attempts to reattach to the engine. The handler runs on the thread that sends
+     * heartbeats, and consecutive identical failures are reported only once. If no gap handler is set, the error
+     * handler is also called from <code>poll</code> to report that the engine had disconnected the client.
      *
      * @param handler the error handler. By default, errors go to the {@link System.Logger} named "io.hearsay".
      * @return this context.
@@ -272,8 +278,9 @@ public final class ClientContext
     }
 
     /**
-     * Sets the handler for membership events. The handler first receives the current members, and then each change in
-     * order with that member's messages. After a reattachment, it receives only the differences.
+     * Sets the handler for membership events. The handler first receives the current members and then each change. A
+     * member's events are ordered relative to that member's messages. After the client reattaches, the handler receives
+     * only the membership changes that it missed.
      *
      * @param handler the handler, which is called from <code>poll</code>.
      * @return this context.
@@ -286,8 +293,8 @@ public final class ClientContext
 
     /**
      * Sets the handler for incoming {@linkplain GossipClient#request requests} on all topics. The handler should
-     * {@linkplain GossipClient#respond respond} to each request, or {@linkplain GossipClient#declineRequest decline} it
-     * if it does not serve the topic. If the handler throws, the request fails.
+     * {@linkplain GossipClient#respond respond} to each request, or {@linkplain GossipClient#declineRequest decline} a
+     * request on a topic that the application does not serve. If the handler throws, the request fails.
      *
      * @param handler the handler, which is called from <code>poll</code>.
      * @return this context.
@@ -353,7 +360,10 @@ public final class ClientContext
         }
     }
 
-    /** Returns true if the client reads only from the journal, so that its stream continues across engine restarts. */
+    /**
+     * Returns true if the client always reads messages from the on-disk journal and never switches to live delivery.
+     * Such a client keeps its read position across engine restarts.
+     */
     boolean tailsJournal()
     {
         return replays() && reattaches;

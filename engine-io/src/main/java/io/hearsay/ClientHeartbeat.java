@@ -103,7 +103,10 @@ final class ClientHeartbeat implements Runnable
         }
     }
 
-    /** Passes an error to the uncaught exception handler without terminating the thread, which other clients need. */
+    /**
+     * Passes an error to the uncaught exception handler. The heartbeat thread keeps running, because other clients
+     * depend on it.
+     */
     private void report(final Throwable error)
     {
         try

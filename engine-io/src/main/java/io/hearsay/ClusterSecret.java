@@ -84,7 +84,7 @@ final class ClusterSecret
         if (keyFiles.size() > Keyring.MAX_KEYS)
         {
             throw new IllegalArgumentException("Option " + EngineProperty.KEY_FILE.key() + " lists " + keyFiles.size() +
-                " files, but at most " + Keyring.MAX_KEYS + " are allowed.");
+                " files, but at most " + Keyring.MAX_KEYS + " are allowed. Remove the unused keys.");
         }
         if (accepted.contains(Algorithm.NONE) || isInsecure && !accepted.isEmpty())
         {

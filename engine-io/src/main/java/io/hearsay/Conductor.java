@@ -13,9 +13,9 @@ import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
- * Assembles a {@link Hearsay} node and runs its duty cycle: polling, timeouts, receipts, heartbeats, reattachment,
- * stall detection and shutdown. The conductor never runs application code and never takes a lock that is held while
- * application code runs, so the application cannot stop it.
+ * Assembles a {@link Hearsay} node and runs its background work: polling, timeouts, delivery confirmations, heartbeats,
+ * reattachment, stall detection and shutdown. Application code cannot block this work, because the conductor thread
+ * never runs a callback and never takes a lock that is held during a callback.
  */
 final class Conductor
 {
@@ -23,15 +23,18 @@ final class Conductor
     private static final long MAX_PARK_NS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long TIMER_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** The time allowed for the engine to start, and the extra time allowed for it to stop after its close timeout. */
+    /**
+     * The maximum wait for the engine to start. During shutdown, the same time is added to
+     * <code>hearsay.closeTimeout</code> to limit the wait for the engine to stop.
+     */
     private static final long ENGINE_GRACE_NS = TimeUnit.SECONDS.toNanos(5);
 
     /** The maximum time that each shutdown step waits for application callbacks. */
     private static final long CALLBACK_GRACE_NS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * Limits the backlogs of blocked listeners and the message read-ahead to this multiple of the callback queue
-     * capacity.
+     * The multiple of the callback queue's normal capacity that may be buffered in two special cases: for listeners
+     * that are blocked, and while a request or delivery confirmation is pending.
      */
     private static final int BACKLOG_FACTOR = 8;
 
@@ -55,7 +58,10 @@ final class Conductor
     private long timerDeadlineNs;
     private boolean hasFailedSinceTimer;
     private String lastFailure;
-    /** An out-of-memory error that may have caused an event to be lost. Setting this field stops the node. */
+    /**
+     * The out-of-memory error that interrupted delivery, or null. The node shuts down once this field is set, because a
+     * message or notification may have been lost.
+     */
     private volatile OutOfMemoryError fatalError;
     private volatile boolean isCloseRequested;
     private volatile boolean areFuturesDone;
@@ -136,16 +142,21 @@ final class Conductor
     {
         operations.stopAccepting();
         isCloseRequested = true;
-        // A callback cannot wait for its own thread to end.
+        // If a callback calls close(), waiting for all callback threads to end would deadlock. In that case, wait only
+        // until all futures are complete.
         final BooleanSupplier isDone =
             workers.isCurrentThread() ? () -> areFuturesDone : () -> isTerminated && !thread.isAlive();
         await(isDone, 2 * closeTimeoutNs);
     }
 
-    /** Enqueues the attach command, which the engine executes before it receives its first packet. */
+    /**
+     * Creates the node's internal client. The engine attaches this client before receiving any packet, so the client
+     * misses no message.
+     */
     private GossipClient attach(final EngineResources resources)
     {
-        // Refresh the engine's heartbeat, or the client would consider it dead after a slow startup.
+        // Refresh the engine's heartbeat timestamp. After a slow startup, the timestamp could be so old that the client
+        // would consider the engine dead.
         resources.file().activityMs(host.time());
         final ClientContext options = new ClientContext()
             .connectTimeoutNs(0)
@@ -192,14 +203,18 @@ final class Conductor
         }
     }
 
-    /** Runs three independent steps, so that a persistent failure of one step cannot stop the others. */
+    /**
+     * Polls messages, completes futures and runs timers. Each of these steps catches its exceptions, so that a step
+     * that keeps failing cannot stop the other steps.
+     */
     private int poll()
     {
         final long nowNs = host.nanoTime();
         int work = 0;
         try
         {
-            // A poll with limit 0 still expires requests.
+            // If no more messages can be queued, poll with a limit of 0. Such a poll delivers no messages, but still
+            // fails the requests that have timed out.
             final int limit = fatalError == null && hasQueueCapacity() ? POLL_LIMIT : 0;
             work += client.poll(subscriptions, limit);
             work += responders.sendFailures();
@@ -234,8 +249,9 @@ final class Conductor
     }
 
     /**
-     * Returns true if more messages may be queued for callbacks. The limit is higher while futures are pending, because
-     * a callback may be waiting for a response that follows other messages.
+     * Returns true if more messages may be queued for callbacks. The queue may grow larger while futures are pending: a
+     * callback may be blocked waiting for a response, and that response can be read only after all earlier messages
+     * have been queued.
      */
     private boolean hasQueueCapacity()
     {
@@ -285,7 +301,7 @@ final class Conductor
         }
         catch (final OutOfMemoryError ignore)
         {
-            // The health check still reports the failure.
+            // There is not enough memory to notify the error handler, but the node is still reported as unhealthy.
         }
     }
 
@@ -296,7 +312,7 @@ final class Conductor
         if (!isCloseRequested && !engine.isCloseRequested())
         {
             errors.onError(new IllegalStateException(
-                "The engine stopped because a thread failed or was interrupted. Start a new node", fatalError));
+                "The engine stopped because a thread failed or was interrupted. Start a new node.", fatalError));
         }
         engine.requestClose();
         pollUntil(engine::isClosed, closeTimeoutNs);
@@ -324,7 +340,7 @@ final class Conductor
         await(workers::interruptAll, CALLBACK_GRACE_NS);
     }
 
-    /** Releases the client without running application code, as if the process had died. */
+    /** Closes the node's client abruptly, as if the process had died. No application callbacks run. */
     private void abort()
     {
         isTerminated = true;

@@ -24,7 +24,8 @@ import org.agrona.CloseHelper;
  */
 final class Connector
 {
-    private static final String NO_JOURNAL = "the engine has no journal to replay";
+    private static final String NO_JOURNAL =
+        "the engine has no journal to replay. Start the engine with hearsay.journal (--journal).";
 
     final Path directory;
     final Host host;
@@ -100,7 +101,8 @@ final class Connector
             return null;
         }
 
-        // The same engine must not deliver its history twice.
+        // When reattaching to the same engine, do not request its in-memory history again, because the client would
+        // receive duplicates.
         final int flags = isSameEngine ? context.flags() & ~ClientFileDescriptor.FLAG_RETAINED : context.flags();
         final ClientConnection connection = create(engine, flags | ClientFileDescriptor.FLAG_REATTACHING);
         if (!connection.link.tryCommand(CommandDescriptor.ATTACH_TYPE_ID))
@@ -114,8 +116,9 @@ final class Connector
     }
 
     /**
-     * Returns true once the engine has deleted an evicted client's file. Until then, the engine may still publish
-     * messages from that file, and a new connection could overtake them.
+     * Returns true once the engine has deleted the shared-memory file of a connection that it closed. Until then, the
+     * engine may still be publishing messages from that file, so reconnecting earlier could reorder the client's
+     * messages.
      */
     private boolean isReleased(final ClientConnection old)
     {
@@ -137,7 +140,8 @@ final class Connector
 
     private boolean isAlive(final EngineFile engine)
     {
-        // No earlier heartbeat is known yet, so compare the engine's heartbeat timestamp with the system clock.
+        // A connecting client has had no time to observe whether the engine's heartbeat timestamp advances. Check the
+        // age of the timestamp against the system clock instead.
         final long activityMs = engine.activityMs();
         final long timeoutNs =
             Math.max(ClientConnection.MIN_ENGINE_TIMEOUT_NS, engine.info().livenessTimeoutNs());
@@ -253,12 +257,12 @@ final class Connector
         final String cause = switch (reason)
         {
             case ClientFileDescriptor.REJECTED_TOO_MANY ->
-                "the client limit is reached. Increase hearsay.maxClients";
+                "the client limit is reached. Increase hearsay.maxClients.";
             case ClientFileDescriptor.REJECTED_INVALID ->
-                "the client file is invalid. See the engine's error log";
+                "the client file is invalid. See the engine's error log.";
             case ClientFileDescriptor.REJECTED_NO_JOURNAL -> NO_JOURNAL;
-            case ClientFileDescriptor.REJECTED_CLOSING -> "the engine is closing";
-            default -> "unknown reason code " + reason;
+            case ClientFileDescriptor.REJECTED_CLOSING -> "the engine is closing. Connect again after it restarts.";
+            default -> "unknown reason code " + reason + ". Use the same release for the client and the engine.";
         };
         return "The engine in " + directory + " rejected this client: " + cause;
     }

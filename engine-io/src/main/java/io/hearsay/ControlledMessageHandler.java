@@ -10,8 +10,8 @@ import org.agrona.DirectBuffer;
 public interface ControlledMessageHandler
 {
     /**
-     * Determines how the poll continues. Unlike Aeron, Hearsay needs no COMMIT action, because a consumed message is
-     * never delivered again.
+     * The handler's decision on whether to consume the current message and whether to continue the poll. There is no
+     * equivalent of Aeron's COMMIT action, because every consumed message is committed automatically.
      */
     enum Action
     {

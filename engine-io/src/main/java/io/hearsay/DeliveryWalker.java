@@ -33,7 +33,10 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
     /** The handler for requests and responses, or null if the ring never contains them. */
     private final Requests requests;
     final MessageAssembler assembler;
-    /** The receiver of membership records, or null when reading the journal, which has no such records. */
+    /**
+     * The member list that is updated from membership records. This field is null when reading the journal, which
+     * contains no membership records.
+     */
     private final MemberDirectory members;
     final MessageHeader header = new MessageHeader();
     private ControlledMessageHandler handler;
@@ -53,8 +56,8 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
     }
 
     /**
-     * Creates a reader with a shared fragment assembler, so that a message can start in the journal and finish in the
-     * delivery ring.
+     * Creates a reader that can share its fragment assembler with another reader. Sharing allows a message to be
+     * reassembled when its first fragments come from the journal and the rest arrive live.
      */
     DeliveryWalker(
         final RingBuffer ring,
@@ -133,7 +136,8 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
             int read = ring.read(this, Integer.MAX_VALUE);
             if (remaining == limit && thrown == null && ring.position() != position)
             {
-                // The read found no message before the end of the ring buffer, so continue after the wrap-around.
+                // A read stops at the end of the ring buffer. The first read delivered no message, so read again in
+                // case messages follow at the start of the buffer.
                 read = ring.read(this, Integer.MAX_VALUE);
             }
             if (read == RingReader.CORRUPT && remaining == limit && thrown == null)
@@ -328,7 +332,9 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
         catch (final Throwable ex)
         {
             thrown = ex;
-            return Action.ABORT; // The next poll retries this membership record without notifying the handler twice.
+            // Leave the membership record in the ring, so that the next poll finishes applying it. Events that the
+            // handler has already received are not repeated.
+            return Action.ABORT;
         }
     }
 

@@ -15,12 +15,13 @@ import org.agrona.LangUtil;
 final class DiscoveryRefresh implements AutoCloseable
 {
     /**
-     * The interval at which an unchanged discovery result is passed to the engine again, so that the engine retries
-     * addresses for which it had no capacity. The interval is long because applying a result is expensive.
+     * The interval at which the discovered addresses are passed to the engine even if they have not changed. The engine
+     * can then add peers that it previously had no capacity for. The interval is long because processing the address
+     * list is expensive.
      */
     static final long REPEAT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(30);
 
-    /** Maximum time that {@link #start} waits for the first lookups. */
+    /** The maximum time that {@link #start} waits for the first address lookup of each discovery source. */
     private static final long START_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final List<SourcePoller> seeds = new ArrayList<>();
@@ -42,7 +43,10 @@ final class DiscoveryRefresh implements AutoCloseable
      */
     record Result(List<String> seeds, List<String> advertised, boolean isComplete)
     {
-        /** Compares two results. The generated equals method is avoided because it leaks the class loader on JDK 17. */
+        /**
+         * Returns true if two discovery results are equal. This method replaces the record's generated equals(), which
+         * leaks the class loader on JDK 17.
+         */
         boolean matches(final Result other)
         {
             return other != null && isComplete == other.isComplete && seeds.equals(other.seeds) &&
@@ -68,8 +72,9 @@ final class DiscoveryRefresh implements AutoCloseable
     }
 
     /**
-     * Starts polling, which continues until <code>released</code> opens. Waits briefly for the first lookups, so that
-     * a node normally starts with its final advertised address. The listener has been called when this returns.
+     * Starts polling the discovery sources until the <code>released</code> latch reaches zero. This method waits
+     * briefly for the first lookups, so that the node's advertised address is normally resolved before the node starts.
+     * The listener is called at least once before this method returns.
      */
     void start(final CountDownLatch released)
     {
@@ -79,7 +84,10 @@ final class DiscoveryRefresh implements AutoCloseable
         publish(false);
     }
 
-    /** Queries every source in the calling thread and publishes the result. Rethrows the first failure. */
+    /**
+     * Queries every discovery source on the calling thread, and passes the combined addresses to the listener. If any
+     * source fails, the first exception is rethrown afterwards.
+     */
     void refreshNow()
     {
         Throwable failure = null;
@@ -101,7 +109,7 @@ final class DiscoveryRefresh implements AutoCloseable
         }
     }
 
-    /** Reports lookups that are taking too long. */
+    /** Reports address lookups that are taking too long to the error handler. */
     void reportStalledLookups()
     {
         pollers.forEach(SourcePoller::reportIfStalled);

@@ -12,24 +12,30 @@ import org.agrona.ErrorHandler;
 /**
  * Runs callbacks on one thread in submission order, and replaces that thread if a callback blocks.
  * <p>
- * The listener of a blocked callback is <em>stalled</em>. The replacement thread moves that listener's calls to a
- * backlog, which returns to the front of the queue when the callback returns. Each listener is therefore called in
- * order and never concurrently with itself.
+ * A listener whose callback is blocked is called <em>stalled</em>. The replacement thread sets aside further calls to
+ * that listener in a backlog. When the blocked callback finishes, the backlog moves to the front of the queue. Each
+ * listener is therefore called in order and never concurrently with itself.
  * <p>
- * Producers bound the memory by checking {@link #queuedLength()} and {@link Listener#isBacklogFull()}. Thread-safe.
- * The lock is never held during a callback.
+ * The queue is unbounded, so callers must limit its memory use by checking {@link #queuedLength()} and
+ * {@link Listener#isBacklogFull()}. Thread-safe. The lock is never held during a callback.
  */
 final class Dispatcher
 {
     static final long STALL_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Consecutive progress checks for which a call must be queued before delivery counts as lagging. */
+    /**
+     * Delivery is reported as lagging once a callback has stayed in the queue for this many calls to
+     * {@link #checkProgress}.
+     */
     private static final int LAG_CHECKS = 100;
 
-    /** Stalled listeners share one backlog limit, but each is guaranteed that limit divided by this number. */
+    /**
+     * All blocked listeners share one memory limit for their queued callbacks. Even when that limit is reached, each
+     * listener may still queue a small share: the limit divided by this number.
+     */
     private static final int GUARANTEED_BACKLOG_DIVISOR = 64;
 
-    /** Estimated heap usage of a call in bytes, without its payload. */
+    /** The estimated heap usage of one queued callback in bytes, excluding the message payload. */
     private static final int CALL_OVERHEAD = 128;
 
     private final String threadName;
@@ -65,7 +71,8 @@ final class Dispatcher
         }
 
         /**
-         * Queues a callback that retains the given number of bytes. The callback can be delayed until the next flush.
+         * Queues a callback whose payload occupies <code>length</code> bytes. The callback thread is not woken until
+         * {@link Dispatcher#flush()} is called.
          */
         void submit(final int length, final Runnable callback)
         {
@@ -86,7 +93,7 @@ final class Dispatcher
 
     private final class CallWorker extends Workers.Worker
     {
-        /** The listener being called, or null. Guarded by the dispatcher. */
+        /** The listener that this worker is currently calling, or null. Access requires the dispatcher's lock. */
         private Listener running;
         private volatile boolean isRetired;
 
@@ -129,21 +136,24 @@ final class Dispatcher
     }
 
     /**
-     * Returns true if the oldest queued callback has waited too long. The wait is measured in progress checks instead
-     * of elapsed time, so that a pause of the whole process does not count.
+     * Returns true if the oldest queued callback has waited too long. The wait is measured by counting the periodic
+     * calls to {@link #checkProgress}. Unlike elapsed time, that count does not grow while the whole process is paused.
      */
     synchronized boolean isLagging()
     {
         return !queue.isEmpty() && checkCount - queue.element().queuedAtCheck >= LAG_CHECKS;
     }
 
-    /** Returns true if only stalled listeners have unfinished calls. */
+    /** Returns true if no callback is queued or running, ignoring listeners that are known to be blocked. */
     synchronized boolean isIdle()
     {
         return queue.isEmpty() && (active == null || active.running == null);
     }
 
-    /** Replaces the thread if its callback has exceeded the timeout. A pause of the whole process does not count. */
+    /**
+     * Hands the queue over to a new thread if the current callback has run for longer than {@link #STALL_TIMEOUT_NS}. A
+     * pause of the whole process, such as a garbage collection, does not count toward that timeout.
+     */
     synchronized void checkProgress(final long nowNs)
     {
         checkCount++;
@@ -170,7 +180,10 @@ final class Dispatcher
         }
     }
 
-    /** Wakes the thread for the submitted calls. Waking it once per batch avoids a context switch for every call. */
+    /**
+     * Wakes the callback thread if callbacks are queued. Calling this method once per batch of callbacks avoids a
+     * context switch for each callback.
+     */
     void flush()
     {
         if (queuedLength > 0)
@@ -204,7 +217,10 @@ final class Dispatcher
         return active;
     }
 
-    /** Finishes the worker's previous call, and returns its next call or null. */
+    /**
+     * Records that the worker's previous callback has returned. Returns the next callback for the worker to run, or
+     * null if there is none.
+     */
     private synchronized Call next(final CallWorker worker, final boolean wantsMore)
     {
         if (worker.running != null && worker.running.isStalled)
@@ -262,7 +278,8 @@ final class Dispatcher
             }
             catch (final Throwable ignore)
             {
-                // Reporting can fail too, for example when the heap is exhausted. Delivery must continue.
+                // Reporting the callback's exception failed, for example because the heap is exhausted. Ignore this
+                // second failure so that the remaining callbacks still run.
             }
         }
         Thread.interrupted();

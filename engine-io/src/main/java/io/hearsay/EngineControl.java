@@ -27,8 +27,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * command and changed nothing. After a timeout, which causes an {@link IllegalStateException}, use {@link #keys()} to
  * check whether the command took effect. The engine reads key files itself, so keys never pass through shared memory.
  * <p>
- * This class is thread-safe and executes one call at a time. The thread that runs the engine must supply its invoker
- * when connecting.
+ * This class is thread-safe and executes one call at a time. To use this class on the thread that runs the engine, pass
+ * the engine's {@link AgentInvoker} when connecting.
  */
 public final class EngineControl implements AutoCloseable
 {
@@ -65,7 +65,7 @@ public final class EngineControl implements AutoCloseable
      * Connects to a running engine.
      *
      * @param directory the engine directory.
-     * @return a new control, which the caller must close.
+     * @return a new EngineControl, which the caller must close.
      * @throws IllegalStateException if no engine is running in the directory, or the engine belongs to another user.
      */
     public static EngineControl connect(final Path directory)
@@ -79,7 +79,7 @@ public final class EngineControl implements AutoCloseable
      * @param directory the engine directory.
      * @param engineInvoker the invoker that runs the engine while a call waits, or null if another thread runs the
      *     engine.
-     * @return a new control, which the caller must close.
+     * @return a new EngineControl, which the caller must close.
      * @throws IllegalStateException if no engine is running in the directory, or the engine belongs to another user.
      */
     public static EngineControl connect(final Path directory, final AgentInvoker engineInvoker)
@@ -116,7 +116,7 @@ public final class EngineControl implements AutoCloseable
      * Lists the keys that the engine accepts.
      *
      * @return one entry for each combination of key and algorithm, in the order in which the keys were added.
-     * @throws IllegalStateException if this control is closed, or the engine has stopped or does not respond.
+     * @throws IllegalStateException if this instance is closed, or the engine has stopped or does not respond.
      */
     public List<KeyStatus> keys()
     {
@@ -129,7 +129,7 @@ public final class EngineControl implements AutoCloseable
      * @param keyFile the key file, which must be accessible only to the engine's user.
      * @return the keys that the engine accepts after the change.
      * @throws IllegalArgumentException if the engine cannot read the file or add the key.
-     * @throws IllegalStateException if this control is closed, or the engine has stopped or does not respond.
+     * @throws IllegalStateException if this instance is closed, or the engine has stopped or does not respond.
      */
     public List<KeyStatus> addKey(final Path keyFile)
     {
@@ -142,7 +142,7 @@ public final class EngineControl implements AutoCloseable
      * @param key the 32-byte key. This method overwrites the array with zeros.
      * @return the keys that the engine accepts after the change.
      * @throws IllegalArgumentException if the key has the wrong length or the engine cannot add it.
-     * @throws IllegalStateException if this control is closed or was not created by {@link GossipEngine#control()}, or
+     * @throws IllegalStateException if this instance is closed or was not created by {@link GossipEngine#control()}, or
      *     the engine has stopped or does not respond.
      */
     public List<KeyStatus> addKey(final byte[] key)
@@ -166,7 +166,7 @@ public final class EngineControl implements AutoCloseable
      *     user.
      * @return the keys that the engine accepts after the change.
      * @throws IllegalArgumentException if the engine cannot read the file or add the key.
-     * @throws IllegalStateException if this control is closed, or the engine has stopped or does not respond.
+     * @throws IllegalStateException if this instance is closed, or the engine has stopped or does not respond.
      */
     public List<KeyStatus> addPassphrase(final Path passphraseFile)
     {
@@ -174,11 +174,12 @@ public final class EngineControl implements AutoCloseable
     }
 
     /**
-     * Rereads all key files and adds any new keys. A key that was removed is not restored from its unchanged file.
+     * Rereads all key files and adds any new keys. A key that was removed with {@link #removeKey} stays removed if its
+     * file has not changed.
      *
      * @return the keys that the engine accepts after the change.
      * @throws IllegalArgumentException if the engine has no key files, or cannot read a file or add its key.
-     * @throws IllegalStateException if this control is closed, or the engine has stopped or does not respond.
+     * @throws IllegalStateException if this instance is closed, or the engine has stopped or does not respond.
      */
     public List<KeyStatus> reloadKeys()
     {
@@ -191,7 +192,7 @@ public final class EngineControl implements AutoCloseable
      * @param keyId the {@linkplain KeyStatus#keyId() ID} of a key that the engine already accepts.
      * @return the keys that the engine accepts after the change.
      * @throws IllegalArgumentException if the key is unknown.
-     * @throws IllegalStateException if this control is closed, or the engine has stopped or does not respond.
+     * @throws IllegalStateException if this instance is closed, or the engine has stopped or does not respond.
      */
     public List<KeyStatus> useKey(final String keyId)
     {
@@ -204,7 +205,7 @@ public final class EngineControl implements AutoCloseable
      * @param keyId the {@linkplain KeyStatus#keyId() ID} of the key.
      * @return the keys that the engine accepts after the change.
      * @throws IllegalArgumentException if the engine cannot remove the key, for example because it is used for sending.
-     * @throws IllegalStateException if this control is closed, or the engine has stopped or does not respond.
+     * @throws IllegalStateException if this instance is closed, or the engine has stopped or does not respond.
      */
     public List<KeyStatus> removeKey(final String keyId)
     {

@@ -70,7 +70,10 @@ final class EngineInputs
     IdleStrategy idleStrategy;
     ThreadFactory threadFactory;
     ErrorHandler errorHandler;
-    /** Calls the error handler or logger asynchronously. If null, the thread that detects an error calls them. */
+    /**
+     * The queue that passes errors to the error handler or logger on a separate thread. If this field is null, each
+     * error is reported on the thread that detects it.
+     */
     ErrorHandler errorQueue;
     UnaryOperator<PacketTransport> transportDecorator = UnaryOperator.identity();
     Long seed;
@@ -157,8 +160,8 @@ final class EngineInputs
     }
 
     /**
-     * Validates the options and marks them as used. Two engines cannot share a directory, a passphrase buffer or an
-     * idle strategy.
+     * Validates the options, and throws if they have already been used to launch an engine. The options are single-use
+     * because they include a directory, a passphrase buffer and an idle strategy, which two engines cannot share.
      */
     void use()
     {

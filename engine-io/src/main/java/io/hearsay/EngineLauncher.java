@@ -197,12 +197,16 @@ final class EngineLauncher
             new AdvertisedAddress(udp.localAddress())::select);
     }
 
-    /** Creates the member entry of this node. {@link LocalMember} adds the address. */
+    /**
+     * Creates the membership entry that describes this node to its peers. {@link LocalMember} fills in the node's
+     * address later.
+     */
     private MemberEntry newMemberEntry()
     {
         // Do not advertise the default name, node-PORT, because it is not unique across machines.
         final String name = inputs.get(EngineProperty.NODE_NAME);
-        // A simulation must send the same bytes whether it runs from a jar or from class files.
+        // Omit the version in simulations. The version is known only when running from a jar, so including it would
+        // make the simulated packets depend on how the code was packaged.
         final String version =
             inputs.host != Host.REAL ? null : GossipEngine.class.getPackage().getImplementationVersion();
         return new MemberEntry(
@@ -253,7 +257,8 @@ final class EngineLauncher
         final EngineDirectory directory = undoable(EngineDirectory.claim(inputs.directory));
         if (inputs.journal != null)
         {
-            // Record the journal location first, because clients can attach as soon as the engine file exists.
+            // Record the journal's path before creating the engine file. Clients can attach as soon as the engine file
+            // exists, and they need the path to replay the journal.
             directory.journal(inputs.journal.directory());
         }
         final EngineFile file = undoable(EngineFile.create(directory.path(), new EngineInfo(

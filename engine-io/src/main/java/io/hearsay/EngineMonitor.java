@@ -9,7 +9,10 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.engine.EngineResources;
 import io.hearsay.internal.host.ServiceTask;
 
-/** Runs periodic checks that allocate or access the file system, and therefore cannot be part of the duty cycle. */
+/**
+ * Periodically checks for deleted engine files, stalled address lookups and new network interfaces. The checks run on a
+ * separate thread, because the engine thread must not allocate or wait for the file system.
+ */
 final class EngineMonitor
 {
     private static final long INTERVAL_MS = 1_000;
@@ -26,7 +29,10 @@ final class EngineMonitor
         this.member = member;
     }
 
-    /** Starts a daemon thread that ends when <code>released</code> opens, or within a second of a close request. */
+    /**
+     * Starts the monitoring thread. This daemon thread ends when the <code>released</code> latch reaches zero, or
+     * within a second after the engine starts closing.
+     */
     void start(final CountDownLatch released)
     {
         new ServiceTask(
@@ -51,11 +57,12 @@ final class EngineMonitor
             }
             catch (final InterruptedException ignore)
             {
-                // The application's error handler runs on this thread and must not be able to stop it.
+                // Ignore the interrupt and keep monitoring. The application's error handler runs on this thread and may
+                // have set the interrupt flag.
             }
             catch (final OutOfMemoryError ignore)
             {
-                // The checks are repeated after the next interval.
+                // The heap may be exhausted only temporarily, so retry the checks after the next interval.
             }
         }
     }

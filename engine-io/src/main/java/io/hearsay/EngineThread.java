@@ -13,8 +13,9 @@ import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
- * Runs an engine on a dedicated thread. The thread reports exceptions and continues. An {@link Error} can leave the
- * protocol state inconsistent, so it terminates the thread and closes the engine, which notifies clients immediately.
+ * Runs an engine on a dedicated thread. The thread reports exceptions and continues. After an {@link Error}, the
+ * protocol state may be inconsistent, so the thread closes the engine and terminates. Clients are notified of the close
+ * immediately.
  */
 final class EngineThread implements AutoCloseable
 {
@@ -78,7 +79,7 @@ final class EngineThread implements AutoCloseable
     private void onFailedCycle(final Throwable failure)
     {
         HeapExhaustion.awaitRecovery(failure);
-        // The runner rethrows an Error, which is then reported when the thread terminates.
+        // Do not report an Error here. AgentRunner rethrows it, and it is reported when the thread terminates.
         if (!(failure instanceof Error))
         {
             errorHandler.onError(failure);
@@ -98,8 +99,8 @@ final class EngineThread implements AutoCloseable
     }
 
     /**
-     * Stops the engine and waits for it to terminate. This method is synchronized because {@link AgentRunner} blocks
-     * only the first thread that closes it.
+     * Stops the engine and waits for it to terminate. {@link AgentRunner#close()} makes only its first caller wait, so
+     * this method is synchronized to make concurrent callers wait too.
      */
     @Override
     public synchronized void close()

@@ -7,9 +7,9 @@ import io.hearsay.internal.host.Host;
 import org.agrona.ErrorHandler;
 
 /**
- * Passes errors to the application's error handler or logger on a separate thread, because both may block or throw.
- * Errors are also logged while the handler is stalled. Errors that exceed the capacity are counted, and the count
- * is reported later. Thread-safe.
+ * Passes errors to the application's error handler or to the logger. A separate thread makes these calls, because they
+ * may block or throw. While the error handler is blocked, errors are also logged. If the queue is full, errors are
+ * discarded, and their number is reported later. This class is thread-safe.
  */
 final class ErrorQueue implements ErrorHandler
 {
@@ -80,7 +80,8 @@ final class ErrorQueue implements ErrorHandler
         if (discarded.get() > 0 && !isFull())
         {
             onError(new IllegalStateException(
-                "Discarded " + discarded.getAndSet(0) + " errors because the error handler was too slow"));
+                "Discarded " + discarded.getAndSet(0) +
+                " errors because the error handler was too slow. Avoid blocking in the handler."));
         }
     }
 

@@ -9,19 +9,20 @@ import java.util.concurrent.TimeUnit;
 import io.hearsay.internal.host.Host;
 
 /**
- * Completes futures on worker threads, because completing a future runs the application's dependent stages.
+ * Completes futures on worker threads, because completing a future runs the callbacks that the application attached to
+ * it, and those callbacks may block.
  * <p>
- * Normally one thread completes all futures in order. While slow or blocked stages occupy every thread, the number of
- * threads doubles at each check, so the delay for other futures is logarithmic in the number of blocked stages. Surplus
- * threads end when the queue is empty. Thread-safe.
+ * Normally one thread completes all futures in order. If slow or blocked callbacks occupy every thread, the number of
+ * threads doubles at each periodic check until the waiting futures can be completed. The extra threads end when no
+ * futures are waiting. This class is thread-safe.
  */
 final class FutureCompleter
 {
     private static final long CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
     /**
-     * Above this size, the thread pool grows only if all dependent stages are blocked. Additional threads do not help
-     * stages that contend for a CPU or lock.
+     * The maximum number of threads for future callbacks that are merely slow, since more threads would only compete
+     * for CPUs or locks. The pool grows beyond this size only if every thread is blocked.
      */
     private static final int MAX_THREADS_FOR_SLOW_STAGES = 64;
 
@@ -29,7 +30,7 @@ final class FutureCompleter
     private final ArrayDeque<Completion<?>> queue = new ArrayDeque<>();
     private final List<CompletionWorker> pool = new ArrayList<>();
     private CompletionWorker idle;
-    /** Number of queued completions that were already queued at the previous check. */
+    /** The number of futures that have been waiting for a worker thread since before the previous progress check. */
     private int overdueCount;
     private boolean hasProgressed;
     private long lastCheckNs;
@@ -52,7 +53,8 @@ final class FutureCompleter
             }
             catch (final Throwable ex)
             {
-                // CompletableFuture can leak a stage's failure, for example if the exception's toString() throws.
+                // CompletableFuture normally catches exceptions from dependent stages, but an exception can escape, for
+                // example if its toString() throws. Keep the worker thread alive in that case.
                 future.completeExceptionally(ex);
             }
         }
@@ -60,7 +62,10 @@ final class FutureCompleter
 
     private final class CompletionWorker extends Workers.Worker
     {
-        /** The completion that this worker is running, or null. Guarded by the enclosing FutureCompleter. */
+        /**
+         * The future that this worker is completing, together with its result, or null. Access requires the
+         * FutureCompleter's lock.
+         */
         private Completion<?> running;
         private boolean isRetired;
 
@@ -94,7 +99,10 @@ final class FutureCompleter
         add(new Completion<>(future, null, reason));
     }
 
-    /** Wakes or adds threads for the queued completions. The conductor calls this method in every duty cycle. */
+    /**
+     * Wakes or starts worker threads if futures are waiting to be completed. The {@link Conductor} calls this method in
+     * every duty cycle.
+     */
     void doWork(final long nowNs)
     {
         final CompletionWorker worker;
@@ -166,7 +174,10 @@ final class FutureCompleter
         }
     }
 
-    /** Finishes the worker's previous completion, and returns its next completion or null. */
+    /**
+     * Records that the worker has finished its previous task. Returns the next future for the worker to complete, or
+     * null if there is none.
+     */
     private synchronized Completion<?> next(final CompletionWorker worker, final boolean wantsMore)
     {
         hasProgressed |= worker.running != null;

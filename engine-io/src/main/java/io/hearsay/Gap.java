@@ -29,7 +29,8 @@ public final class Gap
     }
 
     /**
-     * Returns an upper bound for the number of lost messages. It may include fragments and table updates.
+     * Returns an upper bound for the number of lost messages. The actual number can be lower, because each lost
+     * fragment or table update may also be counted.
      *
      * @return the upper bound, or 0 if it is unknown.
      */
@@ -48,7 +49,7 @@ public final class Gap
         return cause;
     }
 
-    /** Returns a gap that covers both gaps and has the cause of this gap. */
+    /** Combines this gap and another gap into one notification, which keeps the cause of this gap. */
     Gap merge(final Gap other)
     {
         return new Gap(

@@ -12,14 +12,15 @@ public enum GapCause
     LOST(DeliveryDescriptor.GAP_CAUSE_LOST, "no peer could supply the messages"),
 
     /**
-     * An ordered client skipped missing messages because later messages had filled the engine's log. Unordered clients
-     * may still receive the skipped messages.
+     * A client that requires in-order delivery was waiting for missing messages, and later messages filled the engine's
+     * in-memory log. The missing messages were skipped so that delivery could continue. Unordered clients may still
+     * receive them.
      */
     ORDER(DeliveryDescriptor.GAP_CAUSE_ORDER, "the messages were skipped because later messages filled the log"),
 
     /**
-     * Messages were not journaled because the disk was full. The gap handler receives 0 as the origin and the number of
-     * missing messages as the last sequence number.
+     * Messages were not journaled because the disk was full. In {@link GapHandler#onGap}, <code>origin</code> is 0 and
+     * <code>last</code> is the number of missing messages.
      */
     JOURNAL_FULL(DeliveryDescriptor.GAP_CAUSE_JOURNAL_FULL, "messages were not journaled because the disk was full"),
 
@@ -36,14 +37,14 @@ public enum GapCause
     JOURNAL_CORRUPT(DeliveryDescriptor.GAP_CAUSE_JOURNAL_CORRUPT, "this part of the journal is corrupt"),
 
     /**
-     * An {@linkplain ClientContext#observer observer} polled too slowly. The gap handler receives 0 as the origin and
-     * the total number of missed messages as the last sequence number.
+     * An {@linkplain ClientContext#observer observer} client missed messages because it polled too slowly. In
+     * {@link GapHandler#onGap}, <code>origin</code> is 0 and <code>last</code> is the total number of missed messages.
      */
     SLOW_CONSUMER(DeliveryDescriptor.GAP_CAUSE_SLOW_CONSUMER, "messages arrived faster than this observer read them"),
 
     /**
-     * Point-to-point messages from this client were not acknowledged. The gap handler receives the destination node as
-     * the origin and the number of messages as the last sequence number.
+     * Point-to-point messages from this client were not acknowledged. In {@link GapHandler#onGap}, <code>origin</code>
+     * is the ID of the destination node and <code>last</code> is the number of messages.
      */
     UNDELIVERABLE(DeliveryDescriptor.GAP_CAUSE_UNDELIVERABLE, "the destination node did not acknowledge the messages"),
 
@@ -53,7 +54,10 @@ public enum GapCause
      */
     INCOMPLETE(DeliveryDescriptor.GAP_CAUSE_INCOMPLETE, "a fragmented message could not be reassembled"),
 
-    /** The client has reattached and may have missed messages from any origin. The origin and sequences are 0. */
+    /**
+     * The client has reattached and may have missed messages from any publisher. In {@link GapHandler#onGap},
+     * <code>origin</code>, <code>first</code> and <code>last</code> are 0.
+     */
     DISCONNECTED(-2, "the client was disconnected from the engine"),
 
     /** A {@link Hearsay} listener missed messages because it was blocked and its backlog was full. */

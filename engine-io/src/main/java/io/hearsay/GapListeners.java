@@ -28,7 +28,10 @@ final class GapListeners implements GapHandler
     {
         private final Dispatcher.Listener listener = dispatcher.newListener("a gap listener");
         private final Consumer<Gap> handler;
-        /** The merged gaps that are waiting for space in this listener's backlog, or null. */
+        /**
+         * The gap notification that could not be queued because this listener's backlog is full, or null. Further gaps
+         * are merged into this notification.
+         */
         private Gap pending;
 
         Registration(final Consumer<Gap> handler)
@@ -62,7 +65,8 @@ final class GapListeners implements GapHandler
     @Override
     public void onGap(final long origin, final long first, final long last, final GapCause cause)
     {
-        // UNDELIVERABLE concerns outgoing requests and responses, which fail individually.
+        // Do not pass UNDELIVERABLE to gap listeners. That cause means that an outgoing request or response was lost,
+        // which the requester sees as a failed request.
         if (cause != GapCause.UNDELIVERABLE)
         {
             onGap(new Gap(origin, origin == 0 ? 0 : Math.max(0, last - first + 1), cause));
@@ -104,7 +108,8 @@ final class GapListeners implements GapHandler
     private void report()
     {
         unreported.values().forEach(gap -> errors.onError(new IllegalStateException(
-            "Delivery gap: this node missed " + gap + ". Use Hearsay.onGap to reload state that depends on them")));
+            "Delivery gap: this node missed " + gap +
+            ". Use Hearsay.onGap to reload state that depends on the missed messages.")));
         unreported.clear();
     }
 }

@@ -20,15 +20,16 @@ import org.agrona.DirectBuffer;
  * reached its working size.
  * <p>
  * One daemon thread sends heartbeats for all clients in the process. With {@link ClientContext#manualKeepAlive},
- * blocking methods send heartbeats while they wait, so they must run on the thread that calls {@link #keepAlive()}.
- * Waits for capacity, confirmation or members stop on an interrupt and preserve the interrupt flag.
+ * blocking methods send heartbeats while they wait, so they must run on the thread that calls {@link #keepAlive()}. A
+ * method that is waiting for buffer space, confirmation or members returns when its thread is interrupted, and
+ * preserves the interrupt flag.
  * <p>
  * A successful offer returns the position after the message in this client's stream, which is always positive. A failed
  * offer returns a negative code that {@link OfferResult} describes. An offer that races with the engine's shutdown may
  * report a failure although the message was published.
  * <p>
- * A client uses two ring buffers and a bounded share of the heap for reassembly. After a reattachment, it also retains
- * the previous two ring buffers until their messages have been polled.
+ * A client uses two shared-memory ring buffers, and reassembles fragments in a bounded share of the heap. After a
+ * reattachment, it also retains the previous two ring buffers until their messages have been polled.
  */
 public final class GossipClient implements AutoCloseable
 {
@@ -66,11 +67,14 @@ public final class GossipClient implements AutoCloseable
     final Requests requests;
     private final Wait wait;
     private final LongSupplier settledPosition = this::settledPosition;
-    /** The handler most recently passed to {@link #poll}, for which an adapter is cached. */
+    /**
+     * The handler most recently passed to {@link #poll}. Its {@link ControlledMessageHandler} wrapper is reused until a
+     * different handler is passed.
+     */
     private MessageHandler uncontrolled;
     private ControlledMessageHandler controlled;
 
-    /** Attaches a client. The caller must arrange for its heartbeats. */
+    /** Attaches a client to its engine. The caller must ensure that a thread sends the client's heartbeats. */
     GossipClient(final Connector connector)
     {
         attachment = new Attachment(connector);
@@ -235,7 +239,7 @@ public final class GossipClient implements AutoCloseable
     {
         if (length < 0)
         {
-            throw new IllegalArgumentException("The claim length must not be negative: " + length);
+            throw new IllegalArgumentException("The claim length must not be negative: " + length + ".");
         }
 
         return attachment.tryClaim(length, topic, flags, claim);
@@ -245,8 +249,9 @@ public final class GossipClient implements AutoCloseable
      * Waits until every live node has acknowledged this client's reliable messages up to a position.
      * <p>
      * The live nodes are the peers that were reachable when the message was published and have not failed or left
-     * since. With more than <code>hearsay.fullMeshMaxPeers</code> peers, confirmation requires ACKs only from a
-     * majority of the direct recipients, which relay the message to the other nodes.
+     * since. With more than <code>hearsay.fullMeshMaxPeers</code> peers, the publisher sends each message to only some
+     * peers, which relay it to the rest. Confirmation then requires ACKs only from a majority of those direct
+     * recipients.
      *
      * @param position a position returned by an offer, claim or table write of this client.
      * @param timeoutNs the maximum time to wait, in nanoseconds.
@@ -266,9 +271,10 @@ public final class GossipClient implements AutoCloseable
     }
 
     /**
-     * Returns the position up to which this client's reliable messages are confirmed, except for messages at or below
-     * {@link #unconfirmedPosition()}. To check a message without blocking, evaluate {@code confirmedPosition() >=
-     * position && unconfirmedPosition() < position} in that order.
+     * Returns the stream position up to which this client's reliable messages have been acknowledged. Messages at or
+     * below {@link #unconfirmedPosition()} are an exception: their delivery is uncertain. To check without blocking
+     * whether a message is confirmed, evaluate {@code confirmedPosition() >= position && unconfirmedPosition() <
+     * position} in that order.
      *
      * @return the confirmed position, which is meaningful only while the client is open.
      * @see #awaitConfirmed
@@ -279,9 +285,10 @@ public final class GossipClient implements AutoCloseable
     }
 
     /**
-     * Returns the position up to which the delivery of this client's messages is uncertain. This position advances if
-     * no expected peer was reachable or a peer did not acknowledge within <code>hearsay.deliveryTimeout</code>. After a
-     * reattachment, it covers all earlier offers.
+     * Returns the stream position up to which this client's messages may not have reached every node. The position
+     * advances past a message if the node has peers but could reach none of them, or if a peer did not acknowledge the
+     * message within <code>hearsay.deliveryTimeout</code>. After a reattachment, all messages offered earlier count as
+     * unconfirmed.
      *
      * @return the unconfirmed position, or 0 if no confirmation has failed.
      */
@@ -351,7 +358,7 @@ public final class GossipClient implements AutoCloseable
      * @param nodeId the ID of the destination node, from {@link Member#nodeId()} or {@link MessageHeader#origin()}.
      * @param buffer the buffer that contains the payload.
      * @param offset the offset of the payload in the buffer, in bytes.
-     * @param length the payload length in bytes, at most {@link #maxMessageLength()} minus 16.
+     * @param length the payload length in bytes, at most {@link #maxMessageLength()} minus the 16-byte request header.
      * @param topic the topic number.
      * @param timeoutNs the time allowed for the response, in nanoseconds.
      * @param handler the response handler, which is called once if the request is accepted, and otherwise never.
@@ -394,7 +401,7 @@ public final class GossipClient implements AutoCloseable
      *     header.
      * @param buffer the buffer that contains the payload.
      * @param offset the offset of the payload in the buffer, in bytes.
-     * @param length the payload length in bytes, at most {@link #maxMessageLength()} minus 9.
+     * @param length the payload length in bytes, at most {@link #maxMessageLength()} minus the 9-byte response header.
      * @return a positive value if the message was accepted, or a negative {@linkplain OfferResult result code}. The
      *     value cannot be used with {@link #awaitConfirmed}.
      * @throws IllegalArgumentException if the header does not belong to a request.
@@ -450,7 +457,7 @@ public final class GossipClient implements AutoCloseable
     {
         if (handler != uncontrolled)
         {
-            // Cache the adapter, so that repeated polls with the same handler do not allocate.
+            // Cache the handler's wrapper object, so that repeated polls with the same handler do not allocate.
             uncontrolled = handler;
             controlled = acceptAll(handler);
         }
@@ -509,9 +516,9 @@ public final class GossipClient implements AutoCloseable
 
     /**
      * Sends a heartbeat if one is due, checks the engine's heartbeat, and reattaches if necessary and enabled. Call
-     * this method several times per <code>hearsay.clientLivenessTimeout</code>, from one thread at a time. It is cheap
-     * enough for a duty cycle, because it only reads the clock between heartbeats. It never waits for the engine, but
-     * reattaching creates a file.
+     * this method several times per <code>hearsay.clientLivenessTimeout</code>, from one thread at a time. When no
+     * heartbeat is due, the call only reads the clock, so it is cheap enough for a busy loop. The call never waits for
+     * the engine, but performs file I/O when reattaching.
      *
      * @return 1 if a heartbeat was due, otherwise 0.
      * @throws IllegalStateException if {@link ClientContext#manualKeepAlive} is not enabled.

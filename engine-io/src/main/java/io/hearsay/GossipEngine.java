@@ -228,10 +228,10 @@ public final class GossipEngine implements AutoCloseable
     }
 
     /**
-     * Opens a control for key management, which also supports in-memory keys. The thread that runs the engine must use
-     * {@link #control(AgentInvoker)} instead.
+     * Opens an {@link EngineControl} for managing this engine's keys. The returned instance can add keys from byte
+     * arrays as well as from files. The thread that runs the engine must use {@link #control(AgentInvoker)} instead.
      *
-     * @return a new control, which the caller must close.
+     * @return a new EngineControl, which the caller must close.
      * @throws IllegalStateException if the engine is closed.
      */
     public EngineControl control()
@@ -240,10 +240,10 @@ public final class GossipEngine implements AutoCloseable
     }
 
     /**
-     * Opens a control for key management that can be used on the thread that runs the engine.
+     * Opens an {@link EngineControl} for managing keys from the same thread that runs the engine.
      *
      * @param engineInvoker the invoker of {@link #agent()}, which runs the engine while a call waits.
-     * @return a new control, which the caller must close.
+     * @return a new EngineControl, which the caller must close.
      * @throws IllegalStateException if the engine is closed.
      */
     public EngineControl control(final AgentInvoker engineInvoker)
@@ -279,8 +279,9 @@ public final class GossipEngine implements AutoCloseable
 
     /**
      * Leaves the cluster gracefully. The engine stops accepting offers, and waits up to
-     * <code>hearsay.closeTimeout</code> for peers to acknowledge the accepted messages. Remaining messages are counted
-     * in <code>close-abandoned</code> and reported to the error handler. Repeated calls have no further effect.
+     * <code>hearsay.closeTimeout</code> for peers to acknowledge the accepted messages. Messages that remain
+     * unacknowledged are added to the <code>close-abandoned</code> counter and reported to the error handler. Repeated
+     * calls have no further effect.
      * <p>
      * If the engine has a dedicated thread, this method blocks until the engine has terminated, unless it is called on
      * that thread. With an external agent, this method returns immediately, and the shutdown happens in later duty
@@ -368,8 +369,9 @@ public final class GossipEngine implements AutoCloseable
         }
 
         /**
-         * Sets the address at which other nodes reach this node, if NAT or a container makes it differ from the bind
-         * address. Discovery results may include this address.
+         * Sets the address at which other nodes reach this node. Use this option if that address differs from the bind
+         * address, for example with NAT or in a container. If discovery returns this address, the node does not treat
+         * it as a peer.
          *
          * @param address a host name or IP address with a port, as <code>host:port</code> or <code>[v6]:port</code>.
          * @return this context.

@@ -11,14 +11,15 @@ import io.hearsay.internal.status.HealthLine;
 import org.agrona.ErrorHandler;
 
 /**
- * Determines a node's health, reports the start of each delivery problem, and publishes the delivery state in the
- * engine's counters for external tools. The conductor updates the monitor. Any thread may query it.
+ * Determines whether a node is healthy. Each new delivery problem is reported to the error handler, and the number of
+ * problems is published in an engine counter for external tools. The {@link Conductor} thread updates the monitor, and
+ * any thread may query it.
  */
 final class HealthMonitor
 {
     private static final long ENGINE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(3);
 
-    /** Time without a rejected entry after which the table counts as recovered. */
+    /** How long the node stays unhealthy after the replicated table last rejected an entry. */
     private static final long TABLE_RECOVERY_NS = TimeUnit.SECONDS.toNanos(10);
 
     private final CounterReader counters;
@@ -67,7 +68,7 @@ final class HealthMonitor
         {
             if (!reported.contains(problem))
             {
-                errors.onError(new IllegalStateException("Delivery is impaired: " + problem));
+                errors.onError(new IllegalStateException("Delivery is impaired: " + problem + "."));
             }
         }
         reported = problems;

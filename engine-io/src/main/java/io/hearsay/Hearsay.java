@@ -30,8 +30,9 @@ import org.agrona.DirectBuffer;
  * listeners. Each registered listener is always called in order and never concurrently with itself, but state that
  * several listeners share must be thread-safe.
  * <p>
- * Futures complete on separate threads, so callbacks and dependent stages may wait for them. The error handler also
- * has a separate thread. Latency-critical applications use {@link #engine()} and a {@link GossipClient} instead.
+ * Futures are completed on other threads, so a callback or dependent stage can wait for a future without causing a
+ * deadlock. The error handler also has a separate thread. Latency-critical applications use {@link #engine()} and a
+ * {@link GossipClient} instead.
  */
 public final class Hearsay implements AutoCloseable
 {
@@ -47,19 +48,20 @@ public final class Hearsay implements AutoCloseable
     }
 
     /**
-     * Starts a node and joins the cluster. The node receives messages published from now on, and all table values.
+     * Starts a node and joins the cluster. The node receives messages published after it joins, and the current
+     * contents of all replicated tables.
      *
      * @param context the options, which can be used for only one node.
      * @return the running node, which the caller must close.
      * @throws IllegalArgumentException if the options are invalid or set {@link GossipEngine.Context#externalAgent}.
-     * @throws RuntimeException as {@link GossipEngine#launch}.
+     * @throws RuntimeException if the engine cannot start, as described for {@link GossipEngine#launch}.
      */
     public static Hearsay join(final GossipEngine.Context context)
     {
         if (context.inputs().isExternalAgent)
         {
             throw new IllegalArgumentException("Hearsay.join does not support externalAgent(true): " +
-                "use GossipEngine.launch to run the engine on an application thread");
+                "use GossipEngine.launch to run the engine on an application thread.");
         }
 
         final Conductor conductor = new Conductor(context);
@@ -80,8 +82,9 @@ public final class Hearsay implements AutoCloseable
     }
 
     /**
-     * Adds a listener for lost messages. It is called before the messages that follow the gap are delivered, unless it
-     * is itself blocked. A summary of the gaps always goes to the error handler, at most once per second and cause.
+     * Adds a listener that is notified of gaps, which are ranges of lost messages. The listener is called before any
+     * message after the gap is delivered, unless the listener is still blocked in an earlier call. The error handler
+     * also receives a summary of the gaps, at most once per second for each {@link GapCause}.
      *
      * @param handler typically clears or reloads the state that the application derives from messages.
      */
@@ -95,10 +98,10 @@ public final class Hearsay implements AutoCloseable
      *
      * @param topic the topic name.
      * @param text  the message.
-     * @return a stage that completes when every live member has the message, see {@link GossipClient#awaitConfirmed}.
-     *     Otherwise it fails with an {@link IllegalStateException}, at the latest after
-     *     <code>hearsay.deliveryTimeout</code> + <code>hearsay.gapTimeout</code> + 10 s (30 s by default). The message
-     *     may be delivered despite a failure.
+     * @return a stage that completes when every live member has the message (see {@link GossipClient#awaitConfirmed}).
+     *     If delivery is not confirmed, the stage fails with an {@link IllegalStateException}, at the latest after
+     *     <code>hearsay.deliveryTimeout</code> + <code>hearsay.gapTimeout</code> + 10 s (30 s in total by default). The
+     *     message may be delivered despite a failure.
      * @throws IllegalArgumentException if the name has the same hash as another topic name.
      */
     public CompletionStage<Void> publish(final String topic, final String text)
@@ -116,19 +119,17 @@ public final class Hearsay implements AutoCloseable
      * @param topic   the topic name, which selects the responder.
      * @param text    the request.
      * @param timeout the maximum time from this call to the response.
-     * @return the response, or an {@link IllegalStateException} with the reason for the failure. The request fails
-     * immediately if the responder is missing, throws, returns null or returns a response that is too long.
-     * @throws IllegalArgumentException unless exactly one present member matches, or if the topic name has the same
-     * hash as another topic name.
+     * @return a stage that completes with the response, or fails with an {@link IllegalStateException} that states the
+     *     reason. The request fails immediately if the responder is missing, throws, returns null or returns a response
+     *     that is too long.
+     * @throws IllegalArgumentException if <code>node</code> does not match exactly one current member, or if the topic
+     *     name has the same hash as another topic name.
      */
     public CompletionStage<String> request(
         final String node, final String topic, final String text, final Duration timeout)
     {
-        // Read the members before checking for a close, because a concurrent close empties the list.
-        // ~
-        //
-        // @throws RuntimeException as {@link GossipEngine#launch}. ==>
-        // @throws RuntimeException if the engine cannot start, as described for {@link GossipEngine#launch}.
+        // Read the member list before checking whether the node is closing. In the opposite order, a concurrent close
+        // could empty the list after the check, and the destination would be reported as unknown.
         final List<Member> members = members();
         if (members.isEmpty() || conductor.isClosing())
         {
@@ -166,7 +167,7 @@ public final class Hearsay implements AutoCloseable
     /**
      * Lists the members, including this node and members that departed within the last hour.
      *
-     * @return a snapshot, which is empty after the close.
+     * @return a snapshot, which is empty once this node is closed.
      */
     public List<Member> members()
     {
@@ -184,7 +185,7 @@ public final class Hearsay implements AutoCloseable
     }
 
     /**
-     * Waits until the cluster has reached a size.
+     * Waits until the cluster has at least the given number of members.
      *
      * @param count   the minimum number of members, including this node.
      * @param timeout the maximum time to wait.
@@ -196,7 +197,8 @@ public final class Hearsay implements AutoCloseable
     }
 
     /**
-     * Waits for the initial sync of all tables, see {@link SharedTable#awaitInitialSync}.
+     * Waits until this node has received the existing contents of all replicated tables from its peers. See
+     * {@link SharedTable#awaitInitialSync}.
      *
      * @param timeout the maximum time to wait.
      * @return false on timeout, close or interrupt.
@@ -231,9 +233,10 @@ public final class Hearsay implements AutoCloseable
 
     /**
      * Leaves the cluster once the published messages are acknowledged, or after <code>hearsay.closeTimeout</code>.
-     * Every future is complete when this method returns, and later operations fail. Queued callbacks get about a second
-     * to finish; the rest are discarded and blocked callbacks are interrupted. Only the thread of a callback that
-     * ignores the interrupt remains, until that callback returns. Idempotent.
+     * Every future is complete when this method returns, and later operations fail. Queued callbacks have about a
+     * second to finish. After that, callbacks that have not started are discarded, and running callbacks are
+     * interrupted. If a callback ignores the interrupt, its thread stays alive until the callback returns. Repeated
+     * calls have no effect.
      */
     @Override
     public void close()
@@ -258,7 +261,8 @@ public final class Hearsay implements AutoCloseable
          *
          * @param key   at most {@link SharedTable#MAX_KEY_LENGTH} bytes in UTF-8.
          * @param value at most {@link SharedTable#MAX_VALUE_LENGTH} bytes in UTF-8.
-         * @return a stage with the same meaning and deadline as for {@link Hearsay#publish}.
+         * @return a stage that completes when every live member has the write, or fails as described for
+         *     {@link Hearsay#publish}.
          */
         public CompletionStage<Void> put(final String key, final String value)
         {
@@ -269,7 +273,8 @@ public final class Hearsay implements AutoCloseable
          * Removes a key on all nodes.
          *
          * @param key the key to remove.
-         * @return a stage with the same meaning and deadline as for {@link Hearsay#publish}.
+         * @return a stage that completes when every live member has the removal, or fails as described for
+         *     {@link Hearsay#publish}.
          */
         public CompletionStage<Void> remove(final String key)
         {

@@ -58,7 +58,7 @@ public final class History
     {
         if (position < 0)
         {
-            throw new IllegalArgumentException("The journal position must not be negative: " + position);
+            throw new IllegalArgumentException("The journal position must not be negative: " + position + ".");
         }
 
         return new History(reader -> reader.seekWithin(position));

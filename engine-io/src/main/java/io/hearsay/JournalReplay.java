@@ -25,9 +25,10 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  * Replays the journal to a client. Records are copied into a private ring in the delivery ring format, so that
  * {@link DeliveryWalker} can decode them.
  * <p>
- * At the end of the journal, the replay requests live delivery, and then reads up to the position at which the engine
- * starts delivering. A reattaching client instead tails the journal indefinitely and reuses the replay across
- * connections. Only the polling thread may use this class, except where noted.
+ * On reaching the end of the journal, the replay requests live delivery. The engine responds with the journal position
+ * at which live delivery starts, and the replay continues up to that position. A client with reattachment enabled never
+ * switches to live delivery, and keeps reading the journal across connections. Only the polling thread may use this
+ * class, except where noted.
  */
 final class JournalReplay implements JournalHandler, AutoCloseable
 {
@@ -37,8 +38,9 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     private static final int MAX_READS_PER_POLL = 64;
     private static final long UNDECIDED = -1;
     /**
-     * The number of records per read whose journal positions are tracked, including gaps at segment boundaries.
-     * Additional records share the last tracked position.
+     * The maximum number of buffered records whose journal positions are stored. The limit exceeds the records per
+     * journal read, because a read can also produce gap notifications. Any further records are assigned the last stored
+     * position.
      */
     private static final int MAX_WRITTEN = 2 * RECORDS_PER_READ;
 
@@ -109,7 +111,10 @@ final class JournalReplay implements JournalHandler, AutoCloseable
         return livePosition == UNDECIDED ? reader.position() : Math.min(reader.position(), livePosition);
     }
 
-    /** Refills the ring from the journal if it is empty. Returns false once the client must switch to live delivery. */
+    /**
+     * Reads more journal records if the replay buffer is empty. Returns false once the replay has finished and the
+     * client must switch to live delivery.
+     */
     boolean read(final ClientFile file)
     {
         for (int i = 0; i < MAX_READS_PER_POLL && ring.consumerPosition() == ring.producerPosition(); i++)
@@ -140,8 +145,8 @@ final class JournalReplay implements JournalHandler, AutoCloseable
             }
         }
 
-        // All records before the start of live delivery are already written, so an empty read means that the replay has
-        // caught up.
+        // The engine writes all earlier messages to the journal before it starts live delivery. A read that returns no
+        // records therefore means that nothing is left to replay.
         if (poll() == 0 || isLiveRequested && reader.position() >= livePosition)
         {
             isFinished = isLiveRequested;
@@ -231,7 +236,10 @@ final class JournalReplay implements JournalHandler, AutoCloseable
         }
     }
 
-    /** Returns true if the engine delivers the record at this position live, so the replay must skip it. */
+    /**
+     * Returns true if this journal position is at or after the start of live delivery. The replay skips such records,
+     * because the client receives them directly from the engine.
+     */
     private boolean isDeliveredLive(final long position)
     {
         return livePosition != UNDECIDED && position >= livePosition;
@@ -251,9 +259,10 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     {
         if (!ring.write(typeId, buffer, offset, length))
         {
-            // This should be unreachable, because the ring is sized for a full journal read.
+            // This should be unreachable, because the replay buffer can hold all records that one journal read returns.
             throw new IllegalStateException(
-                "The journal replay buffer is too small for " + RECORDS_PER_READ + " records");
+                "The journal replay buffer is too small for " + RECORDS_PER_READ +
+                " records. This is a bug in Hearsay.");
         }
 
         if (writtenCount == MAX_WRITTEN)
@@ -267,7 +276,10 @@ final class JournalReplay implements JournalHandler, AutoCloseable
         writtenCount++;
     }
 
-    /** Adds a reference for another connection, which must close the replay later. Any thread may call this method. */
+    /**
+     * Increments the reference count so that another connection can share this replay. That connection must call
+     * {@link #close()} later. Any thread may call this method.
+     */
     synchronized JournalReplay retain() throws IOException
     {
         if (referenceCount == 0)
@@ -280,7 +292,8 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     }
 
     /**
-     * Releases one reference, and closes the journal files after the last reference. Any thread may call this method.
+     * Decrements the reference count, and closes the journal files when the count reaches zero. Any thread may call
+     * this method.
      */
     @Override
     public synchronized void close()

@@ -49,19 +49,24 @@ final class LocalMember
         discovered = result;
         updateAddress();
 
-        // With NAT, a probe to the advertised address may never return, so the engine cannot recognize it as local.
+        // Remove this node's advertised addresses from the seed list. The engine normally recognizes a local address
+        // when it receives a probe that it sent there, but NAT may not route that probe back.
         final List<InetSocketAddress> advertised =
             result.advertised().stream().map(LocalMember::parse).filter(Objects::nonNull).toList();
         final List<String> seeds = result.seeds().stream().filter(seed -> !advertised.contains(parse(seed))).toList();
 
-        // Withhold an incomplete result without other nodes, which the engine would treat as a single-node cluster.
+        // If discovery is incomplete and has found no other node, do not pass the seed list to the engine yet. The
+        // engine would wrongly conclude that it is the only member of the cluster.
         if (result.isComplete() || seeds.stream().anyMatch(seed -> !AdvertisedAddress.isLocal(port.address(), seed)))
         {
             seedListener.accept(seeds.toArray(String[]::new));
         }
     }
 
-    /** Replaces an automatically selected loopback address if a network interface has come up since. */
+    /**
+     * Selects the advertised address again if it is currently a loopback address, because a network interface may have
+     * come up in the meantime.
+     */
     synchronized void recheckLoopbackAddress()
     {
         if (isLoopback(entry.get(MemberEntry.ADDRESS)))
@@ -94,7 +99,8 @@ final class LocalMember
 
         final List<String> external = advertised.stream().filter(address -> !isLoopback(address)).toList();
         final String current = entry.get(MemberEntry.ADDRESS);
-        // Keep the current address if it is still listed, because DNS servers rotate their records.
+        // Keep the current advertised address if the lookup still returns it. DNS servers rotate their records, so
+        // always taking the first record would keep changing the address.
         return external.contains(current) ?
             current : AddressLiteral.format(parse((external.isEmpty() ? advertised : external).get(0)));
     }

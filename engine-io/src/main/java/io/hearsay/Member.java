@@ -41,15 +41,18 @@ public record Member(
         ALIVE,
 
         /**
-         * No packet has arrived from the member yet, or for half of <code>hearsay.peerTimeout</code>. A suspect member
-         * still counts as present.
+         * The local node has never received a packet from the member, or has received none for half of
+         * <code>hearsay.peerTimeout</code>. A suspect member still belongs to the cluster.
          */
         SUSPECT,
 
         /** The member has left the cluster gracefully. */
         LEFT,
 
-        /** The member was unreachable for <code>hearsay.peerTimeout</code>, or a new incarnation has replaced it. */
+        /**
+         * The member was unreachable for <code>hearsay.peerTimeout</code>, or has been replaced by a restarted instance
+         * with a new node ID.
+         */
         FAILED
     }
 

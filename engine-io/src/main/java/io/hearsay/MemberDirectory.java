@@ -11,9 +11,10 @@ import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * The members that a client knows at its current position in the message stream. For live messages it mirrors the
- * membership records in the delivery ring, where the engine introduces every publisher before its first message and
- * expires it after its last. The journal has no such records, so its publishers are looked up. Polling thread only.
+ * Tracks the cluster members as of the client's current position in the message stream. During live delivery, the
+ * engine sends a record that adds each publisher before its first message, and a record that removes the publisher
+ * after its last message. The journal has no such records, so the publishers of replayed messages are looked up in the
+ * engine's member list. Only the polling thread may use this class.
  */
 final class MemberDirectory
 {
@@ -30,13 +31,16 @@ final class MemberDirectory
     private final MemberHandler handler;
     private final LongFunction<List<Member>> source;
     private final Long2ObjectHashMap<Member> memberById = new Long2ObjectHashMap<>();
-    /** Members that are only known from the journal, oldest first, with the state that the lookup returned. */
+    /**
+     * The publishers of replayed journal messages that have not yet appeared in a live membership event, oldest first.
+     * Each entry keeps the state found in the engine's member list.
+     */
     private final Map<Long, Member> replayed = new LinkedHashMap<>();
 
     /**
      * Creates an empty member directory.
      *
-     * @param source looks up the publisher of a replayed message in the engine.
+     * @param source looks up a node ID in the engine's member list, to identify the publisher of a replayed message.
      */
     MemberDirectory(final MemberHandler handler, final LongFunction<List<Member>> source)
     {
@@ -51,8 +55,8 @@ final class MemberDirectory
     }
 
     /**
-     * Registers the publisher of a replayed message and reports its join. The call can be retried if the handler
-     * throws.
+     * Adds the publisher of a replayed message if it is not known yet, and passes a JOINED event to the membership
+     * handler. The call can be retried if the handler throws.
      */
     void onReplayed(final long nodeId)
     {
@@ -71,7 +75,10 @@ final class MemberDirectory
         apply(handler == null ? member : member.withState(Member.State.ALIVE));
     }
 
-    /** Applies a membership record of the delivery ring. Can be repeated if the handler throws. */
+    /**
+     * Updates the member list from a membership record that the engine sent, and notifies the membership handler. If
+     * the handler throws, the same record can safely be applied again.
+     */
     void onRecord(final DirectBuffer buffer, final int offset, final int length)
     {
         final long nodeId = buffer.getLong(offset + DeliveryDescriptor.MEMBER_ID_OFFSET);

@@ -10,8 +10,9 @@ package io.hearsay;
 public interface MemberHandler
 {
     /**
-     * Called when a member joins, changes or departs. The join event always precedes the member's first message. A
-     * departure follows the messages received until then; messages that are repaired later can still follow it.
+     * Called when a member joins, changes or departs. The join event always precedes the member's first message. The
+     * departure event is delivered after the messages that had already arrived from the member. Lost messages that are
+     * recovered later can be delivered after the departure event.
      *
      * @param event  the kind of change.
      * @param member the member at the time of the event.

@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The member listeners of a node. A listener whose backlog is full skips events, and later receives the difference
- * between its view and the current membership. Thread-safe.
+ * Delivers membership events to a node's listeners. A listener misses events while its backlog of queued calls is full.
+ * Afterwards, the listener receives the events needed to catch up with the current membership. This class is
+ * thread-safe.
  */
 final class MemberListeners implements MemberHandler
 {
@@ -46,7 +47,8 @@ final class MemberListeners implements MemberHandler
         for (final Registration registration : registrations)
         {
             registration.isStale |= registration.listener.isBacklogFull();
-            // Departures are queued even if the backlog is full, because each known member can depart only once.
+            // Queue departure events even if the listener's backlog is full. The extra memory is bounded, because at
+            // most one departure is queued for each member that the listener knows.
             if (!registration.isStale || !member.isPresent())
             {
                 registration.view.onMember(event, member);

@@ -7,8 +7,9 @@ import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
 
 /**
- * Tracks which members a handler considers present, so that its events stay consistent after an interruption: JOINED
- * is not repeated and no departure is omitted. Not thread-safe.
+ * Tracks which members have been reported to a membership handler as present. When the full member list is delivered
+ * again, for example after a reattachment, this class suppresses duplicate JOINED events and reports missed departures.
+ * This class is not thread-safe.
  */
 final class MemberView implements MemberHandler
 {
@@ -41,7 +42,8 @@ final class MemberView implements MemberHandler
     }
 
     /**
-     * Reports the members that departed between two connections. Can be repeated if the handler throws.
+     * Reports the members that departed while the client was disconnected from the engine. The call can be retried if
+     * the membership handler throws.
      *
      * @param isAnnounced tests whether the new connection's snapshot contained a node ID.
      * @param source      looks up a member in the engine, to distinguish LEFT from FAILED.

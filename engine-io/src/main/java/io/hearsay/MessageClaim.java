@@ -6,7 +6,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * Space for one message in the publication ring, reserved by {@link GossipClient#tryClaim}. Write the payload and then
  * call {@link #commit()} or {@link #abort()} promptly, because an open claim delays all later messages from the client.
- * The memory stays valid until then, even if the client is closed. Instances are reusable but not thread-safe.
+ * The memory stays valid until the commit or abort, even if the client is closed. Instances are reusable but not
+ * thread-safe.
  */
 public final class MessageClaim
 {

@@ -21,9 +21,12 @@ public final class MessageHeader
     long requestId;
     /** The remaining timeout of the request at the time it was sent. */
     long requestTimeoutMs;
-    /** The directory used to look up the publisher, or null in a copied or test header. */
+    /**
+     * The member list in which the message's publisher is looked up. This field is null in a header created by
+     * {@link #copy()} or by a test.
+     */
     MemberDirectory members;
-    /** The publisher, which is stored here only in a copied header. */
+    /** The member that published the message. This field is set only in a header created by {@link #copy()}. */
     private Member member;
 
     MessageHeader()
@@ -55,8 +58,8 @@ public final class MessageHeader
     }
 
     /**
-     * Looks up the member that published the message. Call this method on the polling thread or on a
-     * {@linkplain #copy() copy}.
+     * Looks up the member that published the message. Only the polling thread may call this method, unless this header
+     * is a {@linkplain #copy() copy}.
      *
      * @return the publisher, which is never null for a message from {@link GossipClient#poll}.
      */

@@ -43,7 +43,8 @@ final class MessageReader implements AutoCloseable
     {
         if (replay != null && replay.isTailing)
         {
-            // Messages come from the journal, but the delivery ring can still contain gap notifications.
+            // This client reads its messages from the journal. Poll the delivery ring too, because the engine still
+            // sends gap notifications through that ring.
             deliveryWalker.poll(NO_MESSAGES, 1);
         }
         if (replay != null && walker == replay.walker && !replay.read(file))

@@ -30,7 +30,8 @@ public enum OfferResult
     TOO_LONG(ResultCodes.TOO_LONG, "the message is longer than this client can send"),
 
     /**
-     * The write was rejected because the table is full. Removals and updates that do not grow a value still succeed.
+     * The write was rejected because the table is full. A full table still accepts removals, and accepts updates that
+     * do not make a value longer.
      */
     TABLE_FULL(ResultCodes.TABLE_FULL,
         "the table is full: remove keys, or set a larger hearsay.tableLength on all nodes");
@@ -77,6 +78,7 @@ public enum OfferResult
             }
         }
 
-        throw new IllegalArgumentException("Unknown offer result code: " + result);
+        throw new IllegalArgumentException(
+            "Unknown offer result code: " + result + ". Pass a value returned by an offer, claim or table write.");
     }
 }

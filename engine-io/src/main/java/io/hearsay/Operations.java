@@ -18,10 +18,13 @@ import org.agrona.DirectBuffer;
  */
 final class Operations
 {
-    /** Maximum time for which a caller waits during back pressure or a reattachment. */
+    /** The maximum time that publishing blocks the caller during back pressure or while the client is reattaching. */
     private static final long OFFER_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
 
-    /** The time that a message may wait in the publication ring, which is added to the engine's delivery timeouts. */
+    /**
+     * The time allowed for a message to wait until the engine reads it from the publication ring. This allowance is
+     * part of the overall timeout for confirming the message's delivery.
+     */
     private static final long QUEUEING_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
 
     private static final String CLOSED =
@@ -32,7 +35,10 @@ final class Operations
     private final GossipClient client;
     private final FutureCompleter completer;
     private final long receiptTimeoutNs;
-    /** New pending confirmations. Concurrent publishers add them in any order, so they are later sorted by position. */
+    /**
+     * Newly published messages that await delivery confirmation. Concurrent publishers can add entries out of order, so
+     * {@link #pollReceipts} sorts the entries by stream position.
+     */
     private final Queue<Receipt> added = new ConcurrentLinkedQueue<>();
     private final ArrayDeque<Receipt> receipts = new ArrayDeque<>();
     private final ArrayDeque<Receipt> displaced = new ArrayDeque<>();
@@ -65,7 +71,8 @@ final class Operations
 
         final Receipt receipt = new Receipt(position, startNs + receiptTimeoutNs, host.newFuture());
         added.add(receipt);
-        if (isClosed) // A concurrent close may have missed this future, so fail it here.
+        // close() may have failed the pending futures just before this future was added, so fail this future here.
+        if (isClosed)
         {
             receipt.future.completeExceptionally(new IllegalStateException(CLOSED));
         }
@@ -103,11 +110,14 @@ final class Operations
     {
         final CompletableFuture<T> future = host.newFuture();
         future.completeExceptionally(
-            new IllegalStateException("The message was not accepted: " + OfferResult.of(result).explanation()));
+            new IllegalStateException("The message was not accepted: " + OfferResult.of(result).explanation() + "."));
         return future;
     }
 
-    /** Retries an offer for a limited time, and returns its result. */
+    /**
+     * Offers a message, retrying for up to a second during back pressure or a reattachment. Returns the stream position
+     * after the message, or a negative result code.
+     */
     long offer(final LongSupplier action)
     {
         return offer(action, host.nanoTime(), OFFER_TIMEOUT_NS);
@@ -130,7 +140,8 @@ final class Operations
             return 0;
         }
 
-        // Read the confirmed position first, so that a concurrent delivery failure is not mistaken for success.
+        // The confirmed position also advances past failed messages, which only the unconfirmed position identifies.
+        // Read the unconfirmed position last, so that a failure between the two reads is not mistaken for success.
         final long confirmed = client.confirmedPosition();
         final long unconfirmed = client.unconfirmedPosition();
         int work = 0;
@@ -189,7 +200,10 @@ final class Operations
         }
     }
 
-    /** Inserts a pending confirmation by position. The search starts at the tail, because most arrive in order. */
+    /**
+     * Inserts a pending delivery confirmation into the queue, which is sorted by stream position. The queue is scanned
+     * from its tail, because a new entry usually belongs there.
+     */
     private void insertSorted(final Receipt receipt)
     {
         while (!receipts.isEmpty() && receipts.getLast().position > receipt.position)
@@ -207,7 +221,9 @@ final class Operations
     {
         while (isAccepting)
         {
-            // An offer that races with a disconnection may have been published, so a retry could duplicate it.
+            // Check the connection before offering, and retry a failed offer only after back pressure. An offer that
+            // fails because of a concurrent disconnection may still have been published, so retrying it could duplicate
+            // the message.
             final boolean isConnected = client.isConnected();
             final long result = isConnected ? action.getAsLong() : GossipClient.NOT_CONNECTED;
             if (isConnected && result != GossipClient.BACK_PRESSURED || !wait.pause(startNs, timeoutNs))

@@ -5,9 +5,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.concurrent.ringbuffer.RingBuffer;
 
 /**
- * Estimates the table space needed by the writes that are still in a client's publication ring. The estimate is reset
- * when the engine has read the last of those writes. Thread-safe and lock-free; a race can omit concurrent writes, for
- * which the table has a reserve. The caller keeps the connection's memory mapped.
+ * Estimates how much table space is needed by the writes that a client has submitted but the engine has not read yet.
+ * The estimate is reset once the engine has read all of those writes.
+ * <p>
+ * This class is thread-safe and lock-free. A write that races with the reset may go uncounted, and the table reserves
+ * spare capacity for that case. The caller must keep the connection's shared memory mapped.
  */
 final class PendingWrites
 {
@@ -27,7 +29,8 @@ final class PendingWrites
     }
 
     /**
-     * Returns the estimated bytes of pending table writes, after resetting the estimate if the engine has read them.
+     * Returns the estimated size in bytes of the table writes that the engine has not read yet. Resets the estimate to
+     * 0 if the engine has read all writes.
      */
     long update()
     {

@@ -5,8 +5,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import io.hearsay.internal.core.rings.MessageAssembler;
 
 /**
- * One client's share of the heap for reassembly. All clients of a process draw on a common budget, because each of them
- * receives the same fragments. Used by the polling thread, and closed after the last poll.
+ * Limits the heap memory that one client uses to reassemble fragmented messages. Each client reassembles a separate
+ * copy of a message, so many clients together could exhaust the heap. All clients in a process therefore reserve memory
+ * from one shared budget. Only the polling thread uses an instance, which is closed after the last poll.
  */
 final class ReassemblyBudget implements AutoCloseable
 {
@@ -18,7 +19,10 @@ final class ReassemblyBudget implements AutoCloseable
 
     private static final long HEAP_LENGTH = Runtime.getRuntime().maxMemory();
 
-    /** Capacity of one client's fragment pool. A heap of 128 MiB is enough for the longest message. */
+    /**
+     * The maximum number of bytes that one client may buffer for reassembling fragments. The limit depends on the heap
+     * size, and fits a message of the maximum length if the heap has at least 128 MiB.
+     */
     static final int POOL_CAPACITY = (int)Math.min(MessageAssembler.MAX_CAPACITY, HEAP_LENGTH / 6);
 
     private static final AtomicLong PROCESS_BUDGET = new AtomicLong(HEAP_LENGTH / 3);

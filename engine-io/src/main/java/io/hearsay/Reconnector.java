@@ -30,7 +30,10 @@ final class Reconnector
         errorHandler = connector.context.errorHandler;
     }
 
-    /** Advances the reattachment. Returns the new connection once the engine has accepted it, and null until then. */
+    /**
+     * Performs the next non-blocking step of reattaching to the engine. Returns the new connection once the engine has
+     * accepted it, and null until then.
+     */
     ClientConnection step(final ClientConnection old, final long nowNs)
     {
         final ClientConnection candidate = pending();
@@ -89,7 +92,8 @@ final class Reconnector
                 final boolean isClosing = candidate.reason() == ClientFileDescriptor.REJECTED_CLOSING;
                 final String message = connector.rejectionMessage(candidate);
                 drop();
-                // A rejection by a closing engine is expected, and the client waits for the engine to restart.
+                // An engine that is shutting down rejects all clients. Do not report that rejection as an error,
+                // because the client will attach once the engine has restarted.
                 if (!isClosing)
                 {
                     report(new IllegalStateException(message));

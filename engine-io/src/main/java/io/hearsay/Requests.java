@@ -23,8 +23,9 @@ import static java.nio.ByteOrder.BIG_ENDIAN;
  *  request:   id (8)  topic (4)  timeout in ms (4, unsigned)  payload      big-endian
  *  response:  id (8)  status (1)  payload
  * </pre>
- * Every client of the receiving engine gets a request. A client that declines it therefore includes the number of
- * request handlers on its engine, and the request fails only after that many clients have declined.
+ * A request is delivered to every client of the destination engine, so one client may decline it while another
+ * responds. Each response that declines a request contains the number of request handlers on that engine. The requester
+ * fails the request only after that many clients have declined.
  */
 final class Requests
 {
@@ -49,7 +50,11 @@ final class Requests
     private final MessageHandler handler;
     private final Host host;
     private final Map<Long, PendingRequest> pending = new ConcurrentHashMap<>();
-    /** Request IDs start at a random value to avoid collisions, because all clients of an engine see each response. */
+    /**
+     * The most recently assigned request ID. Every client of an engine receives the responses for all of that engine's
+     * clients. Each client therefore starts at a random ID, so that it does not accept a response intended for another
+     * client.
+     */
     private final AtomicLong lastId;
     private Sender sender;
     private LongSupplier handlerCount;
@@ -73,7 +78,10 @@ final class Requests
         lastId = new AtomicLong(host.random());
     }
 
-    /** Supplies the response sender and the engine's request handler count. Call this method before the first poll. */
+    /**
+     * Sets the function that sends responses, and the function that counts the request handlers attached to the engine.
+     * Call this method before the first poll.
+     */
     void bind(final Sender responseSender, final LongSupplier engineHandlerCount)
     {
         sender = responseSender;
@@ -145,7 +153,7 @@ final class Requests
         {
             return "the responder threw " + failure;
         }
-        catch (final Throwable ignore) // An application exception can also throw from toString().
+        catch (final Throwable ignore) // The exception's toString() method threw, so report only the class name.
         {
             return "the responder threw " + failure.getClass().getName();
         }
@@ -231,12 +239,16 @@ final class Requests
         finally
         {
             header.requestId = MessageHeader.NO_REQUEST;
-            // Restore the topic, because the next message in the batch reuses this header.
+            // The header's topic was replaced with the application's topic for the handler call. Restore the reserved
+            // request topic, because the next message in the batch reuses this header.
             header.topic = REQUEST_TOPIC;
         }
     }
 
-    /** Fails all pending requests to a node, because a delivery failure does not identify the affected messages. */
+    /**
+     * Fails all pending requests to a node after the engine has reported undeliverable messages for that node. The
+     * report does not identify the messages, so any of the requests may have been lost.
+     */
     void onUndeliverable(final long destinationId)
     {
         completeMatching(ResponseHandler.Outcome.UNDELIVERABLE, (request) -> request.destinationId == destinationId);

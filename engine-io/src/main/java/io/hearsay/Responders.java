@@ -109,7 +109,8 @@ final class Responders implements MessageHandler
             return;
         }
 
-        // Clear any interrupt left by the responder, which would prevent retries during back pressure.
+        // Clear the interrupt flag in case the application's responder set it. An interrupted thread would not retry
+        // sending the response during back pressure.
         Thread.interrupted();
         final DirectBuffer bytes = Message.encode(response);
         final long result = operations.offer(() -> client.respond(request, bytes, 0, bytes.capacity()));

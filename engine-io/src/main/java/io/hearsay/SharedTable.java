@@ -40,7 +40,10 @@ public final class SharedTable
     private final ExpandableArrayBuffer entry = new ExpandableArrayBuffer(1_024);
     private final TableReader.EntryHandler entryHandler = this::onEntry;
 
-    /** The connection for which the table reader was created. A reattachment requires a new reader. */
+    /**
+     * The engine connection whose shared memory the table reader uses. When the client reattaches with a new
+     * connection, the reader must be replaced.
+     */
     private ClientConnection connection;
     private TableReader reader;
     private ChangeHandler handler;
@@ -175,8 +178,8 @@ public final class SharedTable
     }
 
     /**
-     * Delivers all current values and then each change. The current values have all been delivered when a call first
-     * returns less than the limit.
+     * Delivers the table's existing entries, followed by later changes. Once a call returns a count below
+     * <code>limit</code>, all existing entries have been delivered.
      * <p>
      * A slow reader skips overwritten values and never causes back pressure. The handler may receive a value twice, or
      * the removal of a key that it has not seen. After an engine restart, it receives all values again.
@@ -231,9 +234,10 @@ public final class SharedTable
     }
 
     /**
-     * Waits until the local replica contains the entries that other nodes had when this node started, or the node has
-     * determined that it is the only member. This usually takes less than a second, but cannot finish while all
-     * discovered nodes are unreachable. Until then, {@link #get} may miss existing keys.
+     * Waits for the initial sync, which copies the existing table entries from other nodes when this node starts. The
+     * sync also finishes if this node determines that it is the only member. The sync usually takes less than a second,
+     * but cannot finish while all discovered nodes are unreachable. Until the sync has finished, {@link #get} may miss
+     * existing keys.
      *
      * @param timeoutNs the maximum time to wait in nanoseconds, or 0 to check without waiting.
      * @return true if the initial sync has finished, or false on timeout, interrupt or close. The interrupt flag is
@@ -310,8 +314,8 @@ public final class SharedTable
     }
 
     /**
-     * Acquires the current connection, and replaces the table reader after a reattachment. If the result is true, the
-     * caller must call {@link ClientConnection#exit()}.
+     * Keeps the current connection's shared memory mapped, and creates a new table reader if the connection has
+     * changed. If this method returns true, the caller must call {@link ClientConnection#exit()} afterwards.
      */
     private boolean enter()
     {

@@ -15,8 +15,9 @@ import io.hearsay.internal.host.ServiceTask;
 import org.agrona.ErrorHandler;
 
 /**
- * Polls one address source and keeps its latest addresses while lookups fail. DNS lookups cannot be interrupted, so
- * each source that may block has a daemon thread. A simulated host runs the lookups itself. Thread-safe.
+ * Periodically looks up node addresses from one discovery source. If a lookup fails, the previous addresses remain in
+ * use. Each source that may block runs on a separate daemon thread, so that a hanging DNS lookup cannot delay other
+ * sources or the JVM's exit. Simulations run the lookups without threads. This class is thread-safe.
  */
 final class SourcePoller
 {
@@ -32,7 +33,10 @@ final class SourcePoller
     private final ErrorHandler errorHandler;
     private final Host host;
     private final CountDownLatch firstLookup = new CountDownLatch(1);
-    /** Start time of the lookup in progress; null if there is none or it has been reported as stalled. */
+    /**
+     * The start time of the running address lookup. The value is null if no lookup is running, or if the running lookup
+     * has already been reported as stalled.
+     */
     private final AtomicReference<Long> lookupStartNs = new AtomicReference<>();
     private volatile State state = new State(List.of(), false);
     private volatile boolean isClosed;
@@ -75,7 +79,8 @@ final class SourcePoller
         thread = new ServiceTask(
             () -> run(released),
             countFailure,
-            source + " is no longer polled: call GossipEngine.discover() when the cluster changes, or restart",
+            source +
+            " is no longer polled: call GossipEngine.discover() when the cluster changes, or restart the node.",
             errorHandler).start("hearsay-discovery");
     }
 
@@ -101,7 +106,8 @@ final class SourcePoller
             }
             catch (final InterruptedException ignore)
             {
-                // Application code may also interrupt this thread, so only isClosed ends the loop.
+                // The interrupt may come from application code instead of close(). Ignore it, and let the loop
+                // condition check whether the poller was closed.
             }
         }
     }
@@ -141,7 +147,10 @@ final class SourcePoller
         return delayNs > 0;
     }
 
-    /** Queries the source in the calling thread. Counts and rethrows any exception from the source. */
+    /**
+     * Looks up the discovery source's addresses on the calling thread. If the source throws, increments the failure
+     * counter and rethrows the exception.
+     */
     synchronized void lookUp()
     {
         hasLookupFailed = false;
@@ -181,7 +190,10 @@ final class SourcePoller
         report(error);
     }
 
-    /** Counts and reports the lookup in progress, once, if it has exceeded {@link #STALL_THRESHOLD_NS}. */
+    /**
+     * Reports a failure if the current address lookup has been running for longer than {@link #STALL_THRESHOLD_NS}.
+     * Each lookup is reported and counted at most once.
+     */
     void reportIfStalled()
     {
         final Long startNs = lookupStartNs.get();

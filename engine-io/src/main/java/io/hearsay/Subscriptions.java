@@ -28,8 +28,9 @@ final class Subscriptions implements MessageHandler
     }
 
     /**
-     * Reads the next batch of changes only after the listener has received the previous batch. The table retains the
-     * latest values, so a slow listener skips intermediate values and needs no backlog.
+     * Delivers table changes to one listener. The next batch of changes is read only after the listener has processed
+     * the previous batch, so changes never accumulate in memory. A slow listener misses intermediate values, because
+     * the table stores only the latest value of each key.
      */
     private static final class Watcher implements ChangeHandler
     {
@@ -127,7 +128,8 @@ final class Subscriptions implements MessageHandler
             }
             else if (subscriber.droppedCount++ == 0)
             {
-                // The listener may never return, so the start of an overflow is reported as well as its end.
+                // Report a gap as soon as the first message is dropped for a blocked listener. The total is reported
+                // when the listener recovers, but that may never happen.
                 overflowed.add(subscriber);
                 gaps.onGap(new Gap(0, 0, GapCause.LISTENER_OVERFLOW));
             }

@@ -8,24 +8,26 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A reference count that keeps shared memory mapped until it has been closed and no thread is using it. Entering and
- * exiting are lock-free.
+ * A reference count that delays unmapping shared memory until {@link #close()} has been called and no thread is using
+ * the memory. Acquiring and releasing references is lock-free.
  * <p>
- * Every offer updates the count, so atomic instructions are avoided where possible. A thread that owns one of the
- * {@value #SLOTS} slots increments its slot with a release store and then checks the closed flag. That store can become
- * visible shortly after the check, so a close waits for {@link #GRACE_NS} before reading the slots. Threads without a
- * slot use a shared atomic counter.
+ * Every offer updates the count, so atomic instructions are avoided where possible. Up to {@value #SLOTS} threads each
+ * have a private counter, called a slot, and other threads share an atomic counter. A thread increments its slot and
+ * then checks the closed flag, without a full memory fence in between. The closing thread may see that increment
+ * slightly late, so it waits for {@link #GRACE_NS} before reading the slots.
  */
 final class UseCount
 {
     private static final int SLOTS = 16;
-    private static final int SLOT_LENGTH = 32; // Each slot spans 32 longs, or four cache lines, to avoid false sharing.
+    // Per-thread counters are 32 longs (four cache lines) apart to avoid false sharing.
+    private static final int SLOT_LENGTH = 32;
     private static final long GRACE_NS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final VarHandle LONGS = MethodHandles.arrayElementVarHandle(long[].class);
 
     /**
-     * Each slot contains the owning thread's ID or 0, that thread's reference count, and the negated number of its
-     * references that other threads have released.
+     * The per-thread reference counters. Each thread's slot has three values: the thread's ID (0 if unused), its
+     * reference count, and an adjustment. Another thread decrements the adjustment when it releases a reference on the
+     * owner's behalf.
      */
     private final long[] slots = new long[(SLOTS + 1) * SLOT_LENGTH];
     private final AtomicInteger shared = new AtomicInteger();
@@ -51,7 +53,8 @@ final class UseCount
         else
         {
             LONGS.setRelease(slots, slot + 1, slots[slot + 1] + 1);
-            // The fence emits no instruction on x86, but keeps the compiler from reading isClosed before the store.
+            // The fence keeps the compiler from moving the read of isClosed before the increment of the reference
+            // count. The fence emits no instruction on x86.
             VarHandle.acquireFence();
         }
         if (!isClosed)
@@ -139,7 +142,8 @@ final class UseCount
 
         for (int i = 0; i < SLOTS; i++)
         {
-            // After a close, both counts can only decrease, so their sum is 0 only when all references are released.
+            // A thread's open references are its count plus a negative adjustment for releases by other threads. After
+            // close(), both values only decrease, so reading them non-atomically cannot produce a false zero.
             if ((long)LONGS.getVolatile(slots, slot(i) + 1) + (long)LONGS.getVolatile(slots, slot(i) + 2) != 0)
             {
                 return;

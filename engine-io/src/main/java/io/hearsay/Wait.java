@@ -34,7 +34,10 @@ record Wait(Host host, AgentInvoker engineInvoker)
         return now != CLOSED && now >= target;
     }
 
-    /** Runs the engine if an invoker is set, and pauses briefly if idle. Returns false on timeout or interrupt. */
+    /**
+     * Performs one step of a wait. If the caller drives the engine, this method runs one engine duty cycle. It then
+     * pauses briefly, unless that cycle did some work. Returns false on timeout or interrupt.
+     */
     boolean pause(final long startNs, final long timeoutNs)
     {
         final long elapsedNs = host.nanoTime() - startNs;

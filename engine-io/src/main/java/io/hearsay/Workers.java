@@ -12,7 +12,10 @@ final class Workers
     private final Host host;
     private final List<Thread> threads = new ArrayList<>();
 
-    /** A duty cycle whose thread blocks while there is no work. A simulated host polls the cycle instead. */
+    /**
+     * A task that runs repeatedly on a dedicated thread, which parks while there is no work. In a simulation, the
+     * simulator calls the task directly and no thread is started.
+     */
     abstract static class Worker
     {
         /** Maximum number of tasks per duty cycle. */
@@ -24,7 +27,7 @@ final class Workers
         /** Returns the amount of work done, or {@link Host#TERMINATED}. Must not throw. */
         abstract int doWork();
 
-        /** Ensures that another duty cycle starts after this call. */
+        /** Wakes the worker's thread if necessary, so that {@link #doWork()} runs at least once after this call. */
         final void signal()
         {
             if (needsSignal)
@@ -45,7 +48,8 @@ final class Workers
                 }
                 else
                 {
-                    // One more cycle runs before parking, to find work that was added without a signal.
+                    // When idle, request a wake-up signal and then check for work once more before parking. Work that
+                    // was added just before the request triggered no signal and would otherwise be missed.
                     needsSignal = work == 0;
                 }
             }
@@ -70,7 +74,10 @@ final class Workers
         }
     }
 
-    /** Returns true if the caller is a worker. Always false on a simulated host. */
+    /**
+     * Returns true if the calling thread is one of the worker threads. Always returns false in a simulation, which
+     * starts no threads.
+     */
     synchronized boolean isCurrentThread()
     {
         return threads.contains(Thread.currentThread());

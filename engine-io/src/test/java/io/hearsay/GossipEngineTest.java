@@ -408,7 +408,8 @@ class GossipEngineTest
         final ClientContext context = new ClientContext().engineInvoker(closer);
         final IllegalStateException ex = assertThrows(
             IllegalStateException.class, () -> GossipClient.connect(engine.directory(), context));
-        assertTrue(ex.getMessage().endsWith(": the engine is closing"), ex.getMessage());
+        assertTrue(
+            ex.getMessage().endsWith(": the engine is closing. Connect again after it restarts."), ex.getMessage());
     }
 
     @Test

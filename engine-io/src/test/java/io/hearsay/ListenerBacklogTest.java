@@ -120,7 +120,10 @@ class ListenerBacklogTest extends HearsayFixture
         Await.until(queue::isIdle, "the summary");
         queue.close();
 
-        assertTrue(events.contains("Discarded " + discarded + " errors because the error handler was too slow"));
+        assertTrue(
+            events.contains(
+                "Discarded " + discarded +
+                " errors because the error handler was too slow. Avoid blocking in the handler."));
     }
 
     private void record(final String event)

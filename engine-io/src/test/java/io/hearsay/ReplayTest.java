@@ -183,7 +183,9 @@ class ReplayTest
         final String message = assertThrows(
             IllegalStateException.class, () -> connect(new ClientContext().history(History.inJournal())))
             .getMessage();
-        assertTrue(message.endsWith("the engine has no journal to replay"), message);
+        assertTrue(
+            message.endsWith("the engine has no journal to replay. Start the engine with hearsay.journal (--journal)."),
+            message);
         assertThrows(
             IllegalArgumentException.class,
             () -> connect(new ClientContext().history(History.inJournal()).publishOnly()));

@@ -211,7 +211,8 @@ class ThreadFailureTest
         {
             await(engine, CounterDescriptor.THREADS_FAILED, 1);
             assertReported(
-                "Thread hearsay-discovery was terminated by java.lang.NoClassDefFoundError: a/b/C: ", " or restart");
+                "Thread hearsay-discovery was terminated by java.lang.NoClassDefFoundError: a/b/C: ",
+                " or restart the node.");
             publish(engine, 1);
             assertFalse(engine.isClosed());
         }

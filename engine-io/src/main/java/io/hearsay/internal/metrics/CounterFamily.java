@@ -42,7 +42,8 @@ final class CounterFamily
             return new GaugeSnapshot(metadata, points);
         }
 
-        // The Prometheus client rejects negative totals, which a corrupt file may contain.
+        // Clamp counter values to 0. A corrupt status file may contain negative values, which the Prometheus client
+        // rejects.
         final List<CounterDataPointSnapshot> points = new ArrayList<>();
         values.forEach((labels, value) ->
             points.add(new CounterDataPointSnapshot(Math.max(0, value) / divisor, labels, null, 0)));

@@ -95,7 +95,8 @@ final class EngineMetrics
 
     private static Map<Labels, StatusRow> rows(final EngineStatus status, final CounterScope scope)
     {
-        // Deduplicate by labels. A row that moves during the read can appear twice, which would fail the scrape.
+        // Keep one row of counters per label set. A row can be read twice if the engine moves it concurrently, and
+        // duplicate labels would fail the Prometheus scrape.
         final Map<Labels, StatusRow> rows = new LinkedHashMap<>();
         status.rows(scope).forEach(row -> rows.put(labels(scope, row), row));
         return rows;

@@ -58,7 +58,8 @@ final class LatencyFamily
 
     private static long count(final LatencySnapshot latency, final long fromUs, final long toUs)
     {
-        // Sums from a corrupt file may overflow, and the Prometheus client rejects negative counts.
+        // Clamp the sample count to 0. With a corrupt status file, the count may overflow to a negative value, which
+        // the Prometheus client rejects.
         return Math.max(0, latency.countBetween(fromUs, toUs));
     }
 }

@@ -8,8 +8,8 @@ import io.hearsay.internal.core.counters.CounterScope;
 
 /**
  * Maps a counter to a metric name, independently of any metrics library. The name consists of <code>hearsay_</code>,
- * the scope (omitted for engine counters) and the label. The library appends the unit and the <code>_total</code>
- * suffix.
+ * the counter's scope, such as <code>peer</code>, and the counter's name. Engine-wide counters omit the scope. The
+ * metrics library appends the unit and the <code>_total</code> suffix.
  *
  * @param text the name without suffixes.
  * @param unit <code>seconds</code>, <code>bytes</code> or null.

@@ -79,7 +79,8 @@ public final class MetricsServer implements AutoCloseable
         {
             if (activeThreads.size() == MAX_REQUESTS)
             {
-                activeThreads.removeFirst().interrupt(); // The interrupt closes the request's connection.
+                // Abort the oldest HTTP request. Interrupting its thread closes its connection.
+                activeThreads.removeFirst().interrupt();
             }
             activeThreads.addLast(Thread.currentThread());
         }

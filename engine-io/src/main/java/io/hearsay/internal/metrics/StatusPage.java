@@ -22,9 +22,9 @@ import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * Serves the HTML status page at <code>/</code> and a text summary at <code>/status</code>. The summary contains the
- * health line, the node's identity and one line per error. The probes <code>/live</code> and <code>/ready</code> return
- * the same summary with HTTP status 200 or 503.
+ * Serves the HTML status page at <code>/</code> and a text summary at <code>/status</code>. The summary contains one
+ * line about cluster health, the node's identity and one line per error. The probes <code>/live</code> and
+ * <code>/ready</code> return the same summary with HTTP status 200 or 503.
  */
 public final class StatusPage implements HttpHandler
 {

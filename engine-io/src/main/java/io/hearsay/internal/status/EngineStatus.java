@@ -124,7 +124,8 @@ public final class EngineStatus implements AutoCloseable
             return EngineState.RUNNING;
         }
 
-        // A process in another PID namespace is invisible, so its engine is reported as dead instead of stalled.
+        // Check whether the engine's process exists. A process in another PID namespace cannot be found, so a stalled
+        // engine in another container is reported as dead.
         final boolean isPresent = ProcessHandle.of(info.pid()).map(ProcessHandle::isAlive).orElse(false);
         return isPresent && heartbeatAgeMs <= TimeUnit.NANOSECONDS.toMillis(info.livenessTimeoutNs()) ?
             EngineState.STALLED : EngineState.DEAD;
@@ -183,7 +184,8 @@ public final class EngineStatus implements AutoCloseable
         final boolean isPresent = offset + LatencyHistogramDescriptor.LENGTH <= file.status().capacity();
         return LatencySnapshot.read(isPresent ?
             new UnsafeBuffer(file.status(), offset, LatencyHistogramDescriptor.LENGTH) :
-            new UnsafeBuffer(new byte[LatencyHistogramDescriptor.LENGTH])); // The status area is truncated.
+            // If the status file is too short to contain the histogram, use an empty histogram.
+            new UnsafeBuffer(new byte[LatencyHistogramDescriptor.LENGTH]));
     }
 
     /** Returns the distinct errors in order of first occurrence, stopping at the first corrupt entry. */
@@ -198,7 +200,7 @@ public final class EngineStatus implements AutoCloseable
         }
         catch (final IndexOutOfBoundsException | IllegalArgumentException | NegativeArraySizeException ignore)
         {
-            // Return the errors that precede the corrupt entry.
+            // The error log contains a corrupt entry. Return the errors that were read before that entry.
         }
 
         return errors;

@@ -1,7 +1,8 @@
 package io.hearsay.internal.status;
 
 /**
- * An entry in the engine's distinct error log. Times are in epoch milliseconds, and the text includes the stack trace.
+ * An entry in the engine's error log, which stores each distinct error once with its number of occurrences. Times are
+ * in epoch milliseconds, and the text includes the stack trace.
  */
 public record ErrorEntry(int count, long firstMs, long lastMs, String text)
 {

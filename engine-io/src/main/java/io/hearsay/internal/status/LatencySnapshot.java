@@ -13,7 +13,10 @@ import org.agrona.concurrent.AtomicBuffer;
  */
 public final class LatencySnapshot
 {
-    /** Bucket counts are clamped to this value so that their sum cannot overflow if the file is corrupt. */
+    /**
+     * The maximum sample count per histogram bucket. Larger counts from a corrupt file are clamped so that their sum
+     * cannot overflow.
+     */
     private static final long MAX_COUNT = Long.MAX_VALUE / BUCKET_COUNT;
 
     private final long[] counts;
@@ -50,8 +53,8 @@ public final class LatencySnapshot
     }
 
     /**
-     * Returns the samples recorded since an earlier snapshot of the same engine. The maximum of the result is the upper
-     * bound of its highest nonempty bucket.
+     * Returns a histogram of the latencies recorded since an earlier snapshot of the same engine. The exact maximum
+     * latency in that interval is unknown, so the upper bound of the highest nonempty histogram bucket is used instead.
      */
     public LatencySnapshot since(final LatencySnapshot earlier)
     {
@@ -66,7 +69,7 @@ public final class LatencySnapshot
         return new LatencySnapshot(differences, Math.max(0, negativeCount - earlier.negativeCount), largestUs);
     }
 
-    /** Returns the number of samples, excluding negative samples. */
+    /** Returns the number of latency samples, excluding the negative latencies that clock skew can cause. */
     public long count()
     {
         return count;
@@ -84,8 +87,8 @@ public final class LatencySnapshot
     }
 
     /**
-     * Returns the latency at a percentile from 0 to 100. The result overestimates by at most 1/16 and never exceeds the
-     * recorded maximum.
+     * Returns the latency at a percentile from 0 to 100. The returned latency is at most 6.25% above the true value,
+     * and never exceeds the recorded maximum.
      */
     public long percentileUs(final double percentile)
     {
@@ -104,7 +107,8 @@ public final class LatencySnapshot
     }
 
     /**
-     * Returns the number of samples in a half-open range. Both ends must be bucket boundaries, such as powers of two.
+     * Returns the number of latency samples from <code>fromUs</code> (inclusive) to <code>toUs</code> (exclusive). Both
+     * values must be boundaries of histogram buckets, such as powers of two.
      */
     public long countBetween(final long fromUs, final long toUs)
     {

@@ -4,7 +4,8 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.table.MemberEntry;
 
 /**
- * Combines the locally observed state of a member with the entry that the member published.
+ * Combines a member's state, as observed by the local node, with the attributes that the member advertises, such as its
+ * name and address.
  */
 public record MemberStatus(StatusRow row, MemberEntry entry)
 {

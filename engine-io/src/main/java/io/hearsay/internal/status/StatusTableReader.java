@@ -28,7 +28,10 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class StatusTableReader
 {
-    /** Limits the wait for a row whose writer was preempted or has died. */
+    /**
+     * The maximum number of attempts to read a row of counters consistently. Without a limit, the reader would keep
+     * spinning if the engine was paused or died while updating the row.
+     */
     private static final int MAX_ATTEMPTS = 1_000;
 
     private static final int MAX_COLUMNS = (ROWS_OFFSET - COLUMN_IDS_OFFSET) / Integer.BYTES;
@@ -38,7 +41,10 @@ final class StatusTableReader
     private final int rowLength;
     private final CounterDescriptor[] columns;
     private final UnsafeBuffer copy;
-    /** The last consistent copy of each row, or null. The copy is returned while the row is being updated. */
+    /**
+     * The last consistent copy of each row of counters, or null. The reader falls back to this copy if the engine is in
+     * the middle of updating the row.
+     */
     private final StatusRow[] lastRows;
 
     /** Creates a reader for the table at the start of the buffer. Columns with unknown IDs are ignored. */

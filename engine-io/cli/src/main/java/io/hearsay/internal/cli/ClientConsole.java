@@ -12,7 +12,8 @@ import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
- * Polls a command's client until the work is complete, the output is closed, or the engine or command stops.
+ * Runs the polling loop of a command-line tool's {@link GossipClient}. The loop ends when the work is complete,
+ * standard output is closed, the engine stops or the command is interrupted.
  */
 final class ClientConsole
 {
@@ -38,7 +39,10 @@ final class ClientConsole
         isStopped = true;
     }
 
-    /** Flushes standard output and then prints a message to standard error, which preserves their order. */
+    /**
+     * Prints a diagnostic to standard error. Standard output is flushed first, so that earlier output appears before
+     * the diagnostic.
+     */
     void report(final String text)
     {
         out.flush();
@@ -46,8 +50,8 @@ final class ClientConsole
     }
 
     /**
-     * Publishes input and prints messages for the <code>node</code> command, even if the embedded engine stalls
-     * temporarily. Returns the exit code.
+     * Runs the main loop of the <code>node</code> command, which publishes input and prints received messages. The loop
+     * keeps running if the embedded engine stalls temporarily. Returns the exit code.
      */
     int runNode(final GossipClient client, final MessageHandler printer, final LinePublisher publisher)
     {
@@ -134,7 +138,8 @@ final class ClientConsole
         boolean isReplaying = client.isReplaying();
         while (remaining > 0 && !isStopped && !isDone.getAsBoolean())
         {
-            // Check before polling, so that messages delivered just before the client was closed are still printed.
+            // Read the closed state before polling. One more poll then always follows the close, and prints the
+            // messages that arrived just before the client was closed.
             final boolean isClosed = client.isClosed();
             final int polled = client.poll(handler, (int)Math.min(POLL_LIMIT, remaining));
             remaining -= polled;

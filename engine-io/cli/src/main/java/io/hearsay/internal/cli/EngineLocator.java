@@ -15,8 +15,8 @@ import io.hearsay.internal.shm.EngineFile;
 import io.hearsay.internal.shm.EngineFileDescriptor;
 
 /**
- * Finds the engine directory that a command targets. Command-line options take precedence over system properties. If
- * neither selects an engine, the base directory must contain exactly one.
+ * Finds the engine directory that a command targets. Command-line options take precedence over system properties. If no
+ * engine is specified, the default location for engine directories must contain exactly one engine.
  */
 record EngineLocator(Path base, Function<String, String> properties)
 {
@@ -26,7 +26,10 @@ record EngineLocator(Path base, Function<String, String> properties)
         return new EngineLocator(EngineDirectory.defaultPath("any").getParent(), System::getProperty);
     }
 
-    /** Returns the directory of the selected engine or, without a selection, of the only running engine. */
+    /**
+     * Returns the directory of the engine that the user specified. If no engine was specified, exactly one engine must
+     * be running, and its directory is returned.
+     */
     Path chooseRunning(final String directory, final String nodeName) throws IOException
     {
         final Path explicitDirectory = explicitDirectory(directory, nodeName);
@@ -40,7 +43,10 @@ record EngineLocator(Path base, Function<String, String> properties)
         return chosen;
     }
 
-    /** Behaves like {@link #chooseRunning}, but falls back to the only terminated engine if none is running. */
+    /**
+     * Selects an engine directory like {@link #chooseRunning}. If no engine is running but exactly one terminated
+     * engine has left its files, returns that engine's directory.
+     */
     Path chooseRunningOrTerminated(final String directory, final String nodeName) throws IOException
     {
         final Path explicitDirectory = explicitDirectory(directory, nodeName);
@@ -60,7 +66,8 @@ record EngineLocator(Path base, Function<String, String> properties)
         final Path parent = path.toAbsolutePath().normalize().getParent();
         final List<Path> others =
             parent == null ? List.of() : new EngineLocator(parent, key -> null).findEngines(false);
-        return new IllegalStateException("No engine found in " + path + (others.isEmpty() ? "" :
+        return new IllegalStateException(
+            "No engine found in " + path + (others.isEmpty() ? ". Start a node, or check --dir and --node." :
             ". Engines in the parent directory: " + names(others)), cause);
     }
 
@@ -88,7 +95,7 @@ record EngineLocator(Path base, Function<String, String> properties)
 
     private String optionOrProperty(final String value, final String other, final EngineProperty property)
     {
-        // Either command-line option overrides both system properties.
+        // If --dir or --node is given, ignore the system properties for both the directory and the node name.
         final String text = value != null || other != null ? value : properties.apply(property.key());
         return text == null || text.isBlank() ? null : text.trim();
     }

@@ -32,7 +32,10 @@ final class EngineTarget
         return EngineLocator.fromSystemProperties().chooseRunning(directory, nodeName);
     }
 
-    /** Returns the directory of a running engine or, if none is running, of the only terminated engine. */
+    /**
+     * Returns the directory of the selected engine, which may have terminated. If the user specified no engine, a
+     * running engine is preferred.
+     */
     Path runningOrTerminated() throws IOException
     {
         return EngineLocator.fromSystemProperties().chooseRunningOrTerminated(directory, nodeName);

@@ -14,7 +14,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Prints the distinct error log of an engine. */
+/**
+ * Prints each distinct error in an engine's error log, with its number of occurrences.
+ */
 @Command(
     name = "errors",
     mixinStandardHelpOptions = true,

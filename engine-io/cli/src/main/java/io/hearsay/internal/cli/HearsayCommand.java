@@ -57,7 +57,8 @@ public final class HearsayCommand implements Runnable
         final CommandLine commandLine = new CommandLine(new HearsayCommand());
         commandLine.getSubcommands().get(NodeCommand.NAME).getHelpSectionMap()
             .put(CommandLine.Model.UsageMessageSpec.SECTION_KEY_FOOTER, help -> OptionHelp.supported());
-        // A table value, such as a negative number, may start with a hyphen.
+        // Treat unknown options of the table command as positional arguments, because a value such as a negative number
+        // starts with a hyphen.
         commandLine.getSubcommands().get(TableCommand.NAME).setUnmatchedOptionsArePositionalParams(true);
         register(commandLine, Algorithm.class, Algorithm::named);
         register(commandLine, Instant.class, text -> HistoryParser.time(text, ZoneId.systemDefault()));

@@ -57,7 +57,8 @@ final class HistoryParser
         }
         catch (final NumberFormatException ex)
         {
-            throw new IllegalArgumentException("Journal position " + text + " is too large.", ex);
+            throw new IllegalArgumentException(
+                "Journal position " + text + " is too large. Use a position from 'hearsay journal list'.", ex);
         }
     }
 

@@ -71,7 +71,8 @@ final class JournalCommand implements Runnable
         {
             throw new IllegalStateException(
                 "Journal " + directory + " is damaged in " + Amounts.full(inspector.damageCount()) +
-                (inspector.damageCount() == 1 ? " place" : " places"));
+                (inspector.damageCount() == 1 ? " place" : " places") +
+                ". Run 'hearsay journal print' to read the intact records.");
         }
 
         return 0;
@@ -121,7 +122,7 @@ final class JournalCommand implements Runnable
             final int batch = count == null ? BATCH : 1;
             while (printer.messageCount() < limit && reader.poll(printer, batch) > 0 && !out.checkError())
             {
-                // The poll in the loop condition prints the records.
+                // The loop body is empty because reader.poll() prints the records.
             }
         }
         out.flush();

@@ -38,7 +38,8 @@ final class JsonLines
     {
         try
         {
-            // JSON allows unescaped C1 control characters and bidirectional marks, which terminals interpret.
+            // Escape C1 control characters and Unicode bidirectional marks. The JSON writer leaves them unescaped, and
+            // a terminal would interpret them.
             return SafeText.printable(WRITER.asString(fields));
         }
         catch (final IOException ex)

@@ -77,11 +77,15 @@ final class LatencyReport
         return percentiles;
     }
 
-    /** Returns the sample count of each nonempty power-of-two bucket, keyed by the bucket's lower bound. */
+    /**
+     * Groups the latency samples into ranges between consecutive powers of two. Returns the sample count of each
+     * nonempty range, keyed by the range's lower bound in microseconds.
+     */
     private static TreeMap<Long, Long> counts(final LatencySnapshot snapshot)
     {
         final TreeMap<Long, Long> counts = new TreeMap<>();
-        // Stop if the bound overflows, which happens when a corrupt file contains a huge maximum.
+        // Stop if doubling fromUs overflows to a negative value. That can happen if a corrupt status file contains a
+        // huge maximum latency.
         for (long fromUs = 0; fromUs >= 0 && fromUs <= snapshot.maxUs(); fromUs = next(fromUs))
         {
             final long count = snapshot.countBetween(fromUs, next(fromUs));

@@ -30,7 +30,7 @@ final class LinePublisher implements Runnable
         new BackoffIdleStrategy(10, 5, TimeUnit.MICROSECONDS.toNanos(1), TimeUnit.MILLISECONDS.toNanos(1));
     /** Number of lines that the engine accepted. */
     private volatile long accepted;
-    /** Publication position after the last accepted line. */
+    /** The client's stream position after the last published line, which is used to wait for delivery confirmation. */
     private volatile long position;
     /** Number of best-effort lines dropped because of back pressure. */
     private volatile long dropped;
@@ -99,7 +99,8 @@ final class LinePublisher implements Runnable
             if (length > maxLength)
             {
                 Terminal.report(err, "Skipped " + (options.isSingleMessage() ? "the input" : "line " + number) + ": " +
-                    length + " bytes exceed the maximum message length of " + maxLength + ".");
+                    length + " bytes exceed the maximum message length of " + maxLength +
+                    ". Split the input into shorter messages.");
                 hasFailed = true;
             }
             else if (!publish((int)length))
@@ -161,7 +162,9 @@ final class LinePublisher implements Runnable
 
             while (next >= 0 && (options.isSingleMessage() || next != '\n'))
             {
-                if (length <= maxLength) // Keep one extra byte for a trailing carriage return.
+                // Buffer one byte more than the maximum message length, because a trailing carriage return is removed
+                // later.
+                if (length <= maxLength)
                 {
                     put((int)length, (byte)next);
                 }

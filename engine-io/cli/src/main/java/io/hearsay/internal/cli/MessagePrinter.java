@@ -96,7 +96,10 @@ final class MessagePrinter implements MessageHandler, GapHandler, MemberHandler
         }
     }
 
-    /** Removes the offset that separates point-to-point sequence numbers from broadcast sequence numbers. */
+    /**
+     * Returns the sequence number to display. Point-to-point messages are numbered internally from a large offset to
+     * distinguish them from broadcasts, and this method subtracts that offset.
+     */
     private static long displaySequence(final long sequence)
     {
         return BatchFlyweight.isPointToPoint(sequence) ? sequence - BatchFlyweight.MAX_BROADCAST_SEQUENCE : sequence;

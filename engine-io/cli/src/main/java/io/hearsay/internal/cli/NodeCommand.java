@@ -173,7 +173,10 @@ final class NodeCommand implements Callable<Integer>
         }
     }
 
-    /** Attaches a client that receives all messages since the engine's launch and events about other members. */
+    /**
+     * Attaches a client that receives all messages since the engine's launch. The client also reports membership
+     * events, except events about the local node.
+     */
     static GossipClient attach(
         final GossipEngine engine, final GapHandler gapHandler, final MemberHandler memberHandler)
     {

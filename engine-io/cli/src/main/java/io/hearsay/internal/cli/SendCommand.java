@@ -27,7 +27,10 @@ import picocli.CommandLine.Spec;
         "Example: echo reload | hearsay send --to pricing-3"})
 final class SendCommand implements Callable<Integer>
 {
-    /** The client subscribes to an unused topic because it only needs reports of undeliverable messages. */
+    /**
+     * A topic on which no messages are expected. The send command needs no incoming messages, but must subscribe to a
+     * topic in order to receive reports of undeliverable messages.
+     */
     private static final int NO_TOPIC = Integer.MAX_VALUE;
 
     @Spec

@@ -6,8 +6,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Detects whether the process was started with standard input closed. In that case the JVM reuses file descriptor 0 for
- * a JDK file, whose contents must not be published.
+ * Detects whether the process was started with standard input closed. In that case, file descriptor 0 is assigned to a
+ * JDK file that the JVM opens during startup. Without this check, a command would read that file as its input and
+ * publish the contents.
  */
 final class StandardInput
 {

@@ -39,7 +39,10 @@ final class StandardOutput extends OutputStream
         return new PrintStream(new BufferedOutputStream(this), false, Charset.forName(charset));
     }
 
-    /** Returns the command's exit code, replacing 0 with 1 if a write failed other than by a broken pipe. */
+    /**
+     * Returns the exit code for the process. If the command succeeded but writing to standard output failed, the exit
+     * code becomes 1. A broken pipe does not count as a failure.
+     */
     int exitCode(final PrintWriter err, final int code)
     {
         if (failure == null || isBrokenPipe() || code != 0)

@@ -33,7 +33,8 @@ final class StatReport
         this.values = new EnumMap<>(CounterDescriptor.class);
         CounterDescriptor.of(CounterScope.ENGINE).forEach(
             descriptor -> this.values.put(descriptor, values.applyAsLong(descriptor)));
-        // Copy the previous sample without its predecessor, so that older samples can be garbage collected.
+        // Each counter sample refers to the previous sample. Drop that reference when copying the previous sample, so
+        // that the chain of older samples can be garbage collected.
         this.before = before == null ? null : new StatReport(before);
     }
 

@@ -103,11 +103,15 @@ final class StatusView
         return 0;
     }
 
-    /** Returns ANSI output that redraws the screen in place. Lines that do not fit are replaced by their count. */
+    /**
+     * Returns ANSI output that redraws the screen in place. If the report is too tall for the terminal, the output ends
+     * with the number of omitted lines.
+     */
     static String screen(final List<String> lines, final int rows)
     {
         final StringBuilder screen = new StringBuilder(HOME);
-        final int shown = lines.size() < rows ? lines.size() : Math.max(0, rows - 2); // The cursor needs one line.
+        // Leave the last terminal row free for the cursor, so that the screen does not scroll.
+        final int shown = lines.size() < rows ? lines.size() : Math.max(0, rows - 2);
         lines.subList(0, shown).forEach(line -> screen.append(line).append(CLEAR_REST_OF_LINE).append('\n'));
         if (shown < lines.size())
         {

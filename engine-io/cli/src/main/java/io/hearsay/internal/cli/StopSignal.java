@@ -10,7 +10,10 @@ final class StopSignal
 {
     private static final long SHUTDOWN_TIMEOUT_S = 10;
 
-    /** A command that takes longer to stop is assumed to be blocked on standard output, which is then closed. */
+    /**
+     * The time in seconds that a command has to stop after a signal. After this time, standard output is closed in case
+     * the command is blocked in a write.
+     */
     private static final long OUTPUT_TIMEOUT_S = 1;
 
     private static final int SIGNAL_EXIT_CODE = -1;
@@ -51,7 +54,10 @@ final class StopSignal
         done.countDown();
     }
 
-    /** Signals that the command has completed, and replaces the signal's exit code with the given code. */
+    /**
+     * Records that the command has completed. If SIGINT or SIGTERM stopped the command, the JVM exits with the given
+     * code instead of the usual code for that signal.
+     */
     void onCompleted(final int code)
     {
         exitCode = code;

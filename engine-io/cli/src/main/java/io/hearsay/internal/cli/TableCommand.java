@@ -109,7 +109,8 @@ final class TableCommand implements Runnable
             final Map<String, String> values = new TreeMap<>();
             final ChangeHandler handler = (buffer, keyAt, keyLength, valueAt, valueLength) -> values.compute(
                 buffer.getStringWithoutLengthUtf8(keyAt, keyLength),
-                (key, old) -> text(buffer, valueAt, valueLength)); // A null value removes the key.
+                // For a removed table entry, text() returns null, which makes compute() delete the key from the map.
+                (key, old) -> text(buffer, valueAt, valueLength));
             reportIfIncomplete(table);
             while (table.poll(handler, POLL_LIMIT) == POLL_LIMIT)
             {

@@ -39,7 +39,9 @@ final class Terminal
         }
         catch (final IOException | UnsupportedOperationException | IllegalArgumentException ignore)
         {
-            return isConsole(); // This fallback for non-Unix systems also requires standard input to be a terminal.
+            // On non-Unix systems, fall back to System.console(). That check detects a terminal only if neither
+            // standard input nor standard output is redirected.
+            return isConsole();
         }
     }
 
@@ -48,7 +50,7 @@ final class Terminal
     {
         try
         {
-            // The JDK has no API for the terminal size.
+            // Run stty, because the JDK has no API for the terminal size.
             final Process size = new ProcessBuilder("stty", "size")
                 .redirectInput(CONTROLLING_TERMINAL).redirectError(ProcessBuilder.Redirect.DISCARD).start();
             final String output = new String(size.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);

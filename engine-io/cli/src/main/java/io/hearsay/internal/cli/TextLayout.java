@@ -31,7 +31,10 @@ final class TextLayout
         return table.toString().lines().map(String::stripTrailing).toList();
     }
 
-    /** Splits the text inside each markup delimiter, so that picocli does not interpret untrusted text as markup. */
+    /**
+     * Converts untrusted text to picocli text without interpreting style markup. The two characters that open picocli
+     * markup are appended separately, so picocli never sees them together.
+     */
     private static Ansi.Text literal(final String text)
     {
         Ansi.Text result = Ansi.OFF.text("");

@@ -155,7 +155,8 @@ final class TrustCommand implements Callable<Integer>
             new ReportTable<TrustList.Member>()
                 .number("number", TrustList.Member::number)
                 .text("name", TrustList.Member::name)
-                // A number column is never abbreviated.
+                // Declare the public key as a number column, because a text column could be abbreviated to fit the
+                // terminal.
                 .number("public key", member -> TrustList.format(member.publicKey()))
                 .text("removed", member -> member.isRemoved() ? "yes" : "")
                 .lines(list.members()).forEach(out::println);

@@ -236,7 +236,8 @@ class ClientConsoleTest
             assertEquals(1, new ClientConsole(new PrintStream(out), err).publish(client, publisher));
             assertEquals(2, publisher.accepted());
             assertEquals(
-                "hearsay: Skipped line 2: 1048577 bytes exceed the maximum message length of 1048576.\n",
+                "hearsay: Skipped line 2: 1048577 bytes exceed the maximum message length of 1048576. Split the " +
+                "input into shorter messages.\n",
                 errors.toString());
         }
     }

@@ -153,7 +153,10 @@ class JournalCommandTest
         final List<String> errors = err.toString().lines().toList();
         assertEquals("hearsay: " + directory.resolve(FIRST) +
             " at offset 136: Skipped a record with a CRC mismatch or an invalid body.", errors.get(0));
-        assertEquals("hearsay: Journal " + dir() + " is damaged in 2 places", errors.get(errors.size() - 1));
+        assertEquals(
+            "hearsay: Journal " + dir() +
+            " is damaged in 2 places. Run 'hearsay journal print' to read the intact records.",
+            errors.get(errors.size() - 1));
         final List<String> printed = run(0, "journal", "print", dir());
         assertTrue(printed.get(2).startsWith("136 skipped to ") && printed.get(2).endsWith(": corrupt"));
 

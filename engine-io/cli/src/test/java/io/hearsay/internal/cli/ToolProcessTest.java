@@ -171,7 +171,8 @@ class ToolProcessTest
         try (GossipEngine engine = launch())
         {
             assertEquals(
-                "hearsay: Cannot attach to the engine in " + node() + ": the engine has no journal to replay\n",
+                "hearsay: Cannot attach to the engine in " + node() +
+                ": the engine has no journal to replay. Start the engine with hearsay.journal (--journal).\n",
                 processes.run(1, "tail", "--dir", engine.directory().toString(), "--from", "beginning"));
         }
     }
