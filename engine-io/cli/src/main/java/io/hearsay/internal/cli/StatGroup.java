@@ -23,13 +23,13 @@ enum StatGroup
 
     final String title;
     private final int from;
-    private final int destination;
+    private final int to;
 
-    StatGroup(final String title, final int from, final int destination)
+    StatGroup(final String title, final int from, final int to)
     {
         this.title = title;
         this.from = from;
-        this.destination = destination;
+        this.to = to;
     }
 
     static StatGroup of(final CounterDescriptor descriptor)
@@ -42,7 +42,7 @@ enum StatGroup
             case RETRANSMITS -> PUSH;
             case DISCOVERY_FAILURES, PEERS_CONTESTED, PROBES_SENT, REJECTED_PEERS_FULL -> PEERS;
             default -> Arrays.stream(values())
-                .filter(group -> descriptor.id() >= group.from && descriptor.id() <= group.destination)
+                .filter(group -> descriptor.id() >= group.from && descriptor.id() <= group.to)
                 .findFirst().orElseThrow();
         };
     }
