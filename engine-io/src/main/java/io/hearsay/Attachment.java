@@ -38,8 +38,8 @@ final class Attachment
      */
     private volatile long lastStaleRequestId;
     /**
-     * The latest connection for which the application was notified that reattaching may have lost messages. This field
-     * prevents a second notification for the same connection.
+     * The connection for which possible message loss was last reported to the application. Messages can be lost when
+     * the client reattaches, and this field limits the reports to one per connection.
      */
     private ClientConnection gapReportedFor;
 
@@ -177,8 +177,8 @@ final class Attachment
         final long position = connection.deliveryPosition();
         final int count = connection.reader.isCorrupt() ? 0 : connection.poll(handler, limit);
         final boolean isDrained = count == 0 && limit > 0 && !connection.reader.isAbortedByHandler() &&
-            // A poll that reads only gap notifications also returns 0. The connection is therefore drained only if its
-            // read position did not move.
+            // A message count of 0 does not prove that the connection is drained, because the poll may have read only
+            // notifications of lost messages. Also check that the read position did not move.
             connection.deliveryPosition() == position;
         if (!isDrained || isClosed)
         {

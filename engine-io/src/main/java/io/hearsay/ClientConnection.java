@@ -230,9 +230,9 @@ final class ClientConnection
     }
 
     /**
-     * Converts the ring buffer index of a claimed message to the stream position at the end of that message. The ring
-     * cannot wrap over an uncommitted message, so the position is within one ring length of the producer position. Only
-     * one position in that range matches the index.
+     * Returns the stream position at the end of a claimed message, given the message's index in the ring buffer.
+     * Indexes repeat each time the ring wraps, so this method selects the most recent position with that index. That
+     * position is correct because the ring cannot wrap past an uncommitted message.
      */
     long positionAfter(final int index, final int length)
     {
@@ -252,8 +252,8 @@ final class ClientConnection
     }
 
     /**
-     * Returns how often the client has reattached to a different engine. Two connections of a client have the same
-     * count if they are connected to the same engine.
+     * Returns the number of times that the client had switched engines when it opened this connection. A client's
+     * successive connections to the same engine return the same number.
      */
     int engineGeneration()
     {
@@ -268,8 +268,8 @@ final class ClientConnection
     }
 
     /**
-     * Returns the stream position up to which the client's messages may not have reached every node. All messages
-     * published through earlier connections count as unconfirmed.
+     * Returns the stream position after the last message whose delivery could not be confirmed. All messages that the
+     * client published through earlier connections count as unconfirmed.
      */
     long unconfirmedPosition()
     {

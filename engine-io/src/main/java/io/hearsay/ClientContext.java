@@ -193,8 +193,10 @@ public final class ClientContext
 
     /**
      * Sets the handler for failed attempts to reattach to the engine. The handler runs on the thread that sends
-     * heartbeats, and consecutive identical failures are reported only once. If no gap handler is set, the error
-     * handler is also called from <code>poll</code> to report that the engine had disconnected the client.
+     * heartbeats. Consecutive identical failures are reported only once.
+     * <p>
+     * A client may miss messages when the engine disconnects it. If no gap handler is set, <code>poll</code> reports
+     * the disconnection to this error handler after the client has reattached.
      *
      * @param handler the error handler. By default, errors go to the {@link System.Logger} named "io.hearsay".
      * @return this context.

@@ -43,7 +43,7 @@ final class ClientHeartbeat implements Runnable
         }
     }
 
-    /** Unregisters a client. After the last client is removed, waits up to a second for the thread to terminate. */
+    /** Unregisters a client. If it was the last client, waits up to a second for the heartbeat thread to terminate. */
     static void remove(final Attachment client)
     {
         final Thread stopping;

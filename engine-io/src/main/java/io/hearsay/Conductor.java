@@ -24,8 +24,8 @@ final class Conductor
     private static final long TIMER_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /**
-     * The maximum wait for the engine to start. During shutdown, the same time is added to
-     * <code>hearsay.closeTimeout</code> to limit the wait for the engine to stop.
+     * The time allowed for the engine to start. The time allowed for it to stop is this value plus
+     * <code>hearsay.closeTimeout</code>.
      */
     private static final long ENGINE_GRACE_NS = TimeUnit.SECONDS.toNanos(5);
 
@@ -33,8 +33,8 @@ final class Conductor
     private static final long CALLBACK_GRACE_NS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * The multiple of the callback queue's normal capacity that may be buffered in two special cases: for listeners
-     * that are blocked, and while a request or delivery confirmation is pending.
+     * The factor by which the callback queue may exceed its normal capacity while a request or delivery confirmation is
+     * pending. The same enlarged capacity also limits the callbacks that are buffered for blocked listeners.
      */
     private static final int BACKLOG_FACTOR = 8;
 
@@ -249,9 +249,9 @@ final class Conductor
     }
 
     /**
-     * Returns true if more messages may be queued for callbacks. The queue may grow larger while futures are pending: a
-     * callback may be blocked waiting for a response, and that response can be read only after all earlier messages
-     * have been queued.
+     * Returns true if the callback queue can accept more messages. The queue's limit is higher while futures are
+     * pending, because a callback may be blocked waiting for the response to a request. That response cannot be read
+     * until all messages that arrived before it have been queued.
      */
     private boolean hasQueueCapacity()
     {

@@ -332,8 +332,8 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
         catch (final Throwable ex)
         {
             thrown = ex;
-            // Leave the membership record in the ring, so that the next poll finishes applying it. Events that the
-            // handler has already received are not repeated.
+            // The membership handler threw, possibly before receiving all events of this record. Leave the record in
+            // the ring, so that the next poll delivers only the remaining events.
             return Action.ABORT;
         }
     }

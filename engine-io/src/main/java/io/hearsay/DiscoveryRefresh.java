@@ -15,9 +15,9 @@ import org.agrona.LangUtil;
 final class DiscoveryRefresh implements AutoCloseable
 {
     /**
-     * The interval at which the discovered addresses are passed to the engine even if they have not changed. The engine
-     * can then add peers that it previously had no capacity for. The interval is long because processing the address
-     * list is expensive.
+     * The interval at which an unchanged list of discovered addresses is passed to the engine again. This lets the
+     * engine retry addresses that did not fit into its peer table. The interval is long because processing the list is
+     * expensive.
      */
     static final long REPEAT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(30);
 
@@ -72,9 +72,9 @@ final class DiscoveryRefresh implements AutoCloseable
     }
 
     /**
-     * Starts polling the discovery sources until the <code>released</code> latch reaches zero. This method waits
-     * briefly for the first lookups, so that the node's advertised address is normally resolved before the node starts.
-     * The listener is called at least once before this method returns.
+     * Starts polling the discovery sources. Polling stops when the <code>released</code> latch reaches zero. This
+     * method waits briefly for the first lookups, so that the node's advertised address is normally resolved before the
+     * node starts. Before returning, it passes the addresses found so far to the listener.
      */
     void start(final CountDownLatch released)
     {

@@ -30,8 +30,9 @@ final class Dispatcher
     private static final int LAG_CHECKS = 100;
 
     /**
-     * All blocked listeners share one memory limit for their queued callbacks. Even when that limit is reached, each
-     * listener may still queue a small share: the limit divided by this number.
+     * The divisor that determines each blocked listener's guaranteed queue space. Blocked listeners share
+     * <code>backlogCapacity</code> bytes for queued callbacks. Even when that space is full, each listener may use 1/64
+     * of that amount.
      */
     private static final int GUARANTEED_BACKLOG_DIVISOR = 64;
 

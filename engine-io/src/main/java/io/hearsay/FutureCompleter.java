@@ -21,8 +21,8 @@ final class FutureCompleter
     private static final long CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
     /**
-     * The maximum number of threads for future callbacks that are merely slow, since more threads would only compete
-     * for CPUs or locks. The pool grows beyond this size only if every thread is blocked.
+     * The thread limit that applies while the callbacks of futures are slow but still making progress. More threads
+     * would only compete for CPUs or locks. The pool exceeds this limit only if every thread is blocked.
      */
     private static final int MAX_THREADS_FOR_SLOW_STAGES = 64;
 
@@ -30,7 +30,10 @@ final class FutureCompleter
     private final ArrayDeque<Completion<?>> queue = new ArrayDeque<>();
     private final List<CompletionWorker> pool = new ArrayList<>();
     private CompletionWorker idle;
-    /** The number of futures that have been waiting for a worker thread since before the previous progress check. */
+    /**
+     * The number of futures that were queued at the last periodic check of the worker pool and are still waiting for a
+     * worker thread.
+     */
     private int overdueCount;
     private boolean hasProgressed;
     private long lastCheckNs;
@@ -63,8 +66,8 @@ final class FutureCompleter
     private final class CompletionWorker extends Workers.Worker
     {
         /**
-         * The future that this worker is completing, together with its result, or null. Access requires the
-         * FutureCompleter's lock.
+         * The future that this worker is completing and the result to complete it with. Null while the worker is idle.
+         * Guarded by the FutureCompleter's lock.
          */
         private Completion<?> running;
         private boolean isRetired;
@@ -141,7 +144,7 @@ final class FutureCompleter
         return queue.isEmpty() && pool.stream().allMatch(worker -> worker.running == null);
     }
 
-    /** Lets the threads end as soon as the queue is empty. */
+    /** Signals the worker threads to exit once all queued futures have been completed. */
     synchronized void close()
     {
         isClosed = true;

@@ -39,7 +39,7 @@ public final class GossipClient implements AutoCloseable
     /** The offer failed because of back pressure and can be retried. Aeron uses the same value. */
     public static final long BACK_PRESSURED = ResultCodes.BACK_PRESSURED;
 
-    /** The offer failed because the client is closed. Aeron uses the same value. */
+    /** The offer failed because the client is closed. This result code equals Aeron's {@code Publication.CLOSED}. */
     public static final long CLOSED = ResultCodes.CLOSED;
 
     /** A best-effort message was dropped because the publication ring is full. */
@@ -285,10 +285,12 @@ public final class GossipClient implements AutoCloseable
     }
 
     /**
-     * Returns the stream position up to which this client's messages may not have reached every node. The position
-     * advances past a message if the node has peers but could reach none of them, or if a peer did not acknowledge the
-     * message within <code>hearsay.deliveryTimeout</code>. After a reattachment, all messages offered earlier count as
-     * unconfirmed.
+     * Returns the stream position after this client's latest message whose delivery could not be confirmed. Any message
+     * up to this position may have missed a node.
+     * <p>
+     * Confirmation fails if this node has peers but could reach none of them, or if a peer did not acknowledge the
+     * message within <code>hearsay.deliveryTimeout</code>. After the client reattaches, all messages offered earlier
+     * count as unconfirmed.
      *
      * @return the unconfirmed position, or 0 if no confirmation has failed.
      */
@@ -506,8 +508,8 @@ public final class GossipClient implements AutoCloseable
     /**
      * Returns whether {@link #poll} is reading from the journal. Only the polling thread may call this method.
      *
-     * @return true until the replay has caught up with live delivery. With {@link ClientContext#reattach}, a replay
-     *     continues indefinitely.
+     * @return true until the client has caught up and switched to live delivery. With {@link ClientContext#reattach}, a
+     *     replaying client never switches and keeps reading from the journal.
      */
     public boolean isReplaying()
     {

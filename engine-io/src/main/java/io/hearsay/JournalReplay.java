@@ -38,9 +38,8 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     private static final int MAX_READS_PER_POLL = 64;
     private static final long UNDECIDED = -1;
     /**
-     * The maximum number of buffered records whose journal positions are stored. The limit exceeds the records per
-     * journal read, because a read can also produce gap notifications. Any further records are assigned the last stored
-     * position.
+     * The capacity of the arrays that store the journal position of each buffered record. It allows for the records of
+     * one journal read plus any gap notifications. If the arrays fill up, further records share the last array entry.
      */
     private static final int MAX_WRITTEN = 2 * RECORDS_PER_READ;
 
@@ -55,7 +54,10 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     final boolean isTailing;
     /** The end position of the journal when the client connected. Earlier messages are marked as history. */
     private final long historyEnd;
-    /** These parallel arrays map each buffered record's end position in the ring to its position in the journal. */
+    /**
+     * The end position in the ring buffer of each buffered record. The same index in {@link #positions} holds the
+     * record's position in the journal.
+     */
     private final long[] ringEnds = new long[MAX_WRITTEN];
     private final long[] positions = new long[MAX_WRITTEN];
     private int writtenCount;
@@ -145,8 +147,8 @@ final class JournalReplay implements JournalHandler, AutoCloseable
             }
         }
 
-        // The engine writes all earlier messages to the journal before it starts live delivery. A read that returns no
-        // records therefore means that nothing is left to replay.
+        // An empty read means that the replay has caught up. No messages can be missed at the switch to live delivery,
+        // because the engine first writes all earlier messages to the journal.
         if (poll() == 0 || isLiveRequested && reader.position() >= livePosition)
         {
             isFinished = isLiveRequested;

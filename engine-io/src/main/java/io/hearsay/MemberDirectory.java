@@ -11,10 +11,10 @@ import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * Tracks the cluster members as of the client's current position in the message stream. During live delivery, the
- * engine sends a record that adds each publisher before its first message, and a record that removes the publisher
- * after its last message. The journal has no such records, so the publishers of replayed messages are looked up in the
- * engine's member list. Only the polling thread may use this class.
+ * Tracks the cluster members as one client sees them at its current position in the message stream. During live
+ * delivery, the engine keeps this view up to date by inserting membership records between the messages. The journal
+ * stores no membership records, so during a replay each publisher is looked up in the engine's member list. Only the
+ * polling thread may use this class.
  */
 final class MemberDirectory
 {
@@ -32,8 +32,8 @@ final class MemberDirectory
     private final LongFunction<List<Member>> source;
     private final Long2ObjectHashMap<Member> memberById = new Long2ObjectHashMap<>();
     /**
-     * The publishers of replayed journal messages that have not yet appeared in a live membership event, oldest first.
-     * Each entry keeps the state found in the engine's member list.
+     * The members that are known only as publishers of replayed journal messages, oldest first. No live membership
+     * event has reported these members yet, so their state is taken from the engine's member list.
      */
     private final Map<Long, Member> replayed = new LinkedHashMap<>();
 

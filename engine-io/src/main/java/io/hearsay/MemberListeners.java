@@ -47,8 +47,9 @@ final class MemberListeners implements MemberHandler
         for (final Registration registration : registrations)
         {
             registration.isStale |= registration.listener.isBacklogFull();
-            // Queue departure events even if the listener's backlog is full. The extra memory is bounded, because at
-            // most one departure is queued for each member that the listener knows.
+            // Always notify a listener that a member has departed, even if the listener's event queue is full. The
+            // queue stays bounded, because it receives at most one departure for each member that was previously
+            // reported to the listener.
             if (!registration.isStale || !member.isPresent())
             {
                 registration.view.onMember(event, member);

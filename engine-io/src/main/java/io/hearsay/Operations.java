@@ -71,7 +71,7 @@ final class Operations
 
         final Receipt receipt = new Receipt(position, startNs + receiptTimeoutNs, host.newFuture());
         added.add(receipt);
-        // close() may have failed the pending futures just before this future was added, so fail this future here.
+        // Fail the future here, because a concurrent close() may have missed it when failing all pending futures.
         if (isClosed)
         {
             receipt.future.completeExceptionally(new IllegalStateException(CLOSED));
@@ -140,8 +140,9 @@ final class Operations
             return 0;
         }
 
-        // The confirmed position also advances past failed messages, which only the unconfirmed position identifies.
-        // Read the unconfirmed position last, so that a failure between the two reads is not mistaken for success.
+        // The order of these two reads matters. When delivery of a message fails, both positions advance past the
+        // message, and only the unconfirmed position shows the failure. If that position were read first, a failure
+        // between the reads would look like a success.
         final long confirmed = client.confirmedPosition();
         final long unconfirmed = client.unconfirmedPosition();
         int work = 0;
@@ -221,9 +222,9 @@ final class Operations
     {
         while (isAccepting)
         {
-            // Check the connection before offering, and retry a failed offer only after back pressure. An offer that
-            // fails because of a concurrent disconnection may still have been published, so retrying it could duplicate
-            // the message.
+            // Check the connection first, because an offer that fails with a disconnection cannot be retried. Its
+            // message may already have been published, and a retry would duplicate it. Only an offer that fails with
+            // back pressure is safe to retry.
             final boolean isConnected = client.isConnected();
             final long result = isConnected ? action.getAsLong() : GossipClient.NOT_CONNECTED;
             if (isConnected && result != GossipClient.BACK_PRESSURED || !wait.pause(startNs, timeoutNs))

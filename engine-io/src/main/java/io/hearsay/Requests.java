@@ -239,8 +239,8 @@ final class Requests
         finally
         {
             header.requestId = MessageHeader.NO_REQUEST;
-            // The header's topic was replaced with the application's topic for the handler call. Restore the reserved
-            // request topic, because the next message in the batch reuses this header.
+            // Reset the header's topic to REQUEST_TOPIC, because the next message in the batch reuses this header. The
+            // topic was changed temporarily so that the handler would see the application's topic.
             header.topic = REQUEST_TOPIC;
         }
     }

@@ -17,7 +17,10 @@ import org.agrona.DirectBuffer;
  */
 final class Responders implements MessageHandler
 {
-    /** The maximum number of queued failure responses. Further failures are dropped, so their requests time out. */
+    /**
+     * The maximum number of failure responses that may wait to be sent. Further failure responses are dropped, and the
+     * requester gets a timeout instead.
+     */
     private static final int MAX_UNSENT_FAILURES = 4096;
 
     private final Host host;

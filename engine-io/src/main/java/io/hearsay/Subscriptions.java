@@ -128,8 +128,8 @@ final class Subscriptions implements MessageHandler
             }
             else if (subscriber.droppedCount++ == 0)
             {
-                // Report a gap as soon as the first message is dropped for a blocked listener. The total is reported
-                // when the listener recovers, but that may never happen.
+                // This is the first message dropped for the blocked listener. Report a gap now, because the listener
+                // may never recover. If it does recover, a second gap reports the number of dropped messages.
                 overflowed.add(subscriber);
                 gaps.onGap(new Gap(0, 0, GapCause.LISTENER_OVERFLOW));
             }

@@ -8,13 +8,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A reference count that delays unmapping shared memory until {@link #close()} has been called and no thread is using
- * the memory. Acquiring and releasing references is lock-free.
+ * A lock-free reference count for shared memory. The memory stays mapped until {@link #close()} has been called and no
+ * thread is using the memory.
  * <p>
- * Every offer updates the count, so atomic instructions are avoided where possible. Up to {@value #SLOTS} threads each
- * have a private counter, called a slot, and other threads share an atomic counter. A thread increments its slot and
- * then checks the closed flag, without a full memory fence in between. The closing thread may see that increment
- * slightly late, so it waits for {@link #GRACE_NS} before reading the slots.
+ * The count changes for every published message, so atomic instructions are avoided where possible. Up to
+ * {@value #SLOTS} threads each have a private counter, called a slot. Any further threads share an atomic counter.
+ * <p>
+ * To acquire a reference, a thread increments its slot and then checks the closed flag. No full memory fence separates
+ * these steps, so the closing thread may see the increment slightly late. The closing thread therefore waits for
+ * {@link #GRACE_NS} between setting the flag and reading the slots.
  */
 final class UseCount
 {
@@ -25,9 +27,9 @@ final class UseCount
     private static final VarHandle LONGS = MethodHandles.arrayElementVarHandle(long[].class);
 
     /**
-     * The per-thread reference counters. Each thread's slot has three values: the thread's ID (0 if unused), its
-     * reference count, and an adjustment. Another thread decrements the adjustment when it releases a reference on the
-     * owner's behalf.
+     * The per-thread reference counters. Each thread's slot holds three values: the ID of the owning thread (0 if
+     * unused), the owner's reference count, and a correction to that count. The correction is decremented when another
+     * thread releases one of the owner's references.
      */
     private final long[] slots = new long[(SLOTS + 1) * SLOT_LENGTH];
     private final AtomicInteger shared = new AtomicInteger();
@@ -142,8 +144,10 @@ final class UseCount
 
         for (int i = 0; i < SLOTS; i++)
         {
-            // A thread's open references are its count plus a negative adjustment for releases by other threads. After
-            // close(), both values only decrease, so reading them non-atomically cannot produce a false zero.
+            // Sum the slot's two counters to get the number of references still held. The first counter is updated by
+            // the thread that owns the slot. The second is decremented when another thread releases a reference. The
+            // two reads need not be atomic: after close(), the counters only decrease, so a stale value can only make
+            // the sum too high.
             if ((long)LONGS.getVolatile(slots, slot(i) + 1) + (long)LONGS.getVolatile(slots, slot(i) + 2) != 0)
             {
                 return;

@@ -35,8 +35,9 @@ record Wait(Host host, AgentInvoker engineInvoker)
     }
 
     /**
-     * Performs one step of a wait. If the caller drives the engine, this method runs one engine duty cycle. It then
-     * pauses briefly, unless that cycle did some work. Returns false on timeout or interrupt.
+     * Pauses briefly between two checks of an awaited condition. If the calling thread is responsible for running the
+     * engine, first runs one engine duty cycle, and skips the pause if the cycle did any work. Returns false on timeout
+     * or interrupt.
      */
     boolean pause(final long startNs, final long timeoutNs)
     {

@@ -307,10 +307,12 @@ public final class AeronBridge implements Agent, AutoCloseable
         }
 
         /**
-         * Replaces the options of the bridge's Hearsay client. Unlike the default options, custom options must
-         * explicitly enable reattachment after an engine restart and set an error handler. The bridge always overrides
-         * the topic filter and the {@code deliverLocal} option. If {@link ClientContext#manualKeepAlive} is enabled,
-         * the bridge sends the client's heartbeats from its duty cycle.
+         * Replaces the options of the bridge's Hearsay client. The default options set an error handler and enable
+         * reattachment after an engine restart. To keep that behavior, configure both in the given context.
+         * <p>
+         * The bridge always overrides the topic filter and the {@code deliverLocal} option. If
+         * {@link ClientContext#manualKeepAlive} is enabled, the bridge sends the client's heartbeats from its duty
+         * cycle.
          *
          * @param context the options of the client that attaches to the engine.
          * @return this context.
@@ -383,13 +385,15 @@ public final class AeronBridge implements Agent, AutoCloseable
         }
 
         /**
-         * Sets whether messages wait while their Aeron stream has no subscriber or the media driver is down. Waiting
-         * stalls all topics of this bridge and eventually applies back pressure to the engine. The bridge must then
-         * consume a quarter of the engine's message log within {@code hearsay.clientLivenessTimeout}, or be
-         * disconnected.
+         * Sets whether messages wait while their Aeron stream has no subscriber or the media driver is down. By
+         * default, these messages are dropped and counted.
          * <p>
-         * By default such messages are dropped and counted. After reopening an Aeron publication, however, the bridge
-         * always gives subscribers one {@linkplain #retryIntervalNs(long) retry interval} to reconnect.
+         * Waiting stalls all topics of this bridge and eventually applies back pressure to the engine. Once back
+         * pressure starts, the bridge has {@code hearsay.clientLivenessTimeout} to read a quarter of the engine's
+         * message log. If it reads less, the engine disconnects it.
+         * <p>
+         * Regardless of this setting, the bridge gives subscribers one {@linkplain #retryIntervalNs(long) retry
+         * interval} to reconnect after it reopens an Aeron publication.
          *
          * @param awaitsSubscribers true to wait for a subscriber, false to drop the messages.
          * @return this context.
@@ -480,7 +484,7 @@ public final class AeronBridge implements Agent, AutoCloseable
                 if (inputs.stream().anyMatch((in) -> in.address().isSameStream(out.address())))
                 {
                     throw new IllegalArgumentException(
-                        "Aeron channel " + out.address() + " is both an input and an output. Use separate streams.");
+                        "Aeron stream " + out.address() + " is both an input and an output. Use different stream IDs.");
                 }
             }
         }

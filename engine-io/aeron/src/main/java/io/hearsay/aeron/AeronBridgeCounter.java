@@ -5,52 +5,63 @@ package io.hearsay.aeron;
  */
 public enum AeronBridgeCounter
 {
-    /** Hearsay messages accepted by an Aeron publication. */
+    /** The number of Hearsay messages that the bridge successfully published to Aeron. */
     REPUBLISHED("messages republished", "Hearsay messages accepted by an Aeron publication."),
 
-    /** Aeron messages accepted by the Hearsay client. */
+    /** The number of Aeron messages that the bridge forwarded to Hearsay. */
     OFFERED("messages offered", "Aeron messages accepted by the Hearsay client."),
 
-    /** Hearsay messages not forwarded to Aeron because they are point-to-point or excluded by {@link Origins}. */
+    /**
+     * The number of Hearsay messages that were not forwarded to Aeron, because they were point-to-point or the
+     * {@link Origins} filter excluded their publisher.
+     */
     FILTERED(
         "messages filtered", "Hearsay messages skipped because of their origin, or because they are point-to-point."),
 
-    /** Hearsay messages dropped because no Aeron subscriber was connected. */
+    /** The number of Hearsay messages that were dropped because no Aeron subscriber was connected. */
     NOT_CONNECTED_DROPPED(
         "messages dropped, not connected", "Hearsay messages dropped because no Aeron subscriber was connected."),
 
-    /** Aeron messages that originally came from Hearsay and were not forwarded back, to prevent a loop. */
+    /**
+     * The number of Aeron messages that the bridge skipped because they originally came from Hearsay. Forwarding them
+     * back to Hearsay would create a loop.
+     */
     LOOPED_BACK("messages looped back", "Aeron messages skipped because a bridge had republished them."),
 
-    /** Messages dropped because they exceed the destination's maximum length. */
+    /** The number of messages that the bridge dropped because they were too long for the destination. */
     TOO_LONG_DROPPED(
         "messages dropped, too long", "Messages dropped because they exceed the destination's maximum length."),
 
-    /** Offers to Aeron that were retried because of back pressure. */
+    /** The number of times that publishing a message to Aeron was retried because of back pressure. */
     AERON_BACK_PRESSURED("Aeron back pressured", "Offers to Aeron that were retried because of back pressure."),
 
-    /** Offers to Aeron that were retried because no subscriber was connected. */
+    /**
+     * The number of times that the bridge retried publishing a message to Aeron because no subscriber was connected.
+     */
     AERON_NOT_CONNECTED(
         "Aeron not connected", "Offers to Aeron that were retried because no subscriber was connected."),
 
-    /** Offers to Hearsay that were retried because of back pressure. */
+    /** The number of times that publishing a message to Hearsay was retried because of back pressure. */
     GOSSIP_BACK_PRESSURED("gossip back pressured", "Offers to Hearsay that were retried because of back pressure."),
 
-    /** Offers to Hearsay that were retried because the engine was unavailable. */
+    /** The number of attempts to publish a message to Hearsay that were retried because the engine was unavailable. */
     GOSSIP_NOT_CONNECTED(
         "gossip not connected", "Offers to Hearsay that were retried because the engine was unavailable."),
 
-    /** Connections established to a media driver. */
+    /** The number of times that the bridge has connected to an Aeron media driver. */
     DRIVER_CONNECTS("driver connects", "Connections established to a media driver."),
 
-    /** Connections lost because the media driver shut down or timed out. */
+    /** The number of connections that were lost because the Aeron media driver shut down or timed out. */
     DRIVER_LOSSES("driver losses", "Connections lost because the media driver shut down or timed out."),
 
-    /** Aeron publications that the bridge reopened because they were closed or reached their maximum position. */
+    /**
+     * The number of times that the bridge reopened an Aeron publication that was closed or had reached its maximum
+     * position.
+     */
     PUBLICATION_REOPENS(
         "publication reopens", "Publications reopened after closing or reaching their maximum position."),
 
-    /** All bridge errors, including consecutive duplicates that were not passed to the error handler. */
+    /** The number of bridge errors, including consecutive duplicates that were not passed to the error handler. */
     ERRORS("errors", "Bridge errors, including suppressed duplicates.");
 
     private final String label;

@@ -98,8 +98,8 @@ final class DnsDiscovery implements AddressSource
     @Override
     public long refreshIntervalNs()
     {
-        // Return the shorter interval, so that a failed DNS lookup is retried promptly. After a successful lookup, the
-        // extra calls only read the cache.
+        // Poll at least once per retry interval, so that a failed DNS lookup is retried promptly. Frequent polling is
+        // cheap, because successful lookups are cached.
         return Math.min(RETRY_INTERVAL_NS, intervalNs);
     }
 

@@ -24,7 +24,10 @@ final class PartialResult extends IOException
         this.failedFamily = failedFamily;
     }
 
-    /** Returns the resolved addresses plus the previously known addresses of the family whose lookup failed. */
+    /**
+     * Returns the addresses that the DNS lookup found. For the address family (IPv4 or IPv6) whose query failed, the
+     * returned array keeps the addresses from {@code before}.
+     */
     InetAddress[] mergeWith(final InetAddress[] before)
     {
         final List<InetAddress> all = new ArrayList<>(List.of(found));

@@ -54,7 +54,10 @@ final class StaticDiscovery implements AddressSource
         return refreshIntervalNs > 0;
     }
 
-    /** Returns 30 seconds if the list contains host names, or 0 if it contains only IP addresses. */
+    /**
+     * Returns the interval between DNS lookups of the configured host names, which is 30 seconds. Returns 0 if only IP
+     * addresses are configured.
+     */
     @Override
     public long refreshIntervalNs()
     {

@@ -9,12 +9,12 @@ import org.agrona.concurrent.NanoClock;
  * A cached, allocation-free clock that is updated at the start of each duty cycle.
  * <p>
  * The time in microseconds since the epoch is the monotonic time plus an offset. The offset is sampled by subtracting
- * the monotonic time from the system time. The system time is rounded down to whole milliseconds, so the largest sample
- * is the most accurate. Every second, the offset is set to the largest of the last 100 samples.
+ * the monotonic time from the system time. The system time is rounded down to whole milliseconds, so samples are too
+ * small by up to 1 ms. Every second, the offset is therefore set to the largest of the last 100 samples.
  * <p>
- * If the system clock jumps, the offset is corrected in the next cycle. A jump can mean that a virtual machine was
- * restored from a snapshot, which rewinds the packet counter used for encryption nonces. The engine must then change
- * its node ID, and thereby its packet key, before it reuses a nonce.
+ * If the system clock jumps, the offset is corrected in the next cycle, so that the engine notices the jump
+ * immediately. A jump can mean that a virtual machine was restored from a snapshot and is about to reuse encryption
+ * nonces. Before that happens, the engine must get a new encryption key by changing its node ID.
  */
 public final class EngineClock implements NanoClock, EpochMicroClock
 {

@@ -21,8 +21,8 @@ import org.agrona.concurrent.errors.DistinctErrorLog;
 public final class EngineErrors implements ErrorHandler, AutoCloseable
 {
     /**
-     * Maximum number of distinct error messages that are remembered in order to recognize repeats. This is more than
-     * the error log can store. Beyond this limit, every new error is treated as a repeat.
+     * The maximum number of distinct error messages that are remembered in order to recognize repeated errors. Once the
+     * limit is reached, every new error is treated as a repeat. The error log fills up before that happens.
      */
     private static final int MAX_DISTINCT = 1_024;
 
@@ -89,7 +89,9 @@ public final class EngineErrors implements ErrorHandler, AutoCloseable
         }
         catch (final OutOfMemoryError ignore)
         {
-            return true; // Treat the error as new, because reporting it twice is better than not reporting it.
+            // Memory ran out while checking or recording the error. Treat the error as new, because a duplicate report
+            // is better than no report.
+            return true;
         }
     }
 

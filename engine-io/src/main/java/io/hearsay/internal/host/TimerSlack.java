@@ -27,7 +27,8 @@ public final class TimerSlack
         }
         catch (final IOException | RuntimeException ignore)
         {
-            // The thread keeps the default timer slack, which only affects latency.
+            // Ignore the failure to reduce the timer slack. The only effect is that the thread may wake later after
+            // parking.
         }
     }
 

@@ -276,8 +276,8 @@ final class JournalMaintenance implements Agent
     }
 
     /**
-     * Serves a request to read messages from the journal. A read can find only records whose sequence numbers have been
-     * collected, so this method first scans all records that were appended before the request.
+     * Serves a request to read messages from the journal. Messages are looked up by sequence number, so this method
+     * first finishes indexing the records that were appended before the request.
      */
     private int serveReads()
     {

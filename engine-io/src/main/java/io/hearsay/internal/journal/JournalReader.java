@@ -275,7 +275,10 @@ public final class JournalReader implements AutoCloseable
         return false;
     }
 
-    /** Moves past the current segment. If a cause is given, the unread rest of the segment is reported as skipped. */
+    /**
+     * Moves the reader to the end of the current segment. If {@code cause} is not null, notifies the handler that the
+     * unread part of the segment was skipped.
+     */
     private void leave(final JournalHandler handler, final SkipCause cause)
     {
         final long end = segment.firstPosition() + segment.length();
@@ -305,8 +308,9 @@ public final class JournalReader implements AutoCloseable
                 {
                     if (found.firstPosition() + found.length() > position)
                     {
-                        // Recheck the earlier segment that this loop found empty. The writer may have filled that
-                        // segment in the meantime, and its records must not be skipped.
+                        // This segment has records, but an earlier segment may have been empty when this loop checked
+                        // it. Check the earlier segment again, so that records written to it since then are not
+                        // skipped.
                         final boolean isFilled =
                             blank != null && SegmentFile.read(blank.path(), blank.firstPosition()).hasRecords();
                         map(isFilled ? blank : found, handler);

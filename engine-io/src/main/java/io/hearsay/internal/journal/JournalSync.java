@@ -60,8 +60,8 @@ final class JournalSync
         }
 
         final int count = force(pending, isEarly, nowNs);
-        // A full segment is synced without waiting for the sync interval. That sync also restarts the interval, because
-        // the only data left unsynced was appended recently, after the segment filled up.
+        // Restart the sync timer after every successful disk sync, including the early sync of a full segment. Any data
+        // that is still unsynced is in the new segment and was written recently, so it can wait for the timer.
         nextNs = !isFailing && (count > 0 || !isEarly) ? nowNs + context.syncIntervalNs() : nextNs;
         return count;
     }

@@ -80,8 +80,8 @@ final class OriginRanges
     }
 
     /**
-     * Adds a sequence range, which may overlap existing ranges. Returns true if the two lowest ranges had to be merged
-     * to stay within <code>maxCount</code>.
+     * Adds a range of sequence numbers, which may overlap existing ranges. If the number of ranges then exceeds
+     * <code>maxCount</code>, merges the two lowest ranges and returns true.
      */
     boolean add(final long first, final long last, final int maxCount)
     {

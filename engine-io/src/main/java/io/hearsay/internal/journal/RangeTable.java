@@ -91,7 +91,7 @@ final class RangeTable
         byAge().forEach(ranges -> ranges.forEach(handler));
     }
 
-    /** Returns the ranges of all origins, sorted by origin ID. */
+    /** Returns the sequence number ranges of all publishers, sorted by publisher ID. */
     OriginRanges[] sorted()
     {
         final OriginRanges[] sorted = byOrigin.values().toArray(new OriginRanges[0]);

@@ -152,16 +152,16 @@ final class RecordCursor
     boolean isRemoved()
     {
         VarHandle.loadLoadFence();
-        // The header is zeroed when the file is reused. Zero is a valid start position, so the magic number must be
-        // checked too.
+        // Reusing a segment file zeroes its header. Check the magic number to detect this, because comparing start
+        // positions would miss it for the segment that starts at position 0.
         return segment.getLong(SegmentDescriptor.MAGIC_OFFSET) != SegmentDescriptor.MAGIC ||
             segment.getInt(SegmentDescriptor.CRC_OFFSET) != segmentCrc ||
             segment.getLong(SegmentDescriptor.FIRST_OFFSET) != firstPosition;
     }
 
     /**
-     * Returns true if a record length is within bounds. All negative values are rejected, including Integer.MIN_VALUE,
-     * which stays negative when the caller negates it.
+     * Returns true if a record length is in the valid range and the record fits into the rest of the segment. Negative
+     * lengths are always invalid.
      */
     private boolean isPlausible(final int value)
     {

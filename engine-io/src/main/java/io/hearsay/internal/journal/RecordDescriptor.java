@@ -27,7 +27,7 @@ final class RecordDescriptor
     /** Kind of record that contains a batch of messages. */
     static final byte BATCH = 1;
 
-    /** Kind of record that contains the number of messages omitted from the journal at this position. */
+    /** The record kind that marks a gap in the journal. The record contains the number of omitted messages. */
     static final byte GAP = 2;
 
     /** Kind of record that marks the end of a segment. */

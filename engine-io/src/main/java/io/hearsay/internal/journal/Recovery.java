@@ -223,8 +223,8 @@ final class Recovery
     }
 
     /**
-     * Returns true if the segment can be reopened for appending. A segment that has no space left even for its end
-     * marker also qualifies, because the first append will simply move to the next segment.
+     * Returns true if the journal segment can be reopened for appending. This includes a segment that is too full to
+     * hold an end marker. Reopening a full segment is harmless, because the first append moves on to the next segment.
      */
     private boolean isOpen(final int end, final SegmentFile file)
     {

@@ -53,8 +53,8 @@ final class SegmentCatalog
     }
 
     /**
-     * Returns the position up to which the journal is known to be on disk after a restart. This is the start of the
-     * first segment that may be unsynced, or the given position if all segments are synced.
+     * Returns the position up to which the journal is known to be on disk at startup. If any segments may still need a
+     * disk sync, returns the start of the oldest of them. If all segments are synced, returns {@code position}.
      */
     long forcedPosition(final long position)
     {
@@ -150,8 +150,8 @@ final class SegmentCatalog
         }
         catch (final IOException ex)
         {
-            // The agent thread could not be notified of the removal, but remove the segment anyway. If the agent later
-            // requests messages from this segment, the response simply omits them.
+            // Remove the segment even though notifying the agent thread failed. That thread may still request messages
+            // from the segment, which is harmless: the journal returns only messages that still exist.
             context.errorHandler().onError(ex);
         }
 

@@ -114,8 +114,8 @@ final class SegmentMemory implements AutoCloseable
     }
 
     /**
-     * Syncs only the given byte range to disk. The kernel write-protects each page that it syncs, so the next write to
-     * that page causes a page fault. Syncing the still unused pages too would make later appends about 40 times slower.
+     * Syncs only the given byte range to disk. Syncing the whole file would make later appends about 40 times slower:
+     * the kernel write-protects each page that it syncs, so the next write to that page causes a page fault.
      */
     void force(final int from, final int to) throws IOException
     {
@@ -125,7 +125,8 @@ final class SegmentMemory implements AutoCloseable
             {
                 if (isTruncated())
                 {
-                    // Mapping the truncated file would extend it again and hide the data loss.
+                    // Fail instead of mapping the truncated file. Mapping would grow the file back to its full length
+                    // and hide that data was lost.
                     throw new IOException(file.file() + " was truncated while the journal was writing to it.");
                 }
                 // Map the file a second time through the JDK, only to call force(). Chronicle's MappedBytes.sync has no

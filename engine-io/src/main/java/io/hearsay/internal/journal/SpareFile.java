@@ -29,7 +29,7 @@ final class SpareFile implements AutoCloseable
     private final int length;
     private Path path;
 
-    /** Creates an instance that has no spare file yet. Only a file of the given length in bytes is kept for reuse. */
+    /** Creates an empty holder for one reusable segment file. Only a file of exactly {@code length} bytes is kept. */
     SpareFile(final int length)
     {
         this.length = length;
@@ -51,7 +51,8 @@ final class SpareFile implements AutoCloseable
         }
         catch (final IOException ignore)
         {
-            return false; // Renaming can fail on a full disk, because the longer name may need more space.
+            // Renaming can fail on a full disk, because adding a suffix to the file name may need more directory space.
+            return false;
         }
         path = temporary;
         return true;
@@ -72,7 +73,7 @@ final class SpareFile implements AutoCloseable
     }
 
     /**
-     * Returns the spare file for reuse, or null if there is none.
+     * Returns an old segment file that can be reused, or null if there is none.
      *
      * @throws IOException if the file has become unusable and cannot be deleted.
      */

@@ -46,8 +46,8 @@ final class StoredOrigins
     }
 
     /**
-     * Determines at startup which messages are still in the journal. A message counts as removed if it is in the
-     * history of received messages but in none of the segments. The segments must be ordered oldest first.
+     * Determines at startup which messages are still in the journal. A message counts as removed if {@code history}
+     * lists it as received but no segment contains it. The segments must be ordered oldest first.
      */
     void restore(final Iterable<StoredSegment> segments, final RangeTable history) throws IOException
     {
@@ -100,7 +100,8 @@ final class StoredOrigins
     }
 
     /**
-     * Returns the sequence number from which an origin's messages are retained, or {@link Long#MAX_VALUE} if none are.
+     * Returns the lowest sequence number of an origin that the journal can provide, or {@link Long#MAX_VALUE} if the
+     * journal can provide none of the origin's messages.
      */
     long storedFrom(final long origin)
     {

@@ -9,7 +9,7 @@ public enum SyncPolicy
     /** Never syncs explicitly, and relies on the operating system's writeback. */
     NONE,
 
-    /** Syncs at a fixed interval. */
+    /** Syncs the journal to disk at a fixed interval. */
     INTERVAL,
 
     /** Syncs continuously: the next sync starts as soon as the previous sync has completed and there is new data. */

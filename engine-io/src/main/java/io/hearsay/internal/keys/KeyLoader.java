@@ -120,7 +120,7 @@ final class KeyLoader implements AutoCloseable
         }
         catch (final Error ex)
         {
-            // The most likely cause is an OutOfMemoryError during key derivation.
+            // An Error caught here is most likely an OutOfMemoryError from key derivation.
             return failed(correlationId, sources, keys, "Cannot load the key: " + ex);
         }
     }

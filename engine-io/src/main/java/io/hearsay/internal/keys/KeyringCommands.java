@@ -143,7 +143,8 @@ public final class KeyringCommands implements AutoCloseable
         }
         catch (final IndexOutOfBoundsException | IllegalArgumentException ex)
         {
-            // The broadcast buffer is corrupt, so the requester will not receive a response.
+            // The shared-memory buffer for responses is corrupt, so the sender of the command will not receive a
+            // response.
             errorHandler.onError(ex);
         }
     }
@@ -156,7 +157,10 @@ public final class KeyringCommands implements AutoCloseable
         offered.close();
     }
 
-    /** Executes an operation. Returns false if the response is deferred until files have been read. */
+    /**
+     * Executes a keyring operation. Returns true if the operation is complete, or false if its response must wait until
+     * key files have been read.
+     */
     private boolean execute(final long correlationId, final KeyringOperation operation, final String text)
     {
         switch (operation)

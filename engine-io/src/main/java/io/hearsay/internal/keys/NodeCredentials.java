@@ -163,7 +163,8 @@ public final class NodeCredentials implements Handshakes.Worker
         }
         else if (list.isNewerThan(read))
         {
-            write(list); // Overwrite the outdated file, so that a restart cannot roll back the trust list.
+            // Overwrite the outdated trust list file, so that the node cannot revert to the older list after a restart.
+            write(list);
         }
         else if (!Arrays.equals(read.operator(), list.operator()))
         {

@@ -46,8 +46,8 @@ final class AddressTable
     }
 
     /**
-     * Returns true if the address handle stays valid until it is released. Returns false for an unused handle, and for
-     * the temporary handle of an unknown sender.
+     * Returns true if the handle refers to an address that was stored with {@link #retain} and has not been released.
+     * Returns false for the temporary handle that is assigned to an unknown sender.
      */
     boolean isRetained(final int handle)
     {
@@ -140,8 +140,8 @@ final class AddressTable
     }
 
     /**
-     * Keeps the temporary handle of an unknown sender valid until {@link #release} is called. Has no effect on any
-     * other handle.
+     * Makes a temporary address handle valid until {@link #release} is called. Temporary handles are assigned to
+     * unknown senders. Does nothing if the given handle is not temporary.
      */
     void retain(final int handle)
     {
@@ -175,9 +175,11 @@ final class AddressTable
     }
 
     /**
-     * Hashes an address with a secret key. With the JDK's predictable hash codes, an attacker could slow down lookups
-     * by spoofing colliding addresses. Two IPv6 addresses have the same keyed hash with a probability of 2^-64, in
-     * which case only one of them can be looked up.
+     * Hashes an address with a secret key. The JDK's hash codes are predictable, so an attacker could slow down lookups
+     * by spoofing addresses that collide.
+     * <p>
+     * The hash is used as the map key, so addresses with equal hashes cannot be distinguished. For two IPv6 addresses,
+     * the probability of equal hashes is 2^-64.
      */
     private static long key(final InetSocketAddress address)
     {

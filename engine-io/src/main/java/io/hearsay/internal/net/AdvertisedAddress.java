@@ -92,7 +92,8 @@ public final class AdvertisedAddress
         {
             selected = candidates.isEmpty() ? null : candidates.get(0);
         }
-        // 127.0.0.1 works as the fallback even for a socket bound to [::], which also accepts IPv4.
+        // Fall back to 127.0.0.1 if no usable address was found. This works even if the socket is bound to [::],
+        // because that socket also accepts IPv4.
         return selected == null ?
             "127.0.0.1:" + bound.getPort() : AddressLiteral.format(new InetSocketAddress(selected, bound.getPort()));
     }

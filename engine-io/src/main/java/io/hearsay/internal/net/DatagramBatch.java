@@ -117,9 +117,9 @@ final class DatagramBatch
     }
 
     /**
-     * Sets the socket's GSO segment length for the next write, if a change is needed. Before a single datagram is
-     * written, GSO is turned off in two cases: the datagram exceeds the current segment length, or the kernel has
-     * rejected an earlier GSO send.
+     * Configures the socket's generic segmentation offload (GSO) for the next write. For a write of several datagrams,
+     * sets the segment length. For a single datagram, turns GSO off if the kernel would split the datagram or has
+     * rejected an earlier GSO write.
      */
     private void prepare(final int length, final boolean isSegmented) throws IOException
     {

@@ -187,8 +187,8 @@ public final class LocalAddress
         }
         catch (final SocketException ignore)
         {
-            // The list of broadcast addresses serves only to reject them as peers. Missing an address is harmless,
-            // because the kernel also rejects sends to broadcast addresses.
+            // An incomplete list of broadcast addresses is harmless. The list only keeps these addresses from being
+            // used as peer addresses, and the kernel rejects sends to them anyway.
         }
 
         return found;

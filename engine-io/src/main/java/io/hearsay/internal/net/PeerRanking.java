@@ -5,14 +5,15 @@ import static io.hearsay.internal.core.spi.PacketTransport.NULL_ADDRESS;
 import java.util.Arrays;
 
 /**
- * Ranks peers by traffic to decide which peers get one of the limited number of connected UDP sockets.
+ * Ranks peers by traffic, so that the busiest peers get the limited number of connected UDP sockets.
  * <p>
- * A sweep is a pass over all peers, which may be spread over several polls. It halves each peer's score and adds the
- * number of datagrams exchanged since the previous sweep. Nothing is added for a peer that has sent nothing, because
- * connected sockets mainly speed up receiving.
+ * Each peer has a traffic score. The scores are updated in a periodic pass over all peers, called a sweep, which may
+ * span several polls. A sweep halves each score and adds the number of datagrams exchanged with the peer since the
+ * previous sweep. Connected sockets mainly speed up receiving, so a peer gains points only if at least one datagram was
+ * received from it.
  * <p>
- * Once all connected sockets are in use, sweeps are <code>max(256, 32 × peers)</code> datagrams apart. With shorter
- * intervals, random variation would keep moving sockets between equally active peers.
+ * Once all connected sockets are in use, a sweep starts every <code>max(256, 32 × peers)</code> datagrams. With more
+ * frequent sweeps, random variation would keep moving sockets between equally active peers.
  */
 final class PeerRanking
 {
@@ -23,8 +24,8 @@ final class PeerRanking
     private static final int MAX_COUNT = 1 << 28;
 
     /**
-     * A peer takes over another peer's connected socket only if its traffic score exceeds <code>2 × otherScore +
-     * MIN_GAIN</code>.
+     * The margin that keeps connected sockets from moving between similarly active peers. To take over a socket, a peer
+     * needs a traffic score above twice the current owner's score plus this margin.
      */
     private static final int MIN_GAIN = 32;
 
@@ -69,8 +70,8 @@ final class PeerRanking
     }
 
     /**
-     * Updates the traffic scores of the next few peers, if a pass over all peers is due or in progress. Returns true
-     * when the pass is complete, after which {@link #best()} may be called.
+     * Performs one step of the periodic scan that ranks peers by traffic. Each step scores a limited number of peers.
+     * Returns true if this step completed the scan, in which case {@link #best()} may be called.
      */
     boolean sweep(final AddressTable addresses, final UdpChannel[] connections, final boolean isFull)
     {
@@ -116,8 +117,8 @@ final class PeerRanking
     }
 
     /**
-     * Returns true if the busiest peer without a connected socket has enough traffic to take over the socket of the
-     * least active connected peer.
+     * Returns true if a connected socket should be reassigned from the {@link #worst()} peer to the {@link #best()}
+     * peer, because the best peer has much more traffic.
      */
     boolean isBestClearlyBetter()
     {

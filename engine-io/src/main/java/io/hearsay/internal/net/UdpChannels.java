@@ -44,14 +44,14 @@ final class UdpChannels
     private int selectCount;
 
     /**
-     * The readable channel from the last select call that found data. Null if several channels were readable, or if the
-     * channel was receiving continuously (see {@link UdpChannel#isBusy()}).
+     * The only channel that was readable when the selector last found data. The value is null if several channels were
+     * readable, or if the only readable channel was receiving continuously (see {@link UdpChannel#isBusy()}).
      */
     private UdpChannel soleReady;
 
     /**
-     * The channel to read without calling the selector, or null. A channel is chosen after the selector has twice in a
-     * row reported it as the only readable channel, not counting empty selects.
+     * The channel that is polled directly, bypassing the selector, or null. A channel is chosen when it is the only
+     * readable channel in two consecutive select calls. Calls that find no data are ignored.
      */
     private UdpChannel directPollChannel;
     private long selectedNs;
@@ -74,7 +74,10 @@ final class UdpChannels
         unconnected.register(selector);
     }
 
-    /** Binds the unconnected channel. The limit is the maximum number of connected channels. */
+    /**
+     * Opens the unconnected UDP channel and binds it to the address. Up to {@code limit} channels that are connected to
+     * individual peers can be added later.
+     */
     static UdpChannels open(
         final InetSocketAddress address, final int bufferLength, final int limit, final NanoClock clock)
         throws IOException
@@ -267,8 +270,8 @@ final class UdpChannels
 
     private void onReady(final SelectionKey key)
     {
-        // The ready array cannot overflow: it has an element for every channel that can be open, and the selector
-        // reports only open channels.
+        // The array of ready channels cannot overflow. It has an element for every channel that can be open, and the
+        // selector reports only open channels.
         final UdpChannel channel = (UdpChannel)key.attachment();
         channel.onReady(selectCount);
         ready[readyCount++] = channel;

@@ -160,15 +160,17 @@ final class UdpReceiver
     }
 
     /**
-     * Infers where to split a buffer into which GRO has coalesced several datagrams, and returns the datagram length.
-     * All datagrams have that length, except that the last may be shorter. The kernel knows the length, but the JDK
+     * Infers the length of the datagrams that generic receive offload (GRO) has coalesced into one buffer. All
+     * datagrams have the same length, except that the last may be shorter. The kernel knows this length, but the JDK
      * does not expose it.
      * <p>
-     * Each datagram starts with a length field. If the first field is valid and covers the whole buffer, the buffer is
-     * a single datagram. Otherwise the first field is not trusted, because a forged value would ruin the genuine
-     * datagrams that follow. Each candidate length is instead checked against the fields at the resulting datagram
-     * boundaries, and the candidate that accounts for the most bytes wins. If no candidate matches, the buffer is
-     * treated as a single datagram.
+     * Each datagram starts with a length field. If the first length field is valid and covers the whole buffer, the
+     * buffer is a single datagram. Any other value must be verified, because a forged first datagram could cause the
+     * genuine datagrams after it to be split incorrectly.
+     * <p>
+     * This method therefore tries splitting the buffer at each possible length. A resulting datagram matches if its
+     * length field agrees with its size. The split with the most bytes in matching datagrams is chosen. If nothing
+     * matches, the buffer is treated as a single datagram.
      */
     static int inferSegmentLength(final UnsafeBuffer buffer, final int end)
     {
@@ -205,8 +207,9 @@ final class UdpReceiver
     }
 
     /**
-     * Scores a candidate datagram length for a buffer that GRO has coalesced. Splits the buffer into pieces of that
-     * length, and sums the sizes of the pieces that start with a matching length field. The first piece is not counted.
+     * Measures how well a guessed datagram length fits a buffer of concatenated datagrams (GRO). Splits the buffer into
+     * pieces of that length. A piece matches if the length in its packet header agrees with its actual length. Returns
+     * the total bytes in matching pieces, excluding the first piece.
      */
     private static int matchingBytes(final UnsafeBuffer buffer, final int length, final int end)
     {

@@ -316,8 +316,8 @@ public final class ClientFile implements AutoCloseable
     }
 
     /**
-     * Returns the position in the client's publication ring up to which every live node has received the messages,
-     * apart from possible losses that {@link #unconfirmed()} reports.
+     * Returns the position in the client's publication ring up to which delivery has finished. Every live node has
+     * received the messages before this position, unless {@link #unconfirmed()} reports a possible loss.
      */
     public long confirmed()
     {

@@ -95,9 +95,9 @@ public final class DirectoryLock implements AutoCloseable
      */
     boolean isLinked() throws IOException
     {
-        // The file cannot be opened again for comparison, because closing any descriptor releases a POSIX lock.
-        // Instead, extend the locked file to a pseudorandom length, and check that the file at the path has that
-        // length.
+        // Give the locked file a pseudorandom length, and check that the file at the path has the same length. This
+        // avoids opening the path a second time, which is unsafe: closing any descriptor of a file releases the
+        // process's POSIX lock on it.
         final long mark = 1 + (System.nanoTime() + ProcessHandle.current().pid() * 7_919 & 0xF_FFFF);
         channel.write(ByteBuffer.allocate(1), mark - 1);
         final boolean isLinked = Files.size(file) == mark;

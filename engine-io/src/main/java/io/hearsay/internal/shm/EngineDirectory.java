@@ -136,8 +136,8 @@ public final class EngineDirectory implements AutoCloseable
         }
         catch (final IOException ignore)
         {
-            // The engine that holds the lock is starting or shutting down and has no readable engine.dat. Report the
-            // conflict without a process ID.
+            // Omit the process ID from the "directory in use" error. The ID is stored in engine.dat, which is
+            // unreadable while the other engine is starting or shutting down.
         }
 
         return new IllegalStateException(
@@ -229,7 +229,8 @@ public final class EngineDirectory implements AutoCloseable
         {
             if (isLost(file))
             {
-                // Check isClosed after the file, so that a file deleted by a concurrent close is not reported as lost.
+                // A concurrent close() also deletes the file, which must not be reported as a loss. Therefore read
+                // isClosed only after finding that the file is gone.
                 return isClosed ? null : file;
             }
         }

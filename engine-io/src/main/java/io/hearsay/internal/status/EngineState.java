@@ -10,7 +10,9 @@ public enum EngineState
     /** The engine's process is alive, but the heartbeat is overdue. */
     STALLED,
 
-    /** The engine's process has exited, or the heartbeat is older than the client liveness timeout. */
+    /**
+     * The engine's process has exited, or the engine's last heartbeat is older than <code>clientLivenessTimeout</code>.
+     */
     DEAD,
 
     /** The engine shut down gracefully. */

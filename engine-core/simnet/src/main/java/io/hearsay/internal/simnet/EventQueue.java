@@ -147,7 +147,10 @@ final class EventQueue
         return first;
     }
 
-    /** Returns the index of a heap node's earliest child, or at least {@code limit} if the node is a leaf. */
+    /**
+     * Returns the index of the heap node's child whose event is due first. If the node has no children, the returned
+     * index is {@code limit} or higher.
+     */
     private int firstChild(final int at, final int limit)
     {
         int result = (at << CHILDREN_SHIFT) + 1;

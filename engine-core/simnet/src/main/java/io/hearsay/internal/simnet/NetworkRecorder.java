@@ -51,7 +51,8 @@ final class NetworkRecorder
         mix((long)event.ordinal() << Integer.SIZE | packet.length);
         if (event == NetworkEvent.SENT || event == NetworkEvent.CORRUPTED)
         {
-            // Hash the payload only when it is first sent or is corrupted. No other event changes its bytes.
+            // Include the payload in the hash only for SENT and CORRUPTED events. For all other events, the same bytes
+            // have already been hashed.
             mix(Arrays.hashCode(packet));
         }
         if (trace != null)

@@ -304,9 +304,11 @@ public final class GossipAgent implements Agent
     }
 
     /**
-     * Detaches a client whose heartbeat has timed out. Messages that the client committed to its ring buffer are still
-     * published. Messages that it did not finish writing are skipped and counted. Then {@link ClientPort#onClosed}
-     * reports the timeout, unless the client had already detached. Returns false if the client is unknown.
+     * Detaches a client whose heartbeat has timed out. Returns false if the client is unknown.
+     * <p>
+     * Messages that the client committed to its ring buffer are still published. Partially written messages are skipped
+     * and counted. Finally, the engine reports the timeout through {@link ClientPort#onClosed}, unless the client had
+     * already detached.
      */
     public boolean abandon(final long clientId)
     {

@@ -13,14 +13,16 @@ import io.hearsay.internal.core.spi.MessageJournal;
 import org.agrona.collections.LongArrayList;
 
 /**
- * Rebuilds the receive window of each origin (message stream) from the journal at startup. Messages that lie between
- * the journaled sequence ranges are marked as missing, so that they are requested from peers. So are messages just
- * before the first range, which may have been in flight at shutdown. A node gets a new ID at every start, and therefore
- * treats the messages that it published before the restart as another node's messages.
+ * Rebuilds the receive window of each origin (message stream) from the journal at startup. Gaps between the journaled
+ * messages are marked as missing, so that this node requests them from peers. The messages just before the first
+ * journaled message are also marked as missing, because they may have been in flight at shutdown.
  * <p>
- * Restored state may fill at most half of the origin table and half of the pool that tracks holes (ranges of missing
- * messages). If there are more origins, the least recently written origins keep only a tombstone with their highest
- * sequence. If there are more holes, the oldest holes are not repaired (counter <code>history-skipped</code>).
+ * A node gets a new ID at every start. Its messages from before the restart are therefore restored like those of any
+ * other node.
+ * <p>
+ * Restored origins may fill half of the origin table. Beyond that limit, only the highest sequence number is kept for
+ * the least recently written origins. Likewise, restored gaps may fill half of the pool that tracks missing messages.
+ * Beyond that limit, the oldest gaps are skipped (counter <code>history-skipped</code>).
  */
 public final class JournalRestore
 {
@@ -35,8 +37,8 @@ public final class JournalRestore
     private int restoredCount;
     private boolean isBegun;
     /**
-     * True if the origin being restored has too many ranges of missing messages to track. The oldest of these ranges
-     * are then never requested from peers.
+     * True if the journal has more ranges of missing messages for the current publisher than this node can track. In
+     * that case, the node never requests the oldest ranges from peers.
      */
     private boolean isTruncated;
     private long id;
@@ -84,8 +86,8 @@ public final class JournalRestore
     }
 
     /**
-     * Computes how many journaled origins do not fit into the space allowed for them in the origin table. The restore
-     * skips that many origins, starting with the least recently written.
+     * Computes by how much the number of publishers in the journal exceeds <code>maxRestored</code>. That many
+     * publishers are not restored. Those that were least recently written to the journal are omitted first.
      */
     private void count(final LongArrayList ranges)
     {
@@ -124,8 +126,8 @@ public final class JournalRestore
         counters.add(
             CounterDescriptor.HISTORY_SKIPPED,
             origin != null ? restore(first, last) :
-                // Only the highest sequence of this origin is restored, so its missing messages cannot be requested
-                // later. Count them as skipped.
+                // For this publisher, only the highest sequence number is restored, not the ranges of missing messages.
+                // The missing messages will therefore never be requested, so count them as skipped.
                 isNew ? first - 1 : first - 1 - highest);
         highest = last;
     }
@@ -181,9 +183,9 @@ public final class JournalRestore
     }
 
     /**
-     * Marks the messages that precede an origin's first journaled message as missing, because they may have been in
-     * flight at shutdown. Only the origin's latest <code>joinHistory</code> sequence numbers are considered. Otherwise
-     * each restart would request even older messages.
+     * Marks the messages just before a publisher's first journaled message as missing, so that this node requests them.
+     * They may have been in flight when this node shut down. Marks only messages that are among the publisher's latest
+     * <code>joinHistory</code> messages. Without this limit, each restart would reach further into the past.
      */
     private void addHistory()
     {

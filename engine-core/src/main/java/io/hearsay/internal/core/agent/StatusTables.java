@@ -21,8 +21,8 @@ import io.hearsay.internal.core.spi.PacketTransport;
 final class StatusTables
 {
     /**
-     * Number of rows of each status table that are refreshed per update. In a small cluster this covers all rows, so
-     * the rows are as current as the gauge counters.
+     * The maximum number of rows of each status table that one update refreshes. In a small cluster, every update
+     * refreshes all rows.
      */
     private static final int ROWS_PER_UPDATE = 16;
     private static final String LOCAL_LABEL = "local";

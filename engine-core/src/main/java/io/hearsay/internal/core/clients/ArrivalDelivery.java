@@ -31,8 +31,9 @@ final class ArrivalDelivery implements Delivery
     /**
      * Starts delivery to one client, and registers the client's read cursor with the message log.
      *
-     * @param attachedAt the end position of the log when the client attached. The log retains an old record by copying
-     *     it to the end. Copies made after the client attached are duplicates and are not delivered.
+     * @param attachedAt the end position of the log when the client attached. It is used to avoid duplicate delivery:
+     *     the log sometimes re-appends old records to retain them, and delivery skips any such copy after this
+     *     position.
      * @param start the log position of the first record to deliver.
      */
     ArrivalDelivery(

@@ -38,8 +38,8 @@ final class ClientSession
     private static final long SHUTDOWN_CLAIM_TIMEOUT_NS = 10 * CycleClock.MS_NS;
 
     /**
-     * Maximum number of "corrupt ring buffer" errors that include the client ID. Each ID creates a separate entry in
-     * the fixed-size error log, whereas identical errors share one entry.
+     * The maximum number of "corrupt ring buffer" errors that include the client ID. The limit protects the fixed-size
+     * error log, in which every distinct error message takes a separate entry.
      */
     private static final int MAX_LOGGED_IDS = 20;
 
@@ -340,7 +340,10 @@ final class ClientSession
         }
     }
 
-    /** Counts the messages left unpublished at shutdown. Two reads are needed if the ring has wrapped. */
+    /**
+     * Counts the messages that remain unpublished in the client's ring buffer at shutdown. A read stops at the end of
+     * the buffer, so a second read is needed if the messages wrap around.
+     */
     private void abandonMessages()
     {
         final ControlledMessageHandler handler = (msgTypeId, buffer, index, length) ->
@@ -408,8 +411,9 @@ final class ClientSession
     }
 
     /**
-     * Stops waiting for ring buffer records that the client claimed but never committed. The session will close once
-     * the ring has been read up to its current end, even if the client keeps writing.
+     * Stops waiting for ring buffer records that the client reserved but never finished writing. Also saves the ring's
+     * current end position. The client's session closes when the engine has read up to that position, even if the
+     * client keeps writing.
      */
     private void skipOpenClaims()
     {

@@ -48,8 +48,8 @@ public final class ClientSessions implements OriginHandler
     private ClientPort internalPort;
     private boolean isLeaving;
     /**
-     * A position in the ring buffer through which the engine publishes table entries. Entries before this position have
-     * priority over client messages.
+     * The position up to which the engine's queued table entries are published ahead of client messages. It is a
+     * position in the engine's internal ring buffer.
      */
     private long urgentPosition;
     private int first;

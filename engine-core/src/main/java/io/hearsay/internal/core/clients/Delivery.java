@@ -28,12 +28,12 @@ interface Delivery extends OriginHandler
     void close();
 
     /**
-     * Called when the log is short of space and this client still needs the oldest record. With in-order delivery, that
-     * record may be waiting for earlier messages that are missing. The missing messages are skipped if they are
-     * unlikely to arrive or the log is completely full.
+     * Skips missing messages that block in-order delivery to this client, if they are unlikely to arrive or the log is
+     * completely full. Called when the log is short of space and cannot evict its oldest record because this client has
+     * not received that record.
      *
      * @param isFull true if the log has no space even for the missing messages.
-     * @return true if the delay was caused by missing messages, and not by a slow client.
+     * @return true if the oldest record was waiting for missing messages rather than for a slow client.
      */
     default boolean skip(final boolean isFull)
     {

@@ -23,9 +23,10 @@ final class DeliveryLatency
     }
 
     /**
-     * Records the publish-to-deliver latency of a log record, using the packet's send time as the publication time. The
-     * two times are only close if the publisher pushed the record directly to this node, so other records are ignored.
-     * Records that arrived before the client attached are ignored too.
+     * Records the latency from publication to delivery for a log record. The publication time is approximated by the
+     * send time of the packet that carried the record. This approximation holds only for records pushed directly by
+     * their publisher, so all other records are ignored. Records that arrived before the client attached are ignored
+     * too.
      */
     void onDelivered(final int record, final long attachedAt)
     {

@@ -61,7 +61,10 @@ final class DeliveryRing
         return isCorrupt;
     }
 
-    /** Returns the number of bytes that the client has not read, based on the last valid head position. */
+    /**
+     * Returns the number of bytes that the client has not read. If the client has written an invalid read position,
+     * uses its last valid read position.
+     */
     int used()
     {
         if (!isCorrupt)

@@ -136,15 +136,18 @@ final class FragmentedPublication
     }
 
     /**
-     * Returns this node's broadcast message counter. If the client is in the middle of a fragmented broadcast, returns
-     * the value from before the first fragment.
+     * Returns the number of broadcast messages that this node has published. While the client is publishing a
+     * fragmented broadcast, returns the number that had been published before the first fragment.
      */
     long numberBefore()
     {
         return isOpen() && !isPointToPoint ? firstNumber - 1 : publisher.lastNumber();
     }
 
-    /** Abandons the current message, so that other clients can publish fragments. */
+    /**
+     * Stops tracking this client's fragmented message, so that another client can start publishing a fragmented
+     * message.
+     */
     void end()
     {
         length = 0;

@@ -59,8 +59,8 @@ public final class JournalCursor
 
         final int work = append();
         final boolean isBlocking = store.shortage() != Shortage.NONE && log.isBlockedBy(cursor);
-        // The stall detector can still report a stall after the journal has started to catch up. Suspend journaling
-        // only if the journal also prevents the log from accepting messages in this cycle.
+        // Suspend journaling only if unjournaled messages are still keeping the log full. The stall detector's result
+        // is not sufficient, because it can report a stall after the journal has started to catch up.
         if (stall.onCycle(isBlocking, cursor.position(), clock.nowNs()) && isBlocking)
         {
             isSuspended = true;

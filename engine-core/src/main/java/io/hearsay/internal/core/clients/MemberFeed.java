@@ -173,16 +173,16 @@ final class MemberFeed
             return false;
         }
 
-        // Use the member's queued join event if there is one. A newly created event would overtake the queued event,
-        // and the client would then receive outdated member details last.
+        // If a join event for this member is already queued, deliver that event instead of creating a new event.
+        // Otherwise the older, queued event would arrive second and leave the client with outdated member details.
         return write(backlog.stream().filter(change -> change.nodeId() == id && change.event() == MEMBER_JOINED)
             .findFirst().orElseGet(() -> members.newChange(id, MEMBER_JOINED)));
     }
 
     /**
-     * Returns true if delivery should wait for the publisher's member entry (its name, address and metadata). Each node
-     * sends this entry as its first broadcast, so waiting only helps while earlier messages from the publisher are
-     * missing. The wait has a timeout, because the publisher may have crashed before any node received the entry.
+     * Returns true if delivery of a message should wait for its publisher's member entry (name, address and metadata).
+     * The entry is the publisher's first broadcast, so it can still be in transit only if earlier messages are missing.
+     * The wait has a timeout, because the publisher may have crashed before any node received the entry.
      */
     private boolean isEntryExpected(final int record)
     {
@@ -192,9 +192,11 @@ final class MemberFeed
     }
 
     /**
-     * Polls one member per millisecond for changes that produce no membership event. There are two cases. First, a node
-     * that the client knows only as a publisher may have changed its details or departed. Second, a departed member may
-     * have no messages left to deliver, so the client can discard it.
+     * Checks one member per millisecond for changes that the client would not learn of through membership events.
+     * <p>
+     * If a publisher is not in the engine's current member list, this method reports its attribute changes, departure
+     * or failure. If a departed member has no messages left to deliver, this method notifies the client that it can
+     * discard the member.
      */
     void reconcile()
     {

@@ -40,8 +40,9 @@ final class MissedMessages
     }
 
     /**
-     * Reports any missed messages to the client. Returns false if its ring does not have enough free space yet, in
-     * which case later messages must wait too.
+     * Reports to the client how many messages were evicted from the log before it could read them. Returns false if the
+     * client's delivery ring is too full for the report. No further messages may be delivered until the report is
+     * written.
      */
     boolean report()
     {

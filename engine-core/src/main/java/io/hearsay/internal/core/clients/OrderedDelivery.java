@@ -59,9 +59,9 @@ final class OrderedDelivery implements Delivery
     private long[] next = new long[16];
 
     /**
-     * The sequence number at which delivery started for each publisher. The sign determines what happens if a message
-     * with a lower number arrives later. If the value is positive, the message is reported to the client as lost. If
-     * the value is negative, the message is skipped silently.
+     * The sequence number at which delivery to the client started, for each publisher. If an older message arrives
+     * after delivery has started, it is reported to the client as lost. Storing the sequence number negated suppresses
+     * this report.
      */
     private long[] startSequences = new long[16];
     private boolean[] isReady = new boolean[16];
@@ -137,7 +137,8 @@ final class OrderedDelivery implements Delivery
         final boolean isWaiting = next[index] != NOT_STARTED && startSequences[index] == -next[index];
         if (isWaiting && next[index] <= origin.window.base())
         {
-            // The client was waiting for old messages that this node will not request. Start delivery after them.
+            // The client is waiting for old messages that the receive window has now skipped. They will never arrive,
+            // so start delivery after them.
             start(origin, origin.window.begin());
         }
         else
@@ -209,7 +210,8 @@ final class OrderedDelivery implements Delivery
         advance();
         if (cursor.position() == log.head())
         {
-            // Report missed messages here. The next delivery normally triggers the report, but none is pending.
+            // Notify the client now of any messages that it missed. This notification normally precedes the next
+            // delivered message, but the log has nothing left to deliver.
             missed.report();
         }
         return delivered;
@@ -229,8 +231,9 @@ final class OrderedDelivery implements Delivery
         final Origin origin = origins.at(RecordDescriptor.originIndex(logBuffer, record));
         if (nextOf(origin.index()) == NOT_STARTED)
         {
-            // Start delivery without waiting for the publisher's older messages. If they arrive later, they are
-            // reported to this client as lost.
+            // Start delivering this publisher's messages without waiting for those published before this node joined.
+            // If those older messages arrive later, they can no longer be delivered in order, and are reported to this
+            // client as lost.
             start(origin, origin.window.begin());
             startSequences[origin.index()] = next[origin.index()];
             return true;
@@ -248,8 +251,8 @@ final class OrderedDelivery implements Delivery
             return true; // Keep waiting, because a peer has the missing messages and the log has space for them.
         }
 
-        // The log is in arrival order, so a newer record may have a lower sequence number than the oldest record.
-        // Resume at the publisher's lowest undelivered sequence number in the log.
+        // Resume delivery at the publisher's lowest undelivered sequence number in the log. That message is not
+        // necessarily in the oldest record, because messages can arrive out of order.
         final long first = retainedIndex.next(origin.index(), missing, RecordDescriptor.first(logBuffer, record));
         if (!reportSkipped(origin.publisher(), missing, first - 1))
         {
@@ -262,10 +265,11 @@ final class OrderedDelivery implements Delivery
     }
 
     /**
-     * Delivers the next log record from one publisher.
+     * Delivers one publisher's next log record to the client.
      *
-     * @return the number of messages written, which is 0 for lost messages or an unsubscribed topic. Returns
-     *     {@link #NOTHING} if the record has not arrived, and {@link #BACK_PRESSURED} if it cannot be written yet.
+     * @return the number of messages delivered, {@link #NOTHING} if the record has not arrived, or
+     *     {@link #BACK_PRESSURED} if the client's delivery ring is too full. The number is 0 if the messages were lost
+     *     or the client does not subscribe to their topic.
      */
     private int deliver(final Origin origin)
     {
@@ -323,8 +327,9 @@ final class OrderedDelivery implements Delivery
     }
 
     /**
-     * Reports a gap for messages that arrive after delivery has started at a higher sequence, because they can no
-     * longer be delivered in order. Returns false if the ring is full.
+     * Reports a record's messages to the client as lost if they arrived too late for ordered delivery. A record is too
+     * late if delivery from its publisher started at a higher sequence number. Returns false if the client's delivery
+     * ring is full.
      */
     private boolean reportLateRecord(final UnsafeBuffer logBuffer, final int record)
     {
@@ -346,9 +351,8 @@ final class OrderedDelivery implements Delivery
     }
 
     /**
-     * Skips messages that were evicted from the log, and continues with the next retained message. The skipped messages
-     * are reported to the client as lost, with two exceptions: messages received before this node restarted, and
-     * messages that {@link MissedMessages} already reports.
+     * Skips messages that were evicted from the log, and reports them to the client as lost. The report omits messages
+     * received before this node restarted, and messages that {@link MissedMessages} already reports.
      */
     private int skipEvicted(final Origin origin, final long sequence)
     {
@@ -366,8 +370,9 @@ final class OrderedDelivery implements Delivery
     }
 
     /**
-     * Returns the first sequence number in a range for which the log has a message loss record. Checks at most
-     * {@link #MAX_SEQUENCES_PER_SCAN} numbers, and returns the first unchecked number if there is no match.
+     * Searches a range for the first sequence number at which the log records a message loss, and returns that number.
+     * The search covers at most {@link #MAX_SEQUENCES_PER_SCAN} numbers. If it finds no loss, returns the number after
+     * the last one checked.
      */
     private long nextGap(final Origin origin, final long from, final long to)
     {
@@ -381,7 +386,10 @@ final class OrderedDelivery implements Delivery
         return sequence;
     }
 
-    /** Reports messages that were skipped to preserve ordering. Returns false if the ring is full. */
+    /**
+     * Notifies the client that ordered delivery has skipped a range of messages. Returns false if the client's delivery
+     * ring is full.
+     */
     private boolean reportSkipped(final long originId, final long first, final long last)
     {
         if (!ring.writeGap(originId, first, last, DeliveryDescriptor.GAP_CAUSE_ORDER))
@@ -462,8 +470,8 @@ final class OrderedDelivery implements Delivery
     }
 
     /**
-     * Counts the messages that this client misses when the log evicts a record. If the log kept a copy of the record,
-     * its messages can still be delivered and are not counted.
+     * Counts the messages that this client misses because the log evicted a record before the client read it. A record
+     * that was only moved within the log can still be delivered, so its messages are not counted.
      */
     private void onOvertaken(final int record)
     {

@@ -4,15 +4,18 @@ import io.hearsay.internal.core.reliability.Receipts;
 import io.hearsay.internal.core.spi.ClientPort;
 
 /**
- * Reports to a client how far its published messages have been confirmed, as positions in its publication ring.
+ * Reports to a client the position in its publication ring up to which delivery has been confirmed.
  * <p>
- * Each time the engine reads messages from the ring, it queues a <em>mark</em>: the range of messages read and the ring
- * position after them. The position is reported once every message in the range has been confirmed or has failed. If
- * the queue is full, the newest mark is extended instead.
+ * Each time the engine reads messages from the ring, it queues a <em>mark</em>. A mark contains the range of messages
+ * read and the ring position after them. The position is reported once confirmation has succeeded or failed for every
+ * message in the range. If the queue is full, newly read messages are added to the newest mark.
  */
 final class ReceiptMarks
 {
-    /** Passed to {@link #add} to report a range of messages as unconfirmed because one message was rejected. */
+    /**
+     * A special value for the range start passed to {@link #add}. It indicates that the engine rejected a message in
+     * the range, so the whole range is reported to the client as unconfirmed.
+     */
     static final long UNCONFIRMED = -1;
 
     private static final int MAX_MARKS = 64;
@@ -40,11 +43,11 @@ final class ReceiptMarks
     }
 
     /**
-     * Starts tracking the confirmation of the locally published messages numbered (beforeNumber, lastNumber]. The
-     * messages end at the given position in the client's ring buffer.
+     * Starts waiting for delivery confirmation of the locally published messages numbered <code>beforeNumber + 1</code>
+     * to <code>lastNumber</code>. These messages end at <code>position</code> in the client's ring buffer.
      * <p>
-     * A fragmented message must be confirmed as a unit. If a range ends between two of its fragments, the next range
-     * must therefore start again at the first fragment.
+     * All fragments of a message must be confirmed together. If one call covers only some of the fragments, the next
+     * call must cover the message again from its first fragment.
      */
     void add(final long beforeNumber, final long lastNumber, final long position)
     {

@@ -21,7 +21,8 @@ final class StallDetector
     }
 
     /**
-     * Updates the stall state and returns true if the reader is too slow.
+     * Tracks how long a reader has prevented the log from accepting messages. Returns true if the reader is too slow,
+     * meaning that it has not read a quarter of the log within the timeout.
      *
      * @param isBlocking true if the reader causes the log to reject messages in this cycle.
      * @param position the reader's position in the log.
@@ -50,7 +51,10 @@ final class StallDetector
         return nowNs - sinceNs >= timeoutNs;
     }
 
-    /** Returns the duration of the current stall, or 0 if the reader is not stalled. */
+    /**
+     * Returns how long the reader has been stalled, in nanoseconds, or 0 if it is not stalled. A stall begins when the
+     * reader's unread records prevent the log from accepting new messages.
+     */
     long durationNs(final long nowNs)
     {
         return sinceNs == NOT_STALLED ? 0 : nowNs - sinceNs;

@@ -47,12 +47,13 @@ public final class EngineCounters implements AutoCloseable
     }
 
     /**
-     * Stores the counters without padding or metadata, which saves memory when one process simulates many engines.
+     * Creates counters without padding or metadata, which saves memory when one process simulates many engines.
      * External tools cannot read counters in this layout.
      *
      * @param values zeroed memory of {@link #packedLength()} bytes.
-     * @param status zeroed memory for the tables and histograms. Engines on the same thread may share this buffer, and
-     *     therefore their histograms, if the tables have no rows.
+     * @param status zeroed memory for the status tables and latency histograms. If {@code rowCount} and
+     *     {@code clientRows} are 0, engines on the same thread may share this buffer. They then record into the same
+     *     histograms.
      */
     public EngineCounters(
         final UnsafeBuffer values, final AtomicBuffer status, final int rowCount, final int clientRows)

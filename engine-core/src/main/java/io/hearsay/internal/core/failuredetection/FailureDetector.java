@@ -21,9 +21,9 @@ public final class FailureDetector<P extends Liveness<P>>
     private static final long US_NS = 1_000L;
     private static final int PROBES_PER_TIMEOUT = 100;
     /**
-     * Limits how much one unacknowledged probe can contribute to a peer's timeout: at most a tenth of
-     * <code>peerTimeout</code>. A longer interval between two probes means that this node was paused or had too many
-     * peers to probe. Such a local delay must not cause the peer to be marked as failed.
+     * The divisor of <code>peerTimeout</code> that gives the maximum waiting time counted for one unacknowledged probe.
+     * The failure detector adds up these waiting times to decide whether a peer has failed. The cap prevents a local
+     * delay, such as a pause of this process, from making a healthy peer appear to have failed.
      */
     private static final int WAITS_PER_TIMEOUT = 10;
 
@@ -122,7 +122,8 @@ public final class FailureDetector<P extends Liveness<P>>
         peer.addWait((int)(Math.min(waitedNs, maxWaitNs) / US_NS));
         if (peer.waitedUs() >= (suspectAfterNs - retryIntervalNs) / US_NS)
         {
-            markFailed(peer); // Mark the peer as failed, because its timeout will expire before another probe is due.
+            // The peer is marked as failed now, because its failure timeout would expire before the next probe is due.
+            markFailed(peer);
         }
         else
         {

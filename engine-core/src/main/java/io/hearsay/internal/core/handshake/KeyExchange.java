@@ -22,10 +22,12 @@ import org.agrona.collections.IntArrayQueue;
 
 /**
  * Exchanges sender keys with other nodes when node identities are enabled. A sender key is the key with which one node
- * encrypts its packets. Each key exchange packet carries two key IDs: the sender's newest key, and the newest of the
- * receiver's keys that the sender has. From these IDs, the receiver can see whether either side is missing a key.
+ * encrypts its packets.
  * <p>
- * Key requests and offers are retried until both nodes have each other's keys and the other node is a live peer.
+ * A key exchange packet from node A to node B carries two key IDs. One identifies A's newest key. The other identifies
+ * the newest key that A has received from B. From these IDs, B can determine whether either node is missing a key.
+ * <p>
+ * Key requests and offers are retried until both nodes have each other's keys and the remote node is a live peer.
  * Responses are not retransmitted.
  */
 public final class KeyExchange
@@ -62,14 +64,17 @@ public final class KeyExchange
     private final EngineCounters counters;
     private final ErrorHandler errorHandler;
     private final PacketTransport transport;
-    /** Key exchange state by address, for nodes that may need this node's key or are not on the trust list. */
+    /**
+     * The key exchange state of remote nodes, by address. The map covers two kinds of nodes: those that may still need
+     * this node's key, and those that are not on the trust list.
+     */
     private final Int2ObjectHashMap<Contact> contacts = new Int2ObjectHashMap<>();
     private final IntArrayQueue established = new IntArrayQueue(PacketTransport.NULL_ADDRESS);
     private final SenderKeys.StepHandler stepHandler = this::onStep;
     private final Predicate<Contact> retryOrFinish = this::retryOrFinish;
     /**
-     * The members for which the "not on the trust list" error is suppressed, because it was already logged or the
-     * member was removed deliberately. Indexed by member number.
+     * The members for which no "not on the trust list" error should be logged, as a bit set indexed by member number. A
+     * bit is set once the error has been logged, or when the member is deliberately removed from the trust list.
      */
     private final BitSet reported = new BitSet();
     private String cloneAddress;
@@ -115,9 +120,9 @@ public final class KeyExchange
     }
 
     /**
-     * Returns true if a silent address might belong to a multi-homed peer that sends its responses from another
-     * address. Such responses look like redundant key exchange packets from a node whose keys are already up to date.
-     * This method checks whether a packet of that kind arrived within the last minute.
+     * Returns true if an address that has not responded might belong to a known peer that responds from a different
+     * address. This is assumed for one minute after any key exchange packet arrives from a node that has already
+     * exchanged keys with this node. That packet could be the missing response.
      */
     public boolean mayRespondFromElsewhere(final int address)
     {
@@ -186,8 +191,8 @@ public final class KeyExchange
     }
 
     /**
-     * Returns true if this node should initiate the handshake. One handshake transfers both keys, so if both nodes need
-     * a key, only the node with the lower ID initiates.
+     * Returns true if this node, which needs a peer's key, should initiate the handshake. If the peer also needs this
+     * node's key, only the node with the lower ID initiates, because one handshake transfers both keys.
      */
     private boolean isInitiator(final long id, final boolean hasLocalKey)
     {
@@ -353,15 +358,15 @@ public final class KeyExchange
         }
         contact.dueNs = clock.nowNs() + contact.intervalNs;
         contact.intervalNs = Math.min(2 * contact.intervalNs, MAX_RETRY_NS);
-        // Stop retrying if the backoff has reached its maximum and the other node is still not live. The node will
-        // still be offered a key exchange whenever its address is due for a periodic probe.
+        // Stop retrying the key exchange if the backoff has reached its maximum and the peer is still not live. This
+        // node still offers a key exchange whenever the peer's address is due for a periodic probe.
         return contact.intervalNs == MAX_RETRY_NS && !isLive;
     }
 
     /**
-     * Retries the key exchange with an address one minute after a packet from that address failed the trust list check.
-     * The packet may have been spoofed, and must not permanently lock out a legitimate member at the address. Returns
-     * true once the retry has been sent.
+     * Retries the key exchange with a rejected address after a one-minute pause. An address is rejected when one of its
+     * packets fails the trust list check. That packet may have been spoofed, so a legitimate member could still be at
+     * the address. Returns false if this call started the pause, or true if it sent the retry.
      */
     private boolean retryRejected(final Contact contact)
     {
@@ -391,8 +396,8 @@ public final class KeyExchange
     }
 
     /**
-     * Returns true if this node has an encryption key of the other node, even an outdated key. An outdated key is
-     * sufficient here, because the other node starts a new exchange whenever it replaces its key.
+     * Returns true if this node has any encryption key of the peer. There is no need to check that the key is current,
+     * because the peer starts a new key exchange whenever it replaces its key.
      */
     private boolean hasKeyOf(final Contact contact)
     {
@@ -412,7 +417,10 @@ public final class KeyExchange
         return peer == null ? localNode.id() : peer.id();
     }
 
-    /** Returns the key exchange state for an address, creating it if necessary, and records the latest sender ID. */
+    /**
+     * Returns the key exchange state for an address, creating the state if necessary. Records the given ID as the node
+     * currently at that address.
+     */
     private Contact contact(final int address, final long id)
     {
         Contact contact = contacts.get(address);

@@ -7,8 +7,9 @@ package io.hearsay.internal.core.log;
 public interface EvictionHandler
 {
     /**
-     * Returns true if the oldest record must be moved to the head of the log instead of being evicted. A moved record
-     * continues to occupy log space. Unacknowledged records are always moved, without a call to this method.
+     * Decides whether to keep the log's oldest record, which is about to be evicted. Returns true to move the record to
+     * the head of the log, or false to evict it. The log always keeps unacknowledged records, and does not call this
+     * method for them.
      */
     boolean isKept(int offset);
 

@@ -184,10 +184,11 @@ public final class MessageLog
     public boolean hasCapacity(final int length, final int spare)
     {
         final int alignedLength = aligned(length);
-        // Records that cannot be evicted are moved to the head of the log. Stop at the current head position, or the
-        // loop would keep moving the same records.
+        // Remember the current head of the log, so that the loop visits each record only once. Records that must be
+        // kept are moved to the head, where the loop would otherwise reach them again.
         final long lapEnd = head;
-        // Recompute the required space in each iteration, because relocating a record moves the head.
+        // Recompute the required space in each iteration. It includes any padding between the head of the log and the
+        // end of the buffer, and the head advances when evictOldest() relocates a record.
         while (capacity - (head - tail) - spare < required(alignedLength) + relocationReserve)
         {
             if (tail >= lapEnd || !evictOldest())
@@ -232,8 +233,8 @@ public final class MessageLog
     }
 
     /**
-     * Commits the record that was written at the claimed offset, and returns its position. The last argument is the
-     * initial value of the 64-bit field at the end of the record header.
+     * Commits a record that the caller has written into the space reserved at {@code offset}, and returns the record's
+     * log position. {@code holders} initializes the 64-bit field at the end of the record header.
      */
     public long append(
         final int offset,
@@ -263,8 +264,10 @@ public final class MessageLog
 
     /**
      * Evicts old records so that the newest record can grow in place. Returns the length that the newest record can
-     * reach, up to {@code length}. Eviction stops at the first record that must be kept, because moving that record to
-     * the head of the log would put it directly after the growing record.
+     * reach, up to {@code length}.
+     * <p>
+     * Eviction stops at the first record that must be kept. Such a record is normally moved to the head of the log, but
+     * there it would occupy the space that the newest record needs.
      */
     public int reserveGrowth(final long position, final int length)
     {
@@ -394,7 +397,7 @@ public final class MessageLog
         final int length = aligned(RecordDescriptor.length(buffer, from));
         if (capacity - (head - tail) < required(length))
         {
-            return false; // Earlier relocations have used up the free space needed to copy this record to the head.
+            return false; // The log has too little free space to copy the oldest record to the head.
         }
 
         final int to = pad(length);

@@ -51,8 +51,8 @@ public final class RecordDescriptor
     public static final byte UNACKED = 2;
 
     /**
-     * Flag: the record was copied from the tail of the log to the head to avoid eviction. Readers that existed at the
-     * time of the copy have already passed the original record.
+     * Flag: the record is a copy of an old record, appended to the log again to save it from eviction. Readers that
+     * existed when the copy was made have already read the original.
      */
     public static final byte MOVED = 4;
 
@@ -135,10 +135,7 @@ public final class RecordDescriptor
         return buffer.getInt(offset + SOURCE_OFFSET);
     }
 
-    /**
-     * Returns true if the record notifies one client that messages sent by that client were undeliverable. Returns
-     * false for all other records, including reports of lost incoming messages.
-     */
+    /** Returns true if the log record notifies a client that its outgoing messages could not be delivered. */
     public static boolean isReport(final DirectBuffer buffer, final int offset)
     {
         return kind(buffer, offset) == GAP && originIndex(buffer, offset) < 0;
@@ -150,7 +147,7 @@ public final class RecordDescriptor
         return buffer.getLong(offset + CLIENT_OFFSET) == clientId;
     }
 
-    /** Returns the first sequence of a batch or gap. */
+    /** Returns the first sequence number that a batch record or gap record covers. */
     public static long first(final DirectBuffer buffer, final int offset)
     {
         final int body = offset + BODY_OFFSET;
@@ -158,7 +155,7 @@ public final class RecordDescriptor
             buffer.getLong(body + DeliveryDescriptor.GAP_FIRST_OFFSET) : BatchFlyweight.firstSequence(buffer, body);
     }
 
-    /** Returns the last sequence of a batch or gap. */
+    /** Returns the last sequence number that a message batch or gap record covers. */
     public static long last(final DirectBuffer buffer, final int offset)
     {
         final int body = offset + BODY_OFFSET;

@@ -77,8 +77,8 @@ public final class AddressBook
      */
     public void discovered(final String[] rawAddresses)
     {
-        // Skip an unchanged address list, to avoid the allocations of parsing it again. The exception is a list with
-        // addresses that could not be added last time and need a retry.
+        // Parsing allocates memory, so submit the address list only if it has changed, or if some of its addresses
+        // could not be added last time.
         if (!areAllApplied || !Arrays.equals(rawAddresses, latestSubmitted))
         {
             latestSubmitted = Objects.requireNonNull(rawAddresses);

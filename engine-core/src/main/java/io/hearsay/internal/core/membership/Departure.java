@@ -137,8 +137,9 @@ public final class Departure
         final boolean hasNoRecipient = (!isPublished || log.unackedLength() > 0) && isIsolated();
         if (hasNoRecipient)
         {
-            // No peer exists to acknowledge messages, so stop keeping them for retransmission. They could otherwise
-            // fill the log and prevent the clients' remaining messages from being published.
+            // Stop keeping messages for retransmission, because there is no peer to acknowledge them. Unacknowledged
+            // messages could fill the log and prevent this node from publishing its clients' remaining messages before
+            // it shuts down.
             retransmitBuffer.markIsolated();
         }
         if (isPublished && (log.unackedLength() == 0 || hasNoRecipient) || isExpired())
@@ -154,9 +155,9 @@ public final class Departure
     }
 
     /**
-     * Returns true if this node has no peers and has stopped waiting for any to respond. Before reaching that
-     * conclusion, this method probes newly discovered addresses a few more times, because earlier probes may have been
-     * lost.
+     * Returns true if this node has no peers and no longer expects to find any. If newly discovered addresses have not
+     * responded yet, this method first probes them a few more times, in case earlier probes were lost. It returns false
+     * while waiting for the responses.
      */
     private boolean isIsolated()
     {

@@ -22,10 +22,9 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
- * Looks up the member entry that describes a message's publisher when the message is delivered to clients. The entry
- * normally comes from the replicated table. However, the entry may already have been removed, or may have been rejected
- * because the table was full. For these cases, a copy is stored with the state of the publisher's message streams, and
- * is discarded together with that state.
+ * Looks up a publisher's member entry (its name, address and metadata) for delivery to clients. The entry normally
+ * comes from the replicated table. If the table removes the entry or is too full to store it, this class keeps a copy
+ * in the publisher's {@link Origin}. The copy lasts until that object is evicted.
  */
 public final class MemberLookup implements MemberSource
 {

@@ -184,7 +184,7 @@ public final class Members
         if (entry != null)
         {
             localEntry = sharedOptions.addTo(entry);
-            // This node's new member entry does not yet list the members that this node cannot reach.
+            // This node's member entry was just replaced, so its list of unreachable members must be filled in again.
             isReachabilityChanged = true;
             isAnnouncementDue = true;
         }
@@ -471,9 +471,15 @@ public final class Members
         private boolean isCompared;
         private long lastSeenNs;
         private int unreachableCount;
-        /** The time at which the member was last alive, or at which its entry arrived if it has never been alive. */
+        /**
+         * The time at which this node last considered the member alive. The initial value is the time at which this
+         * node learned of the member.
+         */
         private long presentNs;
-        /** The highest known sequence of the member's broadcasts, used to detect that it is still publishing. */
+        /**
+         * The highest known sequence number of the member's broadcasts. An increase shows that the member is still
+         * publishing.
+         */
         private long highest;
         private long lastMessageNs;
         private int row = CounterTable.NO_ROW;

@@ -109,9 +109,9 @@ public final class TrustListDistributor
 
     private void onAdopted()
     {
-        // Remove the peers that are no longer on the trust list. An untrusted member could have forged leave
-        // notifications for other peers. Therefore also remove the peers that are marked as having left, so that they
-        // can reconnect if they are still running.
+        // Remove the peers that are no longer on the trust list. Also remove the peers that are marked as having left,
+        // because a now untrusted member could have forged their leave notifications. Removal clears the mark, so a
+        // peer that is still running can reconnect.
         peers.removeIf(id -> keys.isAdmitted(id) ? topology.isGone(id) : keyExchange.onRemoved(id));
         members.onTrustChanged();
         keyExchange.rotateKey();

@@ -21,9 +21,10 @@ public final class Formulas
     }
 
     /**
-     * Returns the number of hops for which a message is pushed before anti-entropy takes over. Pushing reaches about
-     * <code>fanout^h</code> nodes in h hops. The returned count is one hop less than needed to cover the cluster,
-     * because the final hop would mostly reach nodes that already have the message (Karp et al. 2000).
+     * Returns the number of hops for which nodes push a message. After that, nodes only advertise the message so that
+     * peers can request it. Pushing reaches about <code>fanout^h</code> nodes in h hops. The returned count is one hop
+     * less than needed to cover the cluster, because the final hop would mostly reach nodes that already have the
+     * message (Karp et al. 2000).
      */
     public static int eagerHops(final int clusterSize, final int fanout)
     {
@@ -48,8 +49,8 @@ public final class Formulas
     }
 
     /**
-     * Returns how long to wait for any peer to advertise a message that this node is missing. The timeout is twice the
-     * time for which a node advertises a new message, plus the ACK timeout.
+     * Returns how long to wait for a peer to advertise a message that this node is missing. Peers advertise each new
+     * message for {@code rounds} sync intervals. The wait is twice that period, plus the ACK timeout.
      */
     public static long advertisementTimeoutNs(final int rounds, final long syncIntervalNs, final long ackTimeoutNs)
     {
@@ -66,8 +67,8 @@ public final class Formulas
     }
 
     /**
-     * Returns the interval between anti-entropy rounds that applies once new messages have stopped arriving. The
-     * interval is one RTT instead of the usual two, and at least 100 µs.
+     * Returns the interval between anti-entropy rounds while no new messages are arriving. The interval is one RTT, but
+     * at least 100 µs.
      */
     static long quietSyncIntervalNs(final long rttNs)
     {
@@ -104,8 +105,8 @@ public final class Formulas
     }
 
     /**
-     * Returns the time window for grouping missing messages. Consecutive messages that are found to be missing within
-     * this window are tracked as one range and time out together.
+     * Returns the time window for grouping missing messages. Consecutive messages are tracked as one range if their
+     * absence is detected within the same window. All messages of a range time out together.
      */
     public static long gapStepNs(final long gapTimeoutNs)
     {

@@ -3,8 +3,9 @@ package io.hearsay.internal.core.node;
 import io.hearsay.internal.core.origin.Origin;
 
 /**
- * Holds this node's ID and the origin (message stream) to which its broadcasts belong. Both can change at run time, so
- * callers must not cache them. Also tracks which broadcasts contain the latest member entry that describes this node.
+ * Holds this node's ID and the origin (message stream) of its broadcasts. Both can change at run time, so callers must
+ * not cache them. This class also records the sequence numbers at which the node last broadcast its member entry, the
+ * table entry that describes the node.
  */
 public final class LocalNode
 {
@@ -40,8 +41,8 @@ public final class LocalNode
     }
 
     /**
-     * Tracks which messages contain this node's member entry. Called for each message in which the engine publishes an
-     * entry of the replicated table, or a fragment of an entry.
+     * Records the sequence numbers of the messages that carry this node's member entry (its name and other attributes).
+     * Called whenever the engine publishes an entry of the replicated table or a fragment of an entry.
      */
     public void onEntryPublished(final long sequence, final boolean isBeginning, final boolean beginsMemberEntry)
     {
@@ -50,13 +51,19 @@ public final class LocalNode
         entryLast = isPublishingMemberEntry ? sequence : entryLast;
     }
 
-    /** Returns the sequence number of the message with the first fragment of this node's latest member entry. */
+    /**
+     * Returns the sequence number at which this node's most recently published member entry starts. An entry may span
+     * several messages.
+     */
     public long entryFirst()
     {
         return entryFirst;
     }
 
-    /** Returns the sequence number of the message with the last fragment of this node's latest member entry. */
+    /**
+     * Returns the sequence number at which this node published the last fragment of its latest member entry (the table
+     * entry that describes this node).
+     */
     public long entryLast()
     {
         return entryLast;

@@ -139,9 +139,9 @@ public final class MessageStore implements EvictionHandler
     }
 
     /**
-     * Ensures that the origin table can accept another origin (message stream). If the table is full, evicts an origin
-     * that has no log records and no pending repairs. If there is no such origin, first evicts the oldest log records
-     * until an origin qualifies. Returns false if the table remains full.
+     * Ensures that the origin table has space for another origin (message stream), and returns false if no space can be
+     * freed. An origin can be evicted only if it has no log records and no pending repairs. If necessary, this method
+     * evicts the oldest log records until an origin meets that condition.
      */
     public boolean ensureOriginCapacity()
     {
@@ -214,14 +214,15 @@ public final class MessageStore implements EvictionHandler
     }
 
     /**
-     * Returns true if a log record must not be evicted. This node's newest broadcast is always kept, so that
-     * anti-entropy continues to advertise it. Otherwise a peer that missed the broadcast could not detect the loss
-     * until this node publishes again.
-     * <p>
-     * The message with this node's member entry is kept until the next message is acknowledged, so that a lagging peer
-     * can still receive both messages without a gap. The entry is not kept longer, because it is usually the first
-     * message of the stream. A new node that saw the entry advertised would wait for the whole stream, including
-     * messages that were evicted long ago.
+     * Returns true if a log record must not be evicted. Two kinds of local records are kept:
+     * <ul>
+     * <li>The newest broadcast, so that this node keeps advertising it. A peer that missed the broadcast can then
+     * detect the loss.</li>
+     * <li>The message with this node's member entry (its name and other attributes), until the following message is
+     * acknowledged. A lagging peer can then still receive both messages.</li>
+     * </ul>
+     * The member entry must not be kept permanently, because it is usually this node's first message. Advertising the
+     * first message would make a new node wait for all later messages, including messages that were evicted long ago.
      */
     @Override
     public boolean isKept(final int offset)
@@ -289,9 +290,9 @@ public final class MessageStore implements EvictionHandler
     }
 
     /**
-     * Evicts the next unused origin from the origin table in round-robin order, and returns false if none is found. The
-     * first pass over the table skips origins that have messages in the journal, and a second pass includes them. Each
-     * pass runs at most once per duty cycle.
+     * Evicts the state of one idle publisher, and returns false if none is found. Publishers are scanned in round-robin
+     * order. A publisher with messages in the journal is evicted only if a full scan finds no other candidate. At most
+     * two full scans run per duty cycle.
      */
     private boolean evictIdleOrigin()
     {

@@ -361,8 +361,8 @@ public final class PacketSender
         if (result == PacketTransport.BACK_PRESSURED)
         {
             counters.increment(CounterDescriptor.SEND_BACK_PRESSURED);
-            // Retry only if the destination is in the peer table. For any other address, the transport's handle becomes
-            // invalid at the end of this duty cycle.
+            // Queue a retry only if the destination is in the peer table. The address handles of other destinations
+            // expire at the end of this duty cycle, so a later retry could not use them.
             if (waitingCount < MAX_WAITING && isKept(address))
             {
                 waiting[waitingCount++] = address;

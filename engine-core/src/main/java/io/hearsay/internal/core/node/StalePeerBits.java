@@ -5,10 +5,14 @@ import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerHandler;
 
 /**
- * Clears outdated bits from the 64-bit masks that represent sets of peers, so that a peer that reuses a bit does not
- * inherit old state. Each range of missing messages has a mask of the peers that cannot supply the range. A failed or
- * removed peer is cleared from these masks immediately. Unacknowledged log records also have peer masks, from which the
- * retransmit buffer clears removed peers later.
+ * Prevents a new peer from inheriting the state of a removed peer. Sets of peers are stored as 64-bit masks, and a
+ * removed peer's bit can be reused. Two kinds of mask must therefore be cleared:
+ * <ul>
+ * <li>Each range of missing messages has a mask of the peers that cannot supply it. This class clears a peer's bit as
+ * soon as the peer fails or is removed.</li>
+ * <li>Each unacknowledged log record has a mask that tracks ACKs. This class collects the bits of removed peers, and
+ * the retransmit buffer clears them later.</li>
+ * </ul>
  */
 public final class StalePeerBits implements PeerHandler
 {

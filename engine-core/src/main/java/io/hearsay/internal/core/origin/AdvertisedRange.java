@@ -17,7 +17,10 @@ public final class AdvertisedRange
     /** The next advertised range of the same origin, or null. */
     private AdvertisedRange next;
 
-    /** Returns true if the range may still be requested, because fewer than three requests have timed out. */
+    /**
+     * Returns true if this range of messages may still be requested from the peer that advertised it. Requests stop
+     * after three timeouts.
+     */
     public boolean isRequestable()
     {
         return timeoutCount < MAX_TIMEOUTS;
@@ -71,7 +74,10 @@ public final class AdvertisedRange
         resize(Math.min(first, newFirst), Math.max(last, newLast));
     }
 
-    /** Counts a request timeout. Returns true if this timeout stops further requests for the range. */
+    /**
+     * Records that a pull request for this range timed out. Returns true if the number of timeouts has just reached the
+     * limit at which the range is no longer requested.
+     */
     public boolean onTimeout()
     {
         return isRequestable() && ++timeoutCount == MAX_TIMEOUTS;

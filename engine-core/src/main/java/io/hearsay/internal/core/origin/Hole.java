@@ -12,7 +12,7 @@ public final class Hole
      * the messages lost runs from this time.
      */
     private long sinceNs;
-    /** Bit set of the live peers that reported the whole range as unavailable. */
+    /** The live peers that reported having none of the messages in this range, as a bit set. */
     private long unavailableAt;
     /** True if the publisher of the missing messages reported the whole range as unavailable. */
     private boolean isUnavailableAtOrigin;

@@ -42,8 +42,9 @@ final class HoleList
     }
 
     /**
-     * Tries to merge newly missing sequences into the last hole (range of missing messages). Returns false unless that
-     * hole is adjacent, is younger than <code>maxAgeNs</code>, and has not been reported as unavailable by a peer.
+     * Tries to extend the last hole (range of missing messages) with the given range, and returns true on success. The
+     * hole must end just before <code>first</code> and be younger than <code>maxAgeNs</code>. A hole that a peer has
+     * reported as unavailable is never extended.
      */
     boolean tryExtendLast(final long first, final long last, final long nowNs, final long maxAgeNs)
     {
@@ -58,8 +59,8 @@ final class HoleList
     }
 
     /**
-     * Removes newly received messages from the list of missing ranges. Returns the sequence after the last removed
-     * message, or <code>first</code> if the given range is empty.
+     * Removes newly received messages from the list of missing ranges. Returns <code>last + 1</code>, or
+     * <code>first</code> if the given range of sequence numbers is empty.
      */
     long fill(final long first, final long last, final long nowNs)
     {
@@ -85,7 +86,7 @@ final class HoleList
         holes.removeAfter(holeBefore(hole.first()));
     }
 
-    /** Removes the given hole and all later holes. */
+    /** Removes the given range of missing messages and all later ranges. */
     void removeFrom(final Hole hole)
     {
         final Hole before = holeBefore(hole.first());
@@ -123,7 +124,8 @@ final class HoleList
 
             if (hole.first() < first)
             {
-                // The next iteration marks the upper of the two resulting ranges as unavailable.
+                // Split the missing range where the unavailable messages begin. The next iteration handles the second
+                // part.
                 holes.split(hole, first);
             }
             else
@@ -145,13 +147,16 @@ final class HoleList
         }
     }
 
-    /** Returns the first hole that ends at or after the given sequence, or null. */
+    /** Returns the first hole (range of missing messages) that ends at or after the given sequence number, or null. */
     Hole holeFrom(final long sequence)
     {
         return holeBefore(sequence).next();
     }
 
-    /** Returns the last hole that ends before the given sequence, or the sentinel. */
+    /**
+     * Returns the last range of missing messages that ends before the given sequence number. If there is none, returns
+     * the list's sentinel head.
+     */
     private Hole holeBefore(final long sequence)
     {
         Hole before = cachedPredecessor.last() < sequence ? cachedPredecessor : head;

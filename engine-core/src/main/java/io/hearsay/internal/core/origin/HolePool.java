@@ -65,8 +65,8 @@ public final class HolePool
     }
 
     /**
-     * Removes received sequences from the hole (range of missing messages) that follows <code>before</code>. If some of
-     * the hole's messages are still missing, restarts the timeout for declaring them lost.
+     * Removes a range of received messages from a hole (range of missing messages). The hole is the list element after
+     * <code>before</code>. If some of its messages are still missing, restarts the timeout for declaring them lost.
      */
     void cutAfter(final Hole before, final long first, final long last, final long nowNs)
     {
@@ -92,7 +92,9 @@ public final class HolePool
         }
     }
 
-    /** Splits a hole in two. The second hole starts at <code>first</code>. */
+    /**
+     * Splits a hole (a range of missing messages) in two. The second hole starts at sequence number <code>first</code>.
+     */
     void split(final Hole hole, final long first)
     {
         insertAfter(hole, first, hole.last(), hole.sinceNs());

@@ -3,9 +3,11 @@ package io.hearsay.internal.core.origin;
 import java.util.Arrays;
 
 /**
- * Tracks the messages of one origin that are in neither the log nor the journal, because they were declared lost or
- * arrived while the journal was full. Stores up to {@link #MAX_RANGES} disjoint ranges in ascending order. On overflow,
- * the lowest range is dropped, and {@link #floor()} records the sequence at which that range ended.
+ * Tracks the messages of one publisher that are in neither the log nor the journal. These messages were declared lost,
+ * or arrived while the journal was full.
+ * <p>
+ * Up to {@link #MAX_RANGES} disjoint ranges of sequence numbers are stored in ascending order. Beyond that limit, the
+ * lowest range is dropped, and its last sequence number becomes the {@link #floor()}.
  */
 final class LostRanges
 {
@@ -23,7 +25,10 @@ final class LostRanges
         floor = 0;
     }
 
-    /** Returns the sequence up to which lost messages are no longer tracked. */
+    /**
+     * Returns the last sequence number of the highest lost range that was discarded to stay within {@link #MAX_RANGES},
+     * or 0 if no range was discarded.
+     */
     long floor()
     {
         return floor;
@@ -55,20 +60,20 @@ final class LostRanges
         }
     }
 
-    /** Returns the lowest lost sequence at or after <code>from</code>, or {@link #NOTHING}. */
+    /** Returns the lowest sequence number of a lost message at or after <code>from</code>, or {@link #NOTHING}. */
     long next(final long from)
     {
         final int at = indexFrom(from);
         return at == count ? NOTHING : Math.max(from, firsts[at]);
     }
 
-    /** Returns the end of the range that contains the given lost sequence. */
+    /** Returns the last sequence number of the range of lost messages that contains the given sequence number. */
     long end(final long lost)
     {
         return lasts[indexFrom(lost)];
     }
 
-    /** Returns the index of the first range that ends at or after the given sequence. */
+    /** Returns the index of the first range that ends at or after the given sequence number. */
     private int indexFrom(final long sequence)
     {
         final int at = Arrays.binarySearch(lasts, 0, count, sequence);
@@ -76,8 +81,8 @@ final class LostRanges
     }
 
     /**
-     * Replaces the array elements from index <code>from</code> up to, but excluding, index <code>to</code> with one
-     * element. The caller then stores the merged range in that element.
+     * Collapses the ranges at indexes <code>from</code> (inclusive) to <code>to</code> (exclusive) into one array slot,
+     * shifting the later ranges. The caller must then fill the slot at <code>from</code>.
      */
     private void replace(final int from, final int to)
     {

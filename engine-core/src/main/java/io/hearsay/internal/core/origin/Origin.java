@@ -18,18 +18,22 @@ public final class Origin
     public static final int NONE = -1;
 
     /**
-     * The highest valid broadcast sequence, chosen so that sequence arithmetic cannot overflow. At a million messages
-     * per second, it is reached after 146,000 years. Point-to-point streams use higher sequences.
+     * The highest valid sequence number of a broadcast. The limit keeps arithmetic on sequence numbers from
+     * overflowing. At a million messages per second, it is reached after 146,000 years. Point-to-point streams use the
+     * numbers above this limit.
      */
     public static final long MAX_SEQUENCE = BatchFlyweight.MAX_BROADCAST_SEQUENCE;
 
-    /** The highest valid sequence of a point-to-point stream. */
+    /** The highest valid sequence number in a point-to-point stream. */
     public static final long MAX_POINT_TO_POINT_SEQUENCE = MAX_SEQUENCE + MAX_SEQUENCE / 2;
 
     public final ReceiveWindow window;
     public final SyncState sync = new SyncState();
 
-    /** Head of the list of ranges that peers have advertised and this node has not received, newest first. */
+    /**
+     * The head of a list of message ranges that peers have advertised but this node has not received. The list is
+     * ordered newest first.
+     */
     private AdvertisedRange firstAdvertisedRange;
     /** True if this origin is in the queue of origins whose missing messages are to be requested from peers. */
     private boolean isPullQueued;
@@ -41,8 +45,8 @@ public final class Origin
     private int gapCount;
     private long duplicateCount;
     /**
-     * Identifies the fragmented message that was most recently reported as undeliverable, by the sequence of its first
-     * fragment. This prevents a separate report for each fragment.
+     * The sequence number of the first fragment of the last message that was reported as undeliverable. It ensures that
+     * a fragmented message is reported once, instead of once per fragment.
      */
     private long reportedMessage;
 
@@ -155,7 +159,10 @@ public final class Origin
         return Integer.toUnsignedLong((int)(nowNs / 1_000_000) - firstAcceptedMs) * 1_000_000;
     }
 
-    /** Returns true if this process has received every broadcast of the publisher before a sequence. */
+    /**
+     * Returns true if this process has received all of the publisher's broadcasts with sequence numbers below
+     * {@code sequence}.
+     */
     public boolean hasReceivedAllBefore(final long sequence)
     {
         return window.base() == 0 && window.contiguous() >= sequence - 1 && window.lostCount() == 0 &&
@@ -190,7 +197,10 @@ public final class Origin
         table.set(row, CounterDescriptor.ORIGIN_LAST_SEEN, nowMs - (nowNs - lastSeenNs) / 1_000_000);
     }
 
-    /** Returns this origin's lowest sequence in the log. The result is undefined if the log has no such message. */
+    /**
+     * Returns the sequence number of this origin's earliest message in the log. The log must contain a message from
+     * this origin.
+     */
     public long lowestRetained()
     {
         return lowestRetained;
@@ -202,7 +212,10 @@ public final class Origin
         return retainedCount;
     }
 
-    /** Returns the sequence above which no message has been evicted from the log or declared lost. */
+    /**
+     * Returns an upper bound on the sequence numbers of the messages that have been evicted from the log or declared
+     * lost.
+     */
     public long retainedFloor()
     {
         return retainedFloor;
@@ -242,11 +255,11 @@ public final class Origin
     }
 
     /**
-     * Stops waiting for the oldest missing messages, up to the given sequence, because they were published before this
-     * node joined. This raises the lower bound of the receive window.
+     * Stops waiting for missing messages that were published before this node joined. Raises the lower bound of the
+     * receive window, at most to sequence number {@code last}.
      * <p>
-     * If the publisher later pushes a skipped message, the bound must be lowered again to accept that message. This
-     * method therefore does nothing for a window whose bound may no longer be lowered.
+     * Skipping must be reversible, because the publisher may still send a skipped message. This method therefore does
+     * nothing once the lower bound has been made final, for example by {@link #dropHistory()}.
      *
      * @return the number of skipped messages.
      */
@@ -260,12 +273,12 @@ public final class Origin
     /**
      * Initializes or resets a receive window that has not accepted any message.
      *
-     * @param requiredFrom the first sequence whose loss is reported to clients. Earlier messages predate this node's
-     *     join and may be skipped silently.
-     * @param known a sequence that the publisher is known to have reached. The window accepts messages up to one window
-     *     size beyond this sequence.
-     * @param isAdvertised true if this node learned of the origin from a peer's advertisement, or false if a message of
-     *     the origin arrived.
+     * @param requiredFrom the lowest sequence number for which a lost message is reported to clients. Earlier messages
+     *     were published before this node joined, and may be skipped silently.
+     * @param known a sequence number that the publisher is known to have reached. The window accepts sequence numbers
+     *     up to {@code known} plus the window size.
+     * @param isAdvertised true if this node learned of the publisher from a peer's advertisement, or false if it
+     *     received one of the publisher's messages.
      */
     public void begin(
         final long base, final long requiredFrom, final long known, final boolean isAdvertised, final long nowNs)
@@ -299,10 +312,10 @@ public final class Origin
     /**
      * Marks a range of messages from the journal as received. Ranges must be restored in ascending order.
      * <p>
-     * Tracking any missing messages between two ranges takes an element from the bounded {@link HolePool}. If no
-     * element is available, all earlier missing messages are skipped and the receive window starts at the given range.
+     * Messages between the previous range and this range are tracked as missing, which uses one {@link HolePool} entry.
+     * If the pool cannot spare an entry, all missing messages before this range are skipped instead.
      *
-     * @param spare the number of elements that must remain free in the pool.
+     * @param spare the number of pool entries that must remain free.
      * @return the number of missing messages that were skipped.
      */
     public long restore(final long first, final long last, final int spare, final long nowNs)
@@ -320,7 +333,7 @@ public final class Origin
         window.allowJump();
     }
 
-    /** Returns the highest sequence that was restored from the journal, or 0. */
+    /** Returns the highest sequence number that was restored from the journal, or 0 if nothing was restored. */
     public long restoredEnd()
     {
         return journal == null ? 0 : journal.restoredEnd;
@@ -350,7 +363,7 @@ public final class Origin
         return journal == null ? 0 : journal.lost.floor();
     }
 
-    /** Declares the missing messages of a hole permanently lost. */
+    /** Declares a range of missing messages permanently lost. */
     public void close(final Hole hole)
     {
         retainedFloor = Math.max(retainedFloor, hole.last());

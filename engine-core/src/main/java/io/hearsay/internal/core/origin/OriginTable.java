@@ -21,11 +21,12 @@ public final class OriginTable
 
     private final Long2ObjectHashMap<Origin> originById = new Long2ObjectHashMap<>();
     private final Long2LongHashMap tombstones = new Long2LongHashMap(16, 0.65f, MISSING);
-    // The origin IDs of the tombstones, in insertion order. The array grows to the tombstone limit, after which each
-    // new ID overwrites the oldest ID.
+    // The IDs of the evicted origins that have tombstones, in order of eviction. Once the array has grown to the
+    // maximum number of tombstones, each new ID overwrites the oldest ID.
     private long[] tombstoneOrder = new long[16];
-    // The sequence stored in each tombstone, parallel to tombstoneOrder. An origin that was evicted twice
-    // appears twice in that array, and the sequence identifies which of the two entries is current.
+    // The highest sequence number of each evicted origin, parallel to tombstoneOrder. An origin that was evicted twice
+    // has two array entries. The current entry is the one whose sequence number matches the value in the tombstones
+    // map.
     private long[] tombstoneHighest = new long[16];
     private long tombstoneCount;
     private Origin[] origins;
@@ -85,17 +86,21 @@ public final class OriginTable
         return maxOrigins;
     }
 
-    /** Returns the highest sequence of an evicted origin, or 0 if the origin has no tombstone. */
+    /**
+     * Returns the highest sequence number that an origin had reached when it was evicted, or 0 if no tombstone records
+     * that number.
+     */
     public long tombstone(final long id)
     {
         return Math.max(0, tombstones.get(SecretHash.mix(id)));
     }
 
     /**
-     * Adds an origin that is not in the table. If an earlier eviction of the origin left a tombstone, the receive
-     * window starts after the sequence stored in the tombstone, and the tombstone is removed.
+     * Adds an origin (message stream) that is not in the table. If the origin was evicted earlier, a tombstone may
+     * still record its highest sequence number. The receive window then resumes after that number, and the tombstone is
+     * removed.
      *
-     * @param base the sequence after which the receive window starts if there is no tombstone.
+     * @param base the sequence number after which the receive window starts if there is no tombstone.
      */
     public Origin add(final long id, final long base, final long nowNs)
     {
@@ -107,7 +112,8 @@ public final class OriginTable
         originById.put(SecretHash.mix(id), origin);
         if (tombstoneSequence > 0)
         {
-            // Remove the tombstone only from the map. Its entry in tombstoneOrder is eventually overwritten.
+            // The tombstone need not be removed from tombstoneOrder as well, because newer entries eventually overwrite
+            // it there.
             tombstones.remove(SecretHash.mix(id));
             if (isJournaled)
             {
@@ -133,8 +139,9 @@ public final class OriginTable
     }
 
     /**
-     * Returns the origin table key of a point-to-point stream, which is a hash of both node IDs. The hash is keyed with
-     * a secret, so an attacker cannot choose a node ID that collides with another stream's key.
+     * Returns the ID under which a point-to-point stream is stored in this table. The ID is a hash of the source and
+     * destination node IDs. The hash uses a secret, so an attacker cannot choose a node ID that makes two streams
+     * collide.
      */
     public static long pointToPointId(final long from, final long to)
     {
@@ -142,7 +149,8 @@ public final class OriginTable
     }
 
     /**
-     * Evicts an origin and leaves a tombstone with its highest sequence. The origin must have no records in the log.
+     * Evicts an origin (message stream) and leaves a tombstone that stores the origin's highest sequence number. The
+     * origin must have no records in the log.
      *
      * @return 1 if the oldest tombstone was removed to free space for the new tombstone, otherwise 0.
      */
@@ -156,10 +164,11 @@ public final class OriginTable
     }
 
     /**
-     * Adds a tombstone for an origin that is not in the table.
+     * Adds a tombstone for an origin (message stream) that is not in the origin table. The tombstone lets this node
+     * recognize the origin's old messages as duplicates.
      *
-     * @param highest the sequence up to which the origin's messages are treated as duplicates.
-     * @return 1 if the oldest tombstone was removed to free space for the new tombstone, otherwise 0.
+     * @param highest the highest sequence number to treat as a duplicate.
+     * @return the number of older tombstones that were evicted to free space, either 0 or 1.
      */
     public int addTombstone(final long id, final long highest)
     {

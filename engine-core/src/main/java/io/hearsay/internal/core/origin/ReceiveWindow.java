@@ -1,20 +1,21 @@
 package io.hearsay.internal.core.origin;
 
 /**
- * Tracks which sequences of one origin have been received and which are missing.
+ * Tracks which sequence numbers of one origin have been received and which are missing. Tracking starts just above the
+ * sequence number called the base.
  * <pre>
  *        base          contiguous                         highest
  *   ───────┼───────────────┼──────▓▓▓▓▓────────▓▓─────────────┼───────────
  *    older │   accepted    │       holes (missing)            │  not seen yet
  * </pre>
- * A hole directly above the base may be <em>history</em>: messages published before this node joined. History is
- * requested from peers, but if no peer has it, the base advances without reporting a gap.
+ * A hole directly above the base may be <em>history</em>: messages published before this node joined. This node
+ * requests history from its peers. If no peer has those messages, the base moves past them and no loss is reported.
  */
 public final class ReceiveWindow
 {
     /**
-     * The maximum number of sequences by which the receive window may jump forward after this node restarts. One such
-     * jump is allowed, to catch up with the messages published during the downtime.
+     * The maximum distance, in sequence numbers, that the receive window may jump forward after this node restarts. The
+     * window may jump once, to catch up with the messages published during the downtime.
      */
     private static final long MAX_JUMP = 1L << 40;
 
@@ -22,11 +23,14 @@ public final class ReceiveWindow
     private final HoleList holeList;
     private long base;
     /**
-     * A sequence that the publisher is known to have reached. The receive window extends at least one window size
-     * beyond this sequence, even while earlier messages are still missing.
+     * A sequence number that the publisher is known to have reached. Messages up to this number plus the receive window
+     * size are within the window, even while earlier messages are still missing.
      */
     private long measuredFrom;
-    /** The first sequence whose loss must be reported. Earlier messages predate this node's join and are optional. */
+    /**
+     * The lowest sequence number for which a lost message must be reported. Earlier messages were published before this
+     * node joined, and may be skipped silently.
+     */
     private long requiredFrom;
     private long highest;
     private long highestAccepted;
@@ -37,7 +41,7 @@ public final class ReceiveWindow
     private boolean isWaiting;
     private boolean mayJump;
     /**
-     * True if the receive window must not be extended to earlier sequences, because those messages were already
+     * True if the start of the receive window must not move backward, because all earlier messages were already
      * accepted or abandoned.
      */
     private boolean isBaseFinal;
@@ -79,19 +83,28 @@ public final class ReceiveWindow
         isAdvertised = fromSync;
     }
 
-    /** Returns the lower bound of the receive window. Messages up to and including this sequence are ignored. */
+    /**
+     * Returns the exclusive lower bound of the receive window. Messages with this sequence number or a lower number are
+     * ignored.
+     */
     public long base()
     {
         return base;
     }
 
-    /** Returns the highest sequence that is known to exist, or the window's lower bound if the window is empty. */
+    /**
+     * Returns the highest sequence number that is known to exist, or the receive window's lower bound if the window is
+     * empty.
+     */
     public long highest()
     {
         return highest;
     }
 
-    /** Returns the highest sequence up to which no message is missing. */
+    /**
+     * Returns the sequence number just before the first missing message. If no message is missing, returns
+     * {@link #highest()}.
+     */
     public long contiguous()
     {
         return firstHole() == null ? highest : firstHole().first() - 1;
@@ -131,19 +144,28 @@ public final class ReceiveWindow
         return isWaiting;
     }
 
-    /** Returns true if the window is still waiting for messages that were published before this node joined. */
+    /**
+     * Returns true if the receive window is still waiting for messages that were published before this node joined the
+     * cluster.
+     */
     public boolean isHistoryOpen()
     {
         return base + 1 < requiredFrom && firstHole() != null && firstHole().first() == base + 1;
     }
 
-    /** Returns the first sequence of the window, skipping missing messages that predate this node's join. */
+    /**
+     * Returns the first sequence number of the receive window. If the window starts with missing messages from before
+     * this node joined, returns the first sequence number after those messages.
+     */
     public long begin()
     {
         return isHistoryOpen() ? Math.min(firstHole().last() + 1, requiredFrom) : base + 1;
     }
 
-    /** Marks the messages from the given sequence onward as required, so that their loss is reported as a gap. */
+    /**
+     * Marks the messages from the given sequence number onward as required. If a required message cannot be recovered,
+     * clients are notified of a gap.
+     */
     public void requireFrom(final long sequence)
     {
         if (sequence < requiredFrom)
@@ -165,12 +187,13 @@ public final class ReceiveWindow
     }
 
     /**
-     * Extends the receive window backward to include a delayed message that was published after this node started. The
-     * added messages count as missing, and are reported as lost if they cannot be recovered.
+     * Extends the receive window backward to include a delayed message that was published after this node started. All
+     * messages in the added range count as missing, and are reported as lost if they cannot be recovered.
      *
-     * @param maxInFlight the maximum number of messages that can have been in flight when the window was created.
-     * @return false if the message is too old, the window may no longer be extended backward, or the pool of missing
-     *     ranges is exhausted.
+     * @param maxInFlight the maximum number of messages that may have been in flight when the window was created. This
+     *     limits how far back the window can be extended.
+     * @return false if the message is too old, the window's lower bound is final, or no more missing ranges can be
+     *     tracked.
      */
     public boolean beginEarlier(final long first, final int maxInFlight, final long nowNs)
     {
@@ -202,8 +225,8 @@ public final class ReceiveWindow
     }
 
     /**
-     * Raises the lower bound of the receive window to skip the first range of missing messages, but not beyond the
-     * given sequence. Returns the number of skipped messages.
+     * Skips the messages up to sequence number <code>last</code> in the first missing range, by moving the start of the
+     * receive window past them. Returns the number of skipped messages.
      */
     private long raiseBase(final long last)
     {
@@ -223,10 +246,10 @@ public final class ReceiveWindow
     }
 
     /**
-     * Determines whether the first message of a range is new or a duplicate, and counts how many consecutive messages
-     * at the start of the range are of that same kind.
+     * Counts the consecutive new messages, or the consecutive duplicates, at the start of a range of sequence numbers.
      *
-     * @return the count, which is positive for new messages and negative for duplicates; never 0.
+     * @return the number of new messages if the first message is new, or the negated number of duplicates if it is a
+     *     duplicate. Never 0.
      */
     public long classify(final long sequence, final long last)
     {
@@ -245,8 +268,8 @@ public final class ReceiveWindow
     }
 
     /**
-     * Returns the last sequence of a series of adjacent holes (ranges of missing messages), or {@link Long#MAX_VALUE}
-     * if no message after them has been received.
+     * Returns the last sequence number of the consecutive missing messages that begin with the given range. Returns
+     * {@link Long#MAX_VALUE} if no later message has been received.
      */
     private long endOfHoles(final Hole first)
     {
@@ -260,8 +283,9 @@ public final class ReceiveWindow
     }
 
     /**
-     * Returns true if the receive window has the capacity to record a range of new messages. If accepting them would
-     * create or split a range of missing messages, the shared {@link HolePool} must have a free element.
+     * Returns true if the receive window has the capacity to record a range of new messages. Accepting the messages may
+     * create a hole (a range of missing messages) or split an existing hole. Either case requires a free element in the
+     * shared {@link HolePool}.
      */
     public boolean canAccept(final long first, final long last)
     {
@@ -292,8 +316,8 @@ public final class ReceiveWindow
     }
 
     /**
-     * Records that received messages were rejected because the log is full. If they start at the oldest missing
-     * message, the timeout for declaring that message lost restarts, since its arrival shows that a peer still has it.
+     * Records that received messages were rejected because the log is full. If the first rejected message is the oldest
+     * missing message, a peer evidently still has that message. The timeout for declaring it lost is then restarted.
      */
     public void onRejected(final long first, final long last, final long nowNs)
     {
@@ -305,29 +329,32 @@ public final class ReceiveWindow
     }
 
     /**
-     * Returns true if a message was rejected because the log was full, and that message or an earlier message has still
-     * not been accepted or declared lost.
+     * Returns true if this node is still recovering from rejecting messages because its log was full. Recovery ends
+     * once every message up to the highest rejected sequence number has been accepted or declared lost.
      */
     public boolean hasRejected()
     {
         return rejectedUpTo > contiguous();
     }
 
-    /** Returns true if a sequence is beyond the end of the receive window. */
+    /** Returns true if a sequence number is beyond the end of the receive window. */
     public boolean isBeyondWindow(final long last, final int width)
     {
         return last - start() > (mayJump ? MAX_JUMP : width);
     }
 
-    /** Returns the sequence to which the window size is added to obtain the highest acceptable sequence. */
+    /**
+     * Returns the sequence number from which the receive window's size is measured. The window ends at this number plus
+     * the window size.
+     */
     public long start()
     {
         return Math.max(nextMissing(begin()) - 1, measuredFrom);
     }
 
     /**
-     * Returns true if this origin is known only from peers' advertisements and none of its messages has arrived.
-     * Advertisements can be wrong, so the position of the receive window is still provisional.
+     * Returns true if peers have advertised this publisher's messages but none of the messages has arrived. In this
+     * state, the receive window may still be reset, because the advertised sequence numbers could be wrong.
      */
     public boolean isAdvertisedOnly()
     {
@@ -344,8 +371,8 @@ public final class ReceiveWindow
     }
 
     /**
-     * Moves the receive window forward if the given messages are beyond its end. Only one such jump is allowed after
-     * this node restarts.
+     * Moves the receive window forward if the given messages are beyond its end. The window may jump only once after a
+     * restart, to catch up with the messages published while this node was down.
      */
     public void jump(final long first, final long last, final int width)
     {
@@ -357,8 +384,8 @@ public final class ReceiveWindow
     }
 
     /**
-     * Allows the receive window to jump forward once, because more messages may have been published during this node's
-     * downtime than fit into the window.
+     * Allows the receive window to jump forward once. While this node was down, the publisher's sequence numbers may
+     * have advanced beyond the end of the window.
      */
     void allowJump()
     {
@@ -393,10 +420,11 @@ public final class ReceiveWindow
     }
 
     /**
-     * Records that all messages up to a sequence exist, and marks the messages not yet received as missing.
+     * Records that messages exist up to sequence number <code>last</code>, and marks the newly discovered messages as
+     * missing.
      *
-     * @param sharedNs the age limit for merging. The newly missing messages are merged into an adjacent missing range,
-     *     and share its loss timeout, only if that range is younger than this limit.
+     * @param sharedNs the age below which the preceding range of missing messages is extended instead of a new range
+     *     being added. All messages in a range share one loss timer.
      */
     public void missingUpTo(final long last, final long nowNs, final long sharedNs)
     {
@@ -463,7 +491,10 @@ public final class ReceiveWindow
         holeList.onAdvertised(first, last, peerBit, isOrigin);
     }
 
-    /** Returns the lowest sequence at or after <code>from</code> that has been neither received nor declared lost. */
+    /**
+     * Returns the lowest sequence number at or after <code>from</code> whose message has been neither received nor
+     * declared lost.
+     */
     public long nextMissing(final long from)
     {
         final Hole hole = holeList.holeFrom(from);
@@ -471,8 +502,8 @@ public final class ReceiveWindow
     }
 
     /**
-     * Returns the end of the hole that contains a sequence, or {@link Long#MAX_VALUE} if the sequence is beyond all
-     * holes.
+     * Returns the last sequence number of the hole (range of missing messages) that contains {@code missing}. Returns
+     * {@link Long#MAX_VALUE} if {@code missing} is above all holes.
      */
     public long endOfMissing(final long missing)
     {

@@ -5,14 +5,14 @@ import org.agrona.collections.Hashing;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * Maps an origin and a sequence to the log record that contains the message. The index consists of pages from a bounded
- * pool, each covering 64 consecutive sequences of one origin. A page returns to the pool when none of its messages is
- * in the log, so unused sequence ranges take no memory.
+ * Finds the log record that contains a message, given the message's origin (publisher) and sequence number. The index
+ * consists of pages from a bounded pool. Each page covers 64 consecutive sequence numbers of one origin, and returns to
+ * the pool when all of its messages have left the log.
  * <p>
- * A log record can contain many messages. A page stores the record's offset only once, at the first of the record's
- * sequences that the page covers. One bit mask marks the sequences that are in the log, and another marks the sequences
- * that have a stored offset. Indexing a record therefore takes constant time per page, regardless of the number of
- * messages.
+ * A log record can contain many messages, but each page stores the record's offset only once. The offset is stored with
+ * the record's first message on that page. Each page also has two bit masks: one marks the messages that are in the
+ * log, and the other marks the messages that have a stored offset. Indexing a record therefore takes constant time per
+ * page.
  */
 public final class RetainedIndex
 {
@@ -26,8 +26,8 @@ public final class RetainedIndex
     private static final int MAX_SCANNED_PAGES = 128;
 
     /**
-     * If the index can have more pages than this, its hash map is allocated at full size. Rehashing such a large map
-     * later would stall the agent thread.
+     * The largest index capacity, in pages, for which the hash map grows on demand. A larger index allocates its map at
+     * full size, because rehashing a large map would stall the agent thread.
      */
     private static final int MAX_GROWN_PAGES = 1_024;
 
@@ -68,8 +68,8 @@ public final class RetainedIndex
     }
 
     /**
-     * Indexes a gap record (a log record that reports lost messages) under the first lost sequence. The caller must
-     * check {@link #hasCapacity} first.
+     * Indexes a gap record (a log record that reports lost messages) under the sequence number of the first lost
+     * message. The caller must check {@link #hasCapacity} before calling this method.
      */
     public void putGap(final int originIndex, final long first, final int offset)
     {
@@ -108,7 +108,7 @@ public final class RetainedIndex
         return page == null || !page.isRetained(sequence) ? NOT_RETAINED : (page.slotOf(sequence) - 1) << 3;
     }
 
-    /** Returns the offset of the gap record that starts at a sequence, or {@link #NOT_RETAINED}. */
+    /** Returns the log offset of the gap record that starts at the given sequence number, or {@link #NOT_RETAINED}. */
     public int getGap(final int originIndex, final long first)
     {
         final Page page = page(originIndex, first);
@@ -116,14 +116,15 @@ public final class RetainedIndex
     }
 
     /**
-     * Returns the lowest sequence in the given range whose message is in the log, or <code>to + 1</code> if there is
-     * none.
+     * Returns the lowest sequence number in the given range whose message is in the log, or <code>to + 1</code> if
+     * there is none.
      */
     public long next(final int originIndex, final long from, final long to)
     {
         for (long sequence = from; sequence <= to; sequence = (sequence | PAGE_MASK) + 1)
         {
-            // Java takes the shift distance modulo 64, which yields the sequence's position in its 64-entry page.
+            // Shift this sequence number's bit to bit 0 of the mask. Java takes shift distances modulo 64, so this
+            // shifts by sequence % 64.
             final long bits = retained(originIndex, sequence) >>> sequence;
             if (bits != 0)
             {
@@ -135,8 +136,9 @@ public final class RetainedIndex
     }
 
     /**
-     * Scans backward from <code>from</code> to <code>downTo</code> and returns the highest sequence whose message is in
-     * the log. Returns <code>downTo - 1</code> if no message is found within {@link #MAX_SCANNED_PAGES} index pages.
+     * Returns the highest sequence number whose message is in the log, scanning backward from <code>from</code> to
+     * <code>downTo</code>. The scan covers at most {@link #MAX_SCANNED_PAGES} index pages. Returns <code>downTo -
+     * 1</code> if it finds no message.
      */
     public long previous(final int originIndex, final long from, final long downTo)
     {
@@ -155,8 +157,9 @@ public final class RetainedIndex
     }
 
     /**
-     * Returns the last sequence of the consecutive messages in the log that start at <code>from</code>. The scan stops
-     * at <code>to</code> or after {@link #MAX_SCANNED_PAGES} index pages, even if more messages follow.
+     * Scans forward from sequence number <code>from</code> while consecutive messages are in the log, and returns the
+     * last sequence number found. The scan stops at <code>to</code> or after {@link #MAX_SCANNED_PAGES} index pages,
+     * even if more messages follow.
      */
     public long endOfRange(final int originIndex, final long from, final long to)
     {
@@ -175,9 +178,9 @@ public final class RetainedIndex
     }
 
     /**
-     * Returns the first sequence of the consecutive messages in the log that end at <code>from</code>. The backward
-     * scan stops at <code>downTo</code> or after {@link #MAX_SCANNED_PAGES} index pages, even if there are earlier
-     * messages.
+     * Scans backward from the sequence number <code>from</code> for as long as the log contains each message, and
+     * returns the lowest sequence number reached. The scan also stops at <code>downTo</code>, or after
+     * {@link #MAX_SCANNED_PAGES} index pages.
      */
     public long startOfRange(final int originIndex, final long from, final long downTo)
     {
@@ -220,7 +223,10 @@ public final class RetainedIndex
         return pages.get(key(originIndex, sequence));
     }
 
-    /** Returns the bit mask of retained messages for the index page that covers a sequence. */
+    /**
+     * Returns a bit mask that shows which of 64 consecutive messages are in the log. The mask belongs to the index page
+     * that contains the given sequence number.
+     */
     private long retained(final int originIndex, final long sequence)
     {
         final Page page = page(originIndex, sequence);
@@ -234,17 +240,19 @@ public final class RetainedIndex
 
     private static long key(final int originIndex, final long sequence)
     {
-        // The key contains only the low 44 bits of the page number. Two pages of one origin could collide only if they
-        // were 2^50 sequences apart, and a receive window spans fewer than 2^30 sequences.
+        // Truncating the page number to 44 bits is safe. Two pages of one origin get the same key only if their
+        // sequence numbers are at least 2^50 apart, and a receive window spans fewer than 2^30 sequence numbers.
         return SecretHash.mix(
             (long)originIndex << PAGE_NUMBER_BITS | sequence >>> PAGE_SHIFT & (1L << PAGE_NUMBER_BITS) - 1);
     }
 
     /**
-     * Maps 64 consecutive sequences to log offsets, with one array element per sequence. The element for a record's
-     * first sequence contains <code>offset / 8 + 1</code>. The value is negated if the record reports lost messages.
+     * Maps 64 consecutive sequence numbers to log offsets, with one array slot per number. A record's offset is stored
+     * as <code>offset / 8 + 1</code> in the slot of its first sequence number. The value is negated if the record
+     * reports lost messages.
      * <p>
-     * Java takes shift distances modulo 64, so shifting by a sequence selects that sequence's bit in a 64-bit mask.
+     * The bit masks have one bit per sequence number. {@code 1L << sequence} selects that bit, because Java takes shift
+     * distances modulo 64.
      */
     private static final class Page
     {
@@ -289,8 +297,8 @@ public final class RetainedIndex
         }
 
         /**
-         * Returns the encoded log offset of the record that contains a sequence. The sequence must be present in this
-         * index page.
+         * Returns the encoded log offset of the record that contains the given sequence number. The sequence number
+         * must be present in this index page.
          */
         int slotOf(final long sequence)
         {
@@ -299,9 +307,9 @@ public final class RetainedIndex
         }
 
         /**
-         * Stores a record's log offset again under a sequence in the middle of the record. Normally the offset is
-         * stored only under the record's first sequence. The copy lets lookups find the later messages after that first
-         * index entry is removed or overwritten.
+         * Copies a record's log offset into the index slot of the given sequence number. A record can contain several
+         * messages, but normally only the first message's slot holds the offset. The copy lets lookups find the rest of
+         * the record after that first slot is cleared or overwritten.
          */
         private void startAt(final long sequence)
         {

@@ -3,11 +3,12 @@ package io.hearsay.internal.core.origin;
 import io.hearsay.internal.core.spi.MessageJournal;
 
 /**
- * Computes the sequence ranges that this node can serve to peers from its log or journal. This class is stateless.
+ * Computes which ranges of sequence numbers this node can serve to peers from its log or journal. This class is
+ * stateless.
  * <p>
- * Each origin has a {@link #floor floor}: a sequence above which every message is available unless it is recorded as
- * missing or lost. A query above the floor only walks the missing and lost ranges, so its cost does not depend on the
- * log size. A query below the floor searches the log index.
+ * Each origin has a sequence number called its {@link #floor floor}. Every message above the floor is available unless
+ * it is recorded as missing or lost. A query above the floor therefore checks only the missing and lost ranges, and its
+ * cost does not depend on the log size. A query below the floor searches the log index.
  */
 public final class RetainedRanges
 {
@@ -37,8 +38,8 @@ public final class RetainedRanges
     }
 
     /**
-     * Returns the lowest sequence of an origin that is in the log or journal. If neither contains a message of the
-     * origin, returns a value above the origin's highest sequence.
+     * Returns the lowest sequence number among an origin's messages in the log and journal. If there are no such
+     * messages, returns a value above the origin's highest sequence number.
      */
     public long lowest(final Origin origin)
     {
@@ -47,8 +48,8 @@ public final class RetainedRanges
     }
 
     /**
-     * Returns the lowest sequence in the given range whose message is in the log or journal, or <code>to + 1</code> if
-     * there is none.
+     * Returns the lowest sequence number in the given range whose message is in the log or journal, or <code>to +
+     * 1</code> if there is none.
      */
     public long next(final Origin origin, final long from, final long to)
     {
@@ -67,8 +68,8 @@ public final class RetainedRanges
     }
 
     /**
-     * Returns true if any message of a range is in the log or journal. The log index is scanned backward for a limited
-     * distance, so old messages in a long range may be overlooked.
+     * Returns true if the log or journal contains any of an origin's messages from {@code first} to {@code last}. The
+     * search in the log is bounded and starts with the newest messages, so it may miss old messages in a long range.
      */
     public boolean hasAny(final Origin origin, final long first, final long last)
     {
@@ -78,11 +79,11 @@ public final class RetainedRanges
     }
 
     /**
-     * Returns the end of the range that starts at <code>from</code> and is available only from the journal. Long ranges
-     * are truncated.
+     * Finds the consecutive messages, starting at <code>from</code>, that are in the journal but not in the log. At
+     * most {@link #MAX_STORED_RANGE} messages are included.
      *
-     * @param from the sequence of a message that is not in the log.
-     * @return the last sequence of the range, or <code>from - 1</code> if the journal does not have the message either.
+     * @param from the sequence number of a message that is not in the log.
+     * @return the sequence number of the last message found, or <code>from - 1</code> if none was found.
      */
     public long endOfStored(final Origin origin, final long from, final long to)
     {
@@ -96,8 +97,9 @@ public final class RetainedRanges
     }
 
     /**
-     * Returns the last sequence of the consecutive messages, starting at <code>from</code>, that are in the log or
-     * journal. The log index is scanned for a limited distance, so more messages may follow.
+     * Returns the last sequence number of the unbroken range of stored messages that starts at <code>from</code>. The
+     * messages may be in the log or the journal. The search covers a limited distance, so the range may continue beyond
+     * the returned number.
      */
     public long endOfRange(final Origin origin, final long from)
     {
@@ -107,13 +109,14 @@ public final class RetainedRanges
     }
 
     /**
-     * Collects the newest sequence ranges of an origin that are in the log or journal, in ascending order. Older ranges
-     * are omitted if the output arrays are full or the backward scan of the log index reaches its distance limit.
+     * Collects the newest ranges of a publisher's messages that are in the log or journal. The ranges are stored in
+     * ascending order, with the newest at array index <code>max - 1</code>. Older ranges are omitted if the arrays are
+     * full or finding the ranges would require too long a scan.
      *
-     * @param above the exclusive lower bound of the sequences.
+     * @param above the exclusive lower bound of the sequence numbers to collect.
      * @param max the maximum number of ranges.
-     * @param firsts receives the first sequence of each range, with the newest range at index <code>max - 1</code>.
-     * @param lasts receives the last sequence of each range, at the same indexes.
+     * @param firsts receives the first sequence number of each range.
+     * @param lasts receives the last sequence number of each range.
      * @return the array index of the oldest collected range, or <code>max</code> if there is none.
      */
     public int newest(final Origin origin, final long above, final int max, final long[] firsts, final long[] lasts)
@@ -146,7 +149,10 @@ public final class RetainedRanges
             newestBelow(origin, floor, above, max - count, max, firsts, lasts) : Math.max(0, max - count);
     }
 
-    /** Returns the sequence above which every accepted message is in the log or journal, unless recorded as lost. */
+    /**
+     * Returns the exclusive lower bound of the sequence numbers that this node retains for a publisher. Every accepted
+     * message above the bound is in the log, is in the journal, or has been recorded as lost.
+     */
     private long floor(final Origin origin)
     {
         final long logFloor = origin.retainedFloor();
@@ -160,8 +166,9 @@ public final class RetainedRanges
     }
 
     /**
-     * Finds older sequence ranges in the log index and prepends them to the ranges in the output arrays. Returns the
-     * array index of the oldest range.
+     * Finds the ranges of messages in the log with sequence numbers from {@code above + 1} to {@code floor}. Fills
+     * {@code firsts} and {@code lasts} backward with their bounds, starting with the newest range. Returns the array
+     * index of the oldest range stored.
      */
     private int newestBelow(
         final Origin origin,
@@ -192,9 +199,9 @@ public final class RetainedRanges
     }
 
     /**
-     * Returns the lowest sequence at or after <code>from</code> that is neither missing nor lost, or {@link #NOTHING}.
-     * This method does not detect evicted messages, so <code>from</code> must be above {@link #floor}, the eviction
-     * boundary.
+     * Returns the lowest sequence number at or after <code>from</code> whose message was received, or {@link #NOTHING}.
+     * This method does not check whether the message has since been evicted. The caller must therefore pass a value
+     * above {@link #floor}, the eviction boundary.
      */
     private static long nextAvailable(final Origin origin, final long from)
     {
@@ -219,8 +226,9 @@ public final class RetainedRanges
     }
 
     /**
-     * Returns the lowest missing or lost sequence at or after <code>from</code>. This method does not detect evicted
-     * messages, so <code>from</code> must be above {@link #floor}, the eviction boundary.
+     * Returns the sequence number of the first missing or lost message at or after <code>from</code>. The caller must
+     * pass a number above {@link #floor}, because older messages may have been evicted and this method does not check
+     * for eviction.
      */
     private static long nextUnavailable(final Origin origin, final long from)
     {

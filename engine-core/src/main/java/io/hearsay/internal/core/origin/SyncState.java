@@ -65,8 +65,8 @@ public final class SyncState
     }
 
     /**
-     * Decrements the number of anti-entropy rounds in which the origin is still to be advertised. Returns false if no
-     * round was left.
+     * Uses up one of the remaining anti-entropy rounds in which this origin's new messages are advertised. Returns
+     * false if no rounds remained.
      */
     public boolean takeRound()
     {
@@ -92,8 +92,8 @@ public final class SyncState
     }
 
     /**
-     * Returns the sequence at which the next periodic sync resumes listing the origin's available ranges. The ranges
-     * are spread over several syncs if they do not fit into one packet.
+     * Returns the sequence number at which the next periodic sync packet resumes advertising this publisher's messages.
+     * If the available message ranges do not fit into one packet, they are spread over several syncs.
      */
     public long syncFrom()
     {

@@ -114,8 +114,8 @@ final class KnownAddresses
     }
 
     /**
-     * Removes a peer. If the peer's address counts toward the estimated cluster size, it continues to count until
-     * {@link #removeCandidate} is called.
+     * Removes a peer without changing the estimated cluster size. To exclude the peer's address from that estimate,
+     * call {@link #removeCandidate}.
      */
     void remove(final Peer peer)
     {

@@ -7,9 +7,11 @@ import org.agrona.collections.IntArrayList;
 import org.agrona.collections.LongArrayList;
 
 /**
- * Tracks which discovered addresses belong to this node, so that the node does not probe itself. An address is
- * considered local when a packet that this node sent comes back from the address. An attacker could fake such a packet
- * to hide another node. Each entry therefore expires after ten seconds and cannot be extended.
+ * Tracks which discovered addresses belong to this node, so that the node does not probe itself. An address is marked
+ * as local when this node receives one of its own packets from that address.
+ * <p>
+ * An attacker could echo a packet from another node's address to stop this node from probing that node. Each mark
+ * therefore expires after ten seconds and cannot be extended.
  */
 final class LocalAddresses
 {
@@ -61,8 +63,8 @@ final class LocalAddresses
     }
 
     /**
-     * Removes and returns an address that is due to be checked again for whether it belongs to this node. Returns
-     * {@link PacketTransport#NULL_ADDRESS} if no address is due.
+     * Removes and returns an address whose status as one of this node's own addresses has expired and must be checked
+     * again. Returns {@link PacketTransport#NULL_ADDRESS} if there is none.
      */
     int pollExpired(final long nowNs)
     {

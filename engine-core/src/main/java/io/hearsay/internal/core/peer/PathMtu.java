@@ -3,14 +3,17 @@ package io.hearsay.internal.core.peer;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 
 /**
- * The state of path MTU discovery for one peer, based on RFC 8899. Lengths are UDP payload lengths. A length is tested
- * with a probe padded to that length. If no ACK arrives promptly, a small control probe checks that the peer is
- * reachable at all. If only the control probe is acknowledged, the padded probe counts as lost. Three such losses mean
- * that the tested length exceeds the path MTU.
+ * The state of path MTU discovery for one peer, based on RFC 8899. All lengths are UDP payload lengths.
  * <p>
- * Discovery first checks whether the previous MTU estimate still holds, by testing the estimate plus one byte and then
- * the estimate itself. If the MTU has changed, a binary search finds the new value. If that value is below the datagram
- * length that the protocol requires, the required length is tested again with more attempts.
+ * A length is tested with a probe padded to that length. If no ACK arrives promptly, a small control probe checks that
+ * the peer is reachable. If only the control probe is acknowledged, the padded probe counts as lost. Three lost probes
+ * mean that the tested length exceeds the path MTU.
+ * <p>
+ * Discovery first checks the previous MTU estimate: a probe one byte longer should be lost, and a probe of exactly that
+ * length should arrive. If the MTU has changed, a binary search finds the new value.
+ * <p>
+ * The protocol requires a minimum MTU. If the search ends below this minimum, more probes of the minimum length are
+ * sent to rule out random packet loss.
  */
 public final class PathMtu
 {

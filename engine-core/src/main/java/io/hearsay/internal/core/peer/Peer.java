@@ -21,13 +21,13 @@ public final class Peer extends Liveness<Peer>
     private static final int MAX_TIMEOUTS = 3;
     private static final int MAX_MULTICAST_TIMEOUTS = 2;
     /**
-     * Controls how quickly the timeout for pull requests to a slow peer returns to normal. Each response that arrives
-     * in time reduces the lower bound of the timeout by one sixteenth.
+     * The divisor that controls how quickly a peer's minimum pull request timeout shrinks after late responses have
+     * raised it. Each timely response reduces the minimum timeout by one sixteenth.
      */
     private static final int TIMEOUT_DECAY_DIVISOR = 16;
     /**
-     * How long a pull request may remain without a response before it is considered lost, as a multiple of
-     * <code>ackTimeout</code>. The peer's response time is then measured from the next request instead.
+     * The longest response time that is measured for a pull request, as a multiple of <code>ackTimeout</code>. A
+     * request that has waited longer is presumed lost, and the measurement restarts with the next request.
      */
     private static final int MAX_LATE_TIMEOUTS = 10;
 
@@ -122,10 +122,10 @@ public final class Peer extends Liveness<Peer>
     }
 
     /**
-     * Returns the size limit, in bytes, at or above which a push to this peer is not expected to be acknowledged.
-     * Normally there is no limit. After three consecutive ACK timeouts, the path may be dropping large datagrams, so
-     * the limit becomes the size of the smallest push that timed out. If three smaller pushes also time out, the limit
-     * becomes 0, and no ACKs are expected at all.
+     * Returns a size limit in bytes: this peer is expected to acknowledge only pushes smaller than the limit. Normally
+     * there is no limit. Three consecutive ACK timeouts suggest that the path drops large datagrams, so the limit
+     * becomes the size of the smallest push that timed out. If three smaller pushes also time out, the limit becomes 0,
+     * and no ACKs are expected.
      */
     public int ackLengthLimit()
     {
@@ -134,9 +134,11 @@ public final class Peer extends Liveness<Peer>
     }
 
     /**
-     * Returns the size limit, in bytes, at or above which pushes are presumed not to reach this peer and are not kept
-     * for retransmission to it. There is no limit until pushes have gone unacknowledged for <code>timeoutNs</code>, so
-     * that a brief pause is not treated as a failure. After that time, the limit is {@link #ackLengthLimit()}.
+     * Returns the length in bytes from which pushed datagrams are presumed not to reach this peer. Datagrams of at
+     * least this length are not kept for retransmission to the peer.
+     * <p>
+     * The length is {@link #ackLengthLimit()} once pushes have gone unacknowledged for <code>timeoutNs</code>. Until
+     * then it is {@link Integer#MAX_VALUE}, because the peer may only be paused briefly.
      */
     public int retentionLengthLimit(final long nowNs, final long timeoutNs)
     {
@@ -145,8 +147,9 @@ public final class Peer extends Liveness<Peer>
     }
 
     /**
-     * Records that a push to this peer was not acknowledged in time. The length is tracked because a path may drop only
-     * long datagrams. Pushes that were in flight together count as one timeout.
+     * Records that this peer did not acknowledge a pushed datagram in time. Also records the datagram's length, because
+     * a network path may drop only long datagrams. Datagrams that were in flight together add only one to the count of
+     * consecutive timeouts.
      */
     public void onAckTimeout(final int length, final long sentNs, final long nowNs)
     {
@@ -237,7 +240,10 @@ public final class Peer extends Liveness<Peer>
         return isVerified;
     }
 
-    /** Returns the minimum RTT of the last one to two seconds, or 0 if there is no sample. */
+    /**
+     * Returns the lowest recent RTT sample, or 0 if there is none. The sampling window varies between one and two
+     * seconds.
+     */
     public long rttNs()
     {
         return rttNs == 0 ? 0 : Math.min(rttNs, previousRttNs);

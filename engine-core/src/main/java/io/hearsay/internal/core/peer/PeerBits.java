@@ -23,8 +23,8 @@ final class PeerBits
     }
 
     /**
-     * Frees the bit that represented a removed peer in 64-bit peer masks. The bit can then be assigned to a new peer,
-     * even if an existing peer also uses it.
+     * Makes a removed peer's bit in the 64-bit peer masks available to new peers. With more than 64 peers, several
+     * peers can share a bit. A shared bit becomes available as soon as any one of those peers is removed.
      */
     void release(final int bit)
     {

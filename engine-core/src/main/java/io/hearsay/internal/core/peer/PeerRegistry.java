@@ -199,14 +199,17 @@ final class PeerRegistry
         return before != null && before.isVerified();
     }
 
-    /** Handles an address that no longer has a peer: keeps probing it if discovery lists it, or else releases it. */
+    /**
+     * Handles an address that no longer belongs to a peer. If discovery still lists the address, this node keeps
+     * probing it. An unlisted address is released.
+     */
     private void onVacated(final int address)
     {
         if (addresses.isDiscovered(address))
         {
             addresses.addCandidate(address);
-            // Do not probe the vacated address immediately. A peer that moved may still respond there, and its ACK
-            // would move the peer straight back to the old address.
+            // Delay the first probe of the peer's old address. A peer that has moved may still respond there, and its
+            // ACK would make this node switch straight back to the old address.
             probes.add(address, false);
         }
         else

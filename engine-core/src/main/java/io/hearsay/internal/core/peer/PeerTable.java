@@ -107,11 +107,11 @@ public final class PeerTable
     }
 
     /**
-     * Returns true if the cluster may contain other nodes. Any of these conditions is sufficient:
+     * Returns true if the cluster may contain other nodes. Returns false only if all of these conditions hold:
      * <ul>
-     * <li>A known peer has not announced its departure.</li>
-     * <li>Discovery has not returned a fully valid address list.</li>
-     * <li>Discovery lists remote addresses, and no node at a listed address has announced its departure.</li>
+     * <li>Every known peer has announced its departure.</li>
+     * <li>Discovery has returned an address list, and all addresses in that list are valid.</li>
+     * <li>The list contains only this node's addresses, or it contains the address of a departed peer.</li>
      * </ul>
      */
     public boolean expectsOtherNodes()
@@ -260,8 +260,9 @@ public final class PeerTable
         final Peer before = at(address);
         if (before != null && isCandidate(address))
         {
-            // A new node is sending from the address of a live peer. Raise the anti-amplification limit of the address,
-            // so that a probe can be sent to determine which of the two nodes owns the address.
+            // An unknown node is sending from a live peer's address, so a probe must determine which of the two owns
+            // the address. Credit the received bytes to the address, so that the anti-amplification limit does not
+            // block that probe.
             before.addCredit(length);
             counters.increment(CounterDescriptor.PEERS_CONTESTED);
             return null;
@@ -369,9 +370,9 @@ public final class PeerTable
     }
 
     /**
-     * Returns true if the ACK for a probe should go to the probe's source address, although the sender is not
-     * registered at that address. Two conditions must hold. The source address must be verified or listed by discovery.
-     * The sender must be unknown (null), or must have stopped responding at its registered address.
+     * Returns true if this node should send an ACK to the unexpected address from which a probe arrived. The address
+     * must be verified or listed by discovery. In addition, the probe's sender must either be unknown (null) or have
+     * stopped responding at its previously known address.
      */
     public boolean shouldAckProbeAt(final Peer sender, final int address)
     {

@@ -24,8 +24,9 @@ final class ProbeSchedule
     private static final int MAX_TIMEOUTS = 2;
 
     /**
-     * Number of time slices into which each second is divided to spread probes evenly. While newly discovered addresses
-     * await their first probe, the probe budget of the whole second may be used in one burst.
+     * The number of time slices per second. Each slice normally gets an equal share of {@link #MAX_PROBES_PER_SECOND},
+     * which spreads the probes evenly. The limit per slice does not apply while newly discovered addresses await their
+     * first probe.
      */
     private static final int SLICES_PER_SECOND = 10;
 
@@ -141,9 +142,9 @@ final class ProbeSchedule
         int address = pollUnseen(fresh);
         if (address != PacketTransport.NULL_ADDRESS)
         {
-            // This is the first probe to a new address. If periodic probe rounds are already running for other
-            // addresses, the next round may start before an ACK can arrive. In that case, do not count the first probe
-            // as unacknowledged.
+            // Each probe round treats the previous probe to an address as timed out. If rounds are already running for
+            // other addresses, the next round may start before this new address can respond. In that case, exclude this
+            // first probe from the count of unacknowledged probes.
             final boolean isOnlyAddress = unseen.isEmpty();
             addresses.unackedProbes(address, isOnlyAddress ? 1 : 0);
             roundStartNs = isOnlyAddress ? nowNs : roundStartNs;
@@ -172,7 +173,10 @@ final class ProbeSchedule
         return address;
     }
 
-    /** Removes and returns the next address of a set, discarding addresses that no longer need to be probed. */
+    /**
+     * Removes and returns the next address to probe from the given set. Addresses that no longer need a probe are
+     * discarded along the way.
+     */
     private int pollUnseen(final BitSet set)
     {
         while (!set.isEmpty())

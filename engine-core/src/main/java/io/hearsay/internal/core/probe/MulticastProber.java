@@ -88,8 +88,9 @@ public final class MulticastProber
         }
 
         peer.onMulticastProbeAck();
-        // Reset the peer's count of consecutive ACK timeouts. The fallback from multicast to unicast is triggered when
-        // that count rises to a threshold, so the count must start from zero.
+        // The peer is reachable by multicast, so reset its count of consecutive ACK timeouts. This node falls back to
+        // unicast only when the count equals a threshold. A count left above the threshold would never trigger that
+        // fallback.
         peer.onPushAck(Integer.MAX_VALUE);
         intervalNs = minIntervalNs;
         return true;

@@ -54,8 +54,9 @@ public final class Prober
                 keyExchange.offer(address);
                 if (keyExchange.mayRespondFromElsewhere(address))
                 {
-                    // Send a probe in addition to the key offer. A multi-homed peer may respond from a different
-                    // address, and only a probe's ACK can be traced back to the address that this node contacted.
+                    // Send a probe along with the invitation to exchange keys. A multi-homed peer may respond from a
+                    // different address. Its ACK identifies the probe, and so shows which address this node used to
+                    // reach the peer.
                     probe(address, null, 0);
                 }
             }

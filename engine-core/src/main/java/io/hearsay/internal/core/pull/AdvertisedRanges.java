@@ -8,13 +8,13 @@ import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 
 /**
- * Tracks the sequence ranges that peers have advertised and that contain messages this node has not received. The
- * ranges come from a bounded pool, with at most {@link #MAX_PER_ORIGIN} per origin. Excess ranges are dropped (counter
- * <code>advertised-ranges-dropped</code>) until peers advertise them again.
+ * Tracks which peers have advertised messages that this node is missing. At most {@link #MAX_PER_ORIGIN} ranges of
+ * messages are stored per origin (publisher), and the total is also bounded. Excess ranges are dropped and counted in
+ * <code>advertised-ranges-dropped</code>.
  * <p>
- * After three request timeouts, a range is not requested from the same peer until the peer advertises it again. The
- * range stays on record while messages are missing, because the peer may still have them: the peer may only be paused,
- * or may not have verified this node's address yet.
+ * After three requests for a range time out, this node stops requesting the range from that peer until the peer
+ * advertises it again. The range is not deleted, because timeouts do not prove that the messages are gone. The peer may
+ * be paused, or may not have verified this node's address yet.
  */
 public final class AdvertisedRanges
 {
@@ -83,8 +83,8 @@ public final class AdvertisedRanges
     }
 
     /**
-     * Removes sequences from an advertised range. Removing them from the middle leaves two ranges. If the pool has no
-     * free element for the second range, only the lower range is kept.
+     * Removes the sequence numbers from <code>first</code> to <code>last</code> from a range that a peer advertised.
+     * This may split the range in two. If no more ranges can be stored, only the lower part is kept.
      */
     private void cut(final Origin origin, final AdvertisedRange range, final long first, final long last)
     {
@@ -148,8 +148,9 @@ public final class AdvertisedRanges
     }
 
     /**
-     * Removes advertised ranges that are fully received or whose peer has left. If no message is missing, also removes
-     * ranges whose requests kept timing out.
+     * Removes an origin's advertised ranges that are no longer useful, because all their messages have arrived or the
+     * advertising peer has left. If the origin's receive window has no holes, also removes the ranges for which pull
+     * requests have timed out repeatedly.
      */
     void purge(final Origin origin)
     {
@@ -170,7 +171,10 @@ public final class AdvertisedRanges
         }
     }
 
-    /** Increments the request timeout count of every range that the given peer has advertised for an origin. */
+    /**
+     * Records that a pull request to a peer timed out. The timeout counts against every range of the origin's messages
+     * that the peer has advertised.
+     */
     void onTimeout(final Origin origin, final int address)
     {
         for (AdvertisedRange range = origin.firstAdvertisedRange(); range != null; range = range.next())

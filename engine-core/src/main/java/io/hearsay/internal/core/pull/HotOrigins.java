@@ -15,15 +15,18 @@ import org.agrona.collections.IntArrayList;
 import org.agrona.collections.IntArrayQueue;
 
 /**
- * Advertises new messages that pushing may not have delivered to every node. The origin of such messages is called
- * <em>hot</em>. A sync (a packet that lists the available sequence ranges) is sent to a few peers immediately. One
- * random peer then receives a sync in each of the next <code>⌈ln n⌉ + 3</code> sync intervals, where <code>n</code> is
- * the cluster size. The interval is shortened once no more messages arrive.
+ * Advertises new messages that pushing may not have delivered to every node. An origin (publisher) with such messages
+ * is called <em>hot</em>. The messages are advertised in syncs, which are packets that list the available sequence
+ * ranges. One sync can cover several hot origins.
  * <p>
- * One sync can list several hot origins, starting with the most recently updated origin. At most <code>fanout</code>
- * syncs are sent per interval. Under load, that budget is also renewed after every {@value #UPDATES_PER_BUDGET} calls
- * to {@link #onNewMessages}. In addition, a token bucket limits the average rate to <code>fanout</code> syncs per
- * millisecond. The bucket is large enough that the syncs for a single message are not delayed.
+ * A few peers receive a sync immediately. One random peer then receives a sync in each of the next <code>⌈ln n⌉ +
+ * 3</code> sync intervals, where <code>n</code> is the cluster size. Intervals are shorter while no new messages
+ * arrive.
+ * <p>
+ * Syncs are normally limited to <code>fanout</code> per interval, and by a token bucket to an average of
+ * <code>fanout</code> per millisecond. The bucket holds enough tokens to advertise a single message without delay.
+ * Under load, every {@value #UPDATES_PER_BUDGET} calls to {@link #onNewMessages} within an interval allow
+ * <code>fanout</code> more syncs, regardless of both limits.
  */
 public final class HotOrigins
 {
@@ -44,7 +47,10 @@ public final class HotOrigins
     private final int[] targets;
     private final long syncCostNs;
     private long intervalStartNs;
-    /** The state of the token bucket that limits syncs: tokens have been accumulating since this time. */
+    /**
+     * The time at which the token bucket that rate-limits sync packets is considered to have been empty. The bucket has
+     * gained one token every {@link #syncCostNs} since then.
+     */
     private long allowanceUsedNs = Long.MIN_VALUE / 2;
     private int budget;
     private boolean isRoundDue;
@@ -83,7 +89,8 @@ public final class HotOrigins
     public void onNewMessages(final int originIndex, final int source)
     {
         final Origin origin = origins.at(originIndex);
-        if (origin == null || origin.isPointToPoint()) // Point-to-point streams are never advertised to third parties.
+        // Skip point-to-point messages, which must not be advertised to any node other than their destination.
+        if (origin == null || origin.isPointToPoint())
         {
             return;
         }
@@ -160,8 +167,9 @@ public final class HotOrigins
     }
 
     /**
-     * Returns the number of sync packets that the token bucket currently allows. A full bucket has enough tokens for
-     * every round of advertising one message, plus the first round for the next message.
+     * Returns the number of sync packets that the rate limit currently allows. A new message is advertised in several
+     * rounds of sync packets. The maximum burst covers all rounds for one message and the first round for the next
+     * message.
      */
     private int allowance()
     {
@@ -248,8 +256,8 @@ public final class HotOrigins
             }
         }
         budget -= selected;
-        // Take one token from the rate limiter for each sync sent. A burst of new messages can trigger more syncs than
-        // there are tokens, so clamp the token count at zero.
+        // Take one token from the rate limiter for each sync packet sent. A burst can send more packets than there are
+        // tokens, so keep the token count from going negative.
         allowanceUsedNs = Math.min(clock.nowNs(), allowanceUsedNs + selected * syncCostNs);
         return selected;
     }

@@ -27,8 +27,8 @@ final class JournalResponder implements MessageJournal.ReadHandler
     static final int NONE = -1;
 
     /**
-     * Maximum number of pending journal reads, a power of two. It is larger than the maximum number of pull responses,
-     * because a read stays pending until it completes, even if its response has been canceled.
+     * The maximum number of pending journal reads, a power of two. Each read fetches messages for a response to a peer.
+     * Canceling a response leaves its read pending, so this limit is higher than the limit on concurrent responses.
      */
     private static final int MAX_READS = 128;
     private static final int MAX_POLLED_PER_CYCLE = 256;
@@ -56,8 +56,8 @@ final class JournalResponder implements MessageJournal.ReadHandler
     private long nextToken;
     private long endedToken = NONE;
     /**
-     * The time from which a journal stall is measured. It is updated whenever the journal returns data or completes a
-     * read, and whenever socket back pressure prevents this node from polling the journal.
+     * The time at which a journal read last returned data or completed, used to detect a stalled journal. It is also
+     * updated while socket back pressure prevents polling the journal, so that this wait does not count as a stall.
      */
     private long progressNs;
     /** True after a journal read has timed out. Reads are then rate limited until the journal responds again. */
@@ -140,8 +140,9 @@ final class JournalResponder implements MessageJournal.ReadHandler
     }
 
     /**
-     * Replaces a peer's pull request with its newer request, while keeping the journal read that is in progress.
-     * Returns false and changes nothing if the newer request includes none of the messages being read.
+     * Updates a pending response to serve a newer pull request from the same peer, without restarting the journal read
+     * that is in progress. Returns false and changes nothing if the newer request includes none of the messages being
+     * read.
      */
     boolean resume(final PendingResponse response, final DirectBuffer buffer, final int offset, final int length)
     {
@@ -149,7 +150,10 @@ final class JournalResponder implements MessageJournal.ReadHandler
         return response.resume(read.origin, read.first, read.last, buffer, offset, length);
     }
 
-    /** Detaches a response from its pending journal read, if any, so that the results of the read are discarded. */
+    /**
+     * Stops a pull response from waiting for its pending journal read, if it has one. Any messages that the read later
+     * returns are discarded.
+     */
     void abandon(final PendingResponse response)
     {
         if (response.readToken != NONE)
@@ -168,7 +172,8 @@ final class JournalResponder implements MessageJournal.ReadHandler
         }
         if (!sender.isReady(clock.nowNs()))
         {
-            progressNs = clock.nowNs(); // Socket back pressure must not count toward the journal's read timeout.
+            // The socket cannot send, which is not the journal's fault. Restart the timeout for journal reads.
+            progressNs = clock.nowNs();
             return 0;
         }
 
@@ -353,7 +358,7 @@ final class JournalResponder implements MessageJournal.ReadHandler
     private static final class Read
     {
         private long startedNs;
-        /** The response that is waiting for this read, or null if the read was abandoned. */
+        /** The pull response that needs the messages from this journal read, or null if the read was abandoned. */
         private PendingResponse response;
         private long origin;
         private long first;

@@ -85,9 +85,9 @@ public final class LossDetector
             {
                 if (authenticatesOrigins && origin.window.isAdvertisedOnly(hole))
                 {
-                    // The only evidence that these messages exist is a peer's advertisement, which may be forged. Do
-                    // not declare them lost, or real messages published later with the same sequences would be
-                    // discarded.
+                    // Do not declare these messages lost, because they are known only from a peer's advertisement,
+                    // which may be forged. If the publisher later used the same sequence numbers, this node would
+                    // discard the real messages.
                     origin.window.retract(hole);
                     return declared;
                 }
@@ -125,9 +125,9 @@ public final class LossDetector
             return false;
         }
 
-        // In a full mesh, a live publisher keeps each message until all peers have it. The message is therefore lost
-        // only if the publisher reports it as unavailable. In a larger cluster, the publisher may evict a message that
-        // other peers still have, so allow time for those peers to advertise it.
+        // In a full mesh, a live publisher keeps each message until all peers have it, so declare a loss only if the
+        // publisher reports the message as unavailable. Without a full mesh or a live publisher, other peers may have
+        // the only copies. Give those peers time to advertise the message before declaring it lost.
         final boolean isOriginLive = peers.isCandidate(peers.addressOf(origin.publisher()));
         if (isOriginLive && topology.isFullMesh())
         {
@@ -149,8 +149,8 @@ public final class LossDetector
     }
 
     /**
-     * Declares a range of missing messages lost, and appends a gap record to the log to notify the clients. Messages
-     * published before this node joined are skipped without a notification, provided that a peer reported them as
+     * Declares a range of missing messages lost, and notifies the clients by appending a gap record to the log. Clients
+     * are not notified if the messages were published before this node joined and a peer has reported them as
      * unavailable.
      *
      * @return false if the log is too full for the gap record.
@@ -162,8 +162,8 @@ public final class LossDetector
         {
             counters.add(CounterDescriptor.HISTORY_SKIPPED, origin.dropHistory());
             originHandler.onBaseMoved(origin);
-            // Only the messages from before this node joined were skipped. The next loss detection pass checks any
-            // later messages of this missing range.
+            // The missing range may also contain messages published after this node joined. Those messages were not
+            // skipped, and the next loss detection pass checks them.
             return true;
         }
 

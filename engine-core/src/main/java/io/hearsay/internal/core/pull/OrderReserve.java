@@ -15,13 +15,13 @@ import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 
 /**
- * Reserves log space for missing messages while any client uses ordered delivery. Messages that arrive out of order
- * stay in the log until the missing earlier message arrives. Without a reserve, they could fill the log and leave no
- * space for that message.
+ * Reserves log space for missing messages while any client uses ordered delivery. A message that arrives out of order
+ * stays in the log until all earlier messages have arrived. Without a reserve, waiting messages could fill the log and
+ * leave no space for the missing messages.
  * <p>
- * A quarter of the log is reserved for messages that unblock ordered delivery. In addition, once the full log has
- * rejected a message, further messages of the same origin are accepted only in sequence order. This avoids creating
- * more missing ranges. The restriction is lifted if no live peer advertises the missing message in time.
+ * The reserve is a quarter of the log. A second rule avoids further missing ranges: after the full log has rejected a
+ * message, that publisher's messages are accepted only in sequence number order. This rule is lifted if the publisher's
+ * next message appears to be {@linkplain #isUnobtainable unobtainable}.
  */
 public final class OrderReserve
 {
@@ -75,28 +75,35 @@ public final class OrderReserve
         orderedCount--;
     }
 
-    /** Returns the number of log bytes that are currently reserved for messages that unblock ordered delivery. */
+    /**
+     * Returns the number of log bytes currently reserved for missing messages, which must arrive before later messages
+     * can be delivered in order.
+     */
     public int length()
     {
         return orderedCount > 0 && origins.holes().waitingCount() > 0 ? log.reserveLength() : 0;
     }
 
-    /** Returns the number of log bytes that must remain free after accepting an origin's next in-order message. */
+    /**
+     * Returns the number of log bytes that an origin's next in-order message must leave free. This space is reserved
+     * for missing messages that block ordered delivery. Returns 0 if the message is itself one of those missing
+     * messages.
+     */
     public int reserveForNext(final Origin origin)
     {
         return origin.window.isWaiting() ? 0 : length();
     }
 
     /**
-     * Returns the number of log bytes that must remain free after accepting out-of-order messages, so that the missing
-     * earlier messages will still fit. The amount is a quarter of the log plus the estimated size of the missing
-     * messages, capped at three quarters of the log.
+     * Returns the number of log bytes that out-of-order messages must leave free, so that the missing earlier messages
+     * will still fit. This reserve is a quarter of the log plus the estimated size of the missing messages. It is
+     * capped at three quarters of the log.
      * <p>
-     * After a restart, the backlog of missing messages may exceed that cap. Out-of-order messages must then be
-     * rejected, because they would occupy the log until the whole backlog had been delivered.
+     * A restarted node may be missing more messages than the reserve can hold. It then rejects out-of-order messages,
+     * because they would occupy the log until all missing messages had been delivered.
      *
      * @param entriesLength the length of the received messages, used to estimate the length of the missing messages.
-     * @return the length in bytes, or {@link #UNREACHABLE} if the messages must be rejected.
+     * @return the reserve in bytes, or {@link #UNREACHABLE} if the out-of-order messages must be rejected.
      */
     public int reserveForOutOfOrder(final Origin origin, final long first, final int count, final int entriesLength)
     {
@@ -120,15 +127,19 @@ public final class OrderReserve
     }
 
     /**
-     * Returns true if out-of-order messages of an origin must be rejected. This restriction applies after a message of
-     * the origin did not fit into the log, for as long as that message is missing and can still be recovered.
+     * Returns true if this node currently accepts a publisher's messages only in order. The restriction starts when one
+     * of the publisher's messages is rejected because the log is full. It ends when that message is no longer missing
+     * or cannot be recovered.
      */
     public boolean isInOrderOnly(final Origin origin)
     {
         return isOrdered(origin) && origin.window.hasRejected() && !isUnobtainable(origin);
     }
 
-    /** Records that the full log rejected a range of messages, and marks all earlier unreceived messages as missing. */
+    /**
+     * Records that a range of messages was rejected because the log is full. Any earlier messages from the same
+     * publisher that have not arrived are marked as missing.
+     */
     public void onRejected(final Origin origin, final long first, final long last)
     {
         if (isOrdered(origin))
@@ -140,8 +151,8 @@ public final class OrderReserve
     }
 
     /**
-     * Handles a pull request that was postponed because the log is full. If a peer has the origin's next in-order
-     * message, restarts the timeout for declaring that message lost.
+     * Handles a pull request that this node postponed because its log is full. If a peer advertises the next message
+     * that ordered delivery needs, restarts the timeout for declaring that message lost.
      */
     void onRequestDeferred(final Origin origin)
     {
@@ -153,9 +164,9 @@ public final class OrderReserve
     }
 
     /**
-     * Returns true if an origin's next in-order message appears to be unobtainable. Two conditions must hold. First,
-     * the message cannot be requested from any live peer. Second, an advertisement is overdue: either the wait for it
-     * has timed out, or peers already advertise later messages.
+     * Returns true if no live peer can supply an origin's next in-order message, and this node has stopped expecting a
+     * peer to advertise it. If a later message has already arrived, the node waits for an advertisement until a timeout
+     * expires. If no later message has arrived, the node waits only until peers advertise later messages.
      */
     public boolean isUnobtainable(final Origin origin)
     {
@@ -166,7 +177,10 @@ public final class OrderReserve
         return isAdvertisementOverdue && !advertisedRanges.isAvailable(origin, origin.window.contiguous() + 1);
     }
 
-    /** Returns true if the log would currently accept only the next in-order message of an origin. */
+    /**
+     * Returns true if the log is so short of space that, of this origin's messages, it accepts only the next one in
+     * sequence number order.
+     */
     boolean acceptsOnlyNext(final Origin origin)
     {
         return isInOrderOnly(origin) || isOrdered(origin) && origin.window.firstHole() != null &&
@@ -174,8 +188,9 @@ public final class OrderReserve
     }
 
     /**
-     * Returns true if log space must be reserved for an origin's missing messages. This is the case if any client uses
-     * ordered delivery, except while messages from before this node joined are still being recovered.
+     * Returns true if log space must be reserved for an origin's missing messages because a client uses ordered
+     * delivery. Returns false while this node is still fetching messages that the origin published before this node
+     * joined.
      */
     private boolean isOrdered(final Origin origin)
     {

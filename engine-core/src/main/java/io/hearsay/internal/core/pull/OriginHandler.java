@@ -3,8 +3,8 @@ package io.hearsay.internal.core.pull;
 import io.hearsay.internal.core.origin.Origin;
 
 /**
- * Receives notifications when an origin's receive window is moved or reset. Components that track the next sequence to
- * deliver from that origin must then update their state.
+ * Receives a notification when an origin's receive window is moved or reset. Implementations use it to update the next
+ * sequence number that they expect to deliver from that origin.
  */
 public interface OriginHandler
 {

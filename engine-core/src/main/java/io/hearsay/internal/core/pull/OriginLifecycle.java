@@ -25,20 +25,21 @@ public final class OriginLifecycle
     private static final int ORIGINS_PER_SCAN = 64;
 
     /**
-     * A new receive window starts at least this many sequences before the first message received, because earlier
-     * messages may have been reordered and still be in flight.
+     * The minimum number of earlier messages that a new receive window covers, counting back from the first message
+     * received. The network can reorder packets, so those earlier messages may still be in flight.
      */
     private static final long MIN_HISTORY = 64;
 
     /**
-     * The maximum number of a publisher's earlier messages that can still be in flight when this node first receives a
-     * message from that publisher.
+     * The assumed limit on reordering, in messages. The first message to arrive from a publisher may have overtaken up
+     * to this many earlier messages.
      */
     private static final int MAX_IN_FLIGHT = 1 << 18;
 
     /**
-     * Duration of the join phase, measured in periodic sync intervals. During this phase, a new node recovers only the
-     * recent messages of each publisher that it discovers. The duration is enough to discover almost every publisher.
+     * The duration of the join phase, as a multiple of <code>syncInterval</code>. During this phase, a new node fetches
+     * only the recent messages of each publisher that it discovers. The phase is long enough for the node to discover
+     * almost every publisher.
      */
     private static final int JOIN_INTERVALS = 300;
 
@@ -88,8 +89,8 @@ public final class OriginLifecycle
         joinHistory = settings.get(EngineOption.JOIN_HISTORY);
         joinNs = JOIN_INTERVALS * settings.get(EngineOption.SYNC_INTERVAL);
         originLingerNs = settings.get(EngineOption.ORIGIN_LINGER);
-        // Missing messages found during a journal restore cannot be requested until a peer is known. With a journal,
-        // loss detection therefore starts only at first contact with a peer.
+        // If the node has a journal, postpone loss detection until first contact with a peer. Restoring the journal may
+        // reveal missing messages, which must not be declared lost before any peer could have supplied them.
         hasSeenPeer = store.journal() == null;
         gapStepNs = Formulas.gapStepNs(settings.get(EngineOption.GAP_TIMEOUT));
     }
@@ -100,8 +101,8 @@ public final class OriginLifecycle
     }
 
     /**
-     * Handles a change of this node's ID. The new local stream may reuse the table index of an evicted origin, so any
-     * delivery state stored for that index is discarded.
+     * Resets the delivery state for this node's messages after the node ID has changed. The new ID may reuse the table
+     * slot of an evicted publisher, and must not inherit that publisher's state.
      */
     public void onRenewal()
     {
@@ -109,9 +110,9 @@ public final class OriginLifecycle
     }
 
     /**
-     * Called after a restore from the journal. Disables the join phase, in which a new node skips old messages. A
-     * publisher that is not in the journal may have started while this node was down, so all of that publisher's
-     * messages must be recovered.
+     * Stops this node from skipping old messages as a newly joined node would. Called after the node has restored its
+     * state from the journal. A restarted node must recover everything published during its downtime, including the
+     * messages of publishers that it has never seen.
      */
     public void onRestored()
     {
@@ -119,11 +120,10 @@ public final class OriginLifecycle
     }
 
     /**
-     * Returns the origin (the publisher's stream state) for a range of received messages, creating the origin if
-     * necessary.
+     * Finds or creates the {@link Origin} that tracks the publisher of the received messages.
      *
-     * @return null if the origin table is full, or if the origin was evicted and its tombstone shows that the messages
-     *     are duplicates.
+     * @return the origin, or null if the origin table is full. Also returns null if the messages are duplicates from an
+     *     origin that has been evicted.
      */
     public Origin findOrAdd(final long id, final long first, final long last)
     {
@@ -142,8 +142,9 @@ public final class OriginLifecycle
     }
 
     /**
-     * Finds or creates the origin for a range that a peer advertised, like {@link #findOrAdd}. From then on, clients
-     * are notified of a gap if the advertised messages cannot be recovered.
+     * Finds or creates the state of a publisher whose messages a peer has advertised, like {@link #findOrAdd}. Also
+     * marks the advertised messages as required, so that clients are notified of a gap if the messages cannot be
+     * recovered.
      */
     public Origin findOrAddAdvertised(final long id, final long first, final long last)
     {
@@ -170,8 +171,8 @@ public final class OriginLifecycle
     /**
      * Returns a point-to-point stream from or to this node, creating the stream if necessary.
      *
-     * @return null if the origin table is full, or if the stream was evicted and its tombstone shows that all messages
-     *     up to <code>last</code> are duplicates.
+     * @return the stream, or null if the origin table has no space for it. Also returns null instead of recreating an
+     *     evicted stream that had already reached sequence number <code>last</code>.
      */
     public Origin findOrAddPointToPoint(final long from, final long to, final long last)
     {
@@ -188,9 +189,9 @@ public final class OriginLifecycle
     }
 
     /**
-     * Returns true if a receive window probably starts at too high a sequence. This is assumed if the window was
-     * positioned by an advertisement whose messages never arrived, and the latest advertised range is entirely below
-     * the window.
+     * Returns true if a receive window probably starts at too high a sequence number. Two conditions must hold. First,
+     * the window's start was based only on messages that a peer advertised but that never arrived. Second, the messages
+     * now being advertised all lie below that start.
      */
     private boolean isBaseImplausible(final Origin origin, final long last)
     {
@@ -199,9 +200,11 @@ public final class OriginLifecycle
     }
 
     /**
-     * Handles a pushed message whose sequence is below the receive window. If the window was positioned only by peers'
-     * advertisements, it is reset around the message. Otherwise, the window is extended backward only if the message
-     * came directly from its publisher, because a direct push shows that the message is recent.
+     * Handles a pushed message whose sequence number is below the receive window.
+     * <p>
+     * If the window's start is based only on peers' advertisements, the window is reset to include the message. Any
+     * other window is extended backward, but only for a message that came directly from its publisher and is therefore
+     * known to be recent.
      */
     public void onPushedBelow(final Origin origin, final long first, final boolean isFromOrigin)
     {
@@ -212,7 +215,8 @@ public final class OriginLifecycle
         }
         else if (isFromOrigin && origin.window.beginEarlier(first, MAX_IN_FLIGHT, clock.nowNs()))
         {
-            // The receive window was extended backward, so stop counting the added messages as skipped.
+            // The receive window now includes older messages that were counted as skipped. Subtract them from the
+            // counter.
             counters.add(CounterDescriptor.HISTORY_SKIPPED, origin.window.base() - base);
             originHandler.onBaseMoved(origin);
         }
@@ -228,7 +232,8 @@ public final class OriginLifecycle
         if (last > base && origin.window.nextMissing(base + 1) == base + 1 && origins.holes().freeCount() > 0)
         {
             origin.window.addHistory(first - 1, clock.nowNs());
-            // The receive window was extended backward, so stop counting the added messages as skipped.
+            // The receive window now includes older messages that were counted as skipped. Subtract them from the
+            // counter.
             counters.add(CounterDescriptor.HISTORY_SKIPPED, first - 1 - base);
         }
     }
@@ -254,8 +259,8 @@ public final class OriginLifecycle
             counters.add(CounterDescriptor.HISTORY_SKIPPED, origin.skipHistory(last));
             if (isFromOrigin)
             {
-                // Prevent later advertisements from resetting the receive window. Each reset would cause the skipped
-                // messages, such as the publisher's old member entry, to be requested again.
+                // Make the start of the receive window final. If a later advertisement could reset the window, this
+                // node would again request the messages that it has just skipped.
                 window.confirmBase();
             }
             originHandler.onBaseMoved(origin);
@@ -283,20 +288,21 @@ public final class OriginLifecycle
     private void resetWindow(
         final Origin origin, final long first, final long known, final long history, final boolean isAdvertised)
     {
-        // Undo the old receive window's contribution to the counter of skipped messages.
+        // The receive window is about to be reset, so subtract the messages that it skipped from the history-skipped
+        // counter.
         counters.add(CounterDescriptor.HISTORY_SKIPPED, -origin.window.base());
         originHandler.onReset(origin.index());
         begin(origin, first, known, history, isAdvertised);
     }
 
     /**
-     * Initializes an origin's receive window. Normally, every message from sequence 1 must be received or reported as
-     * lost. If this node has joined recently, the window covers only recent messages, and messages before
-     * <code>first</code> may be skipped without a loss report.
+     * Initializes the receive window for a publisher. Normally, every message from sequence number 1 onward must be
+     * received or reported as lost. If this node has joined recently, the window covers only recent messages, and
+     * messages before <code>first</code> may be skipped without a loss report.
      *
-     * @param first the lowest sequence that was received or advertised.
-     * @param known the sequence that the publisher is known to have reached.
-     * @param history the maximum number of messages before <code>known</code> to recover.
+     * @param first the lowest sequence number that this node has received or seen advertised.
+     * @param known the sequence number that the publisher is known to have reached.
+     * @param history the maximum number of messages to recover, counting back from <code>known</code>.
      */
     private void begin(
         final Origin origin, final long first, final long known, final long history, final boolean isAdvertised)
@@ -348,9 +354,9 @@ public final class OriginLifecycle
     }
 
     /**
-     * Requests missing messages directly from their publisher if no peer has advertised them within a millisecond. For
-     * a broadcast stream, only messages at the start of the receive window are requested this way. For a point-to-point
-     * stream, all missing messages are requested.
+     * Requests messages directly from their publisher if they have been missing for at least a millisecond and no peer
+     * has advertised them. In a point-to-point stream, this applies to all missing messages. In a broadcast stream, it
+     * applies only to missing messages at the very start of the receive window.
      */
     private void requestFromPublisher(final Origin origin)
     {
@@ -386,8 +392,8 @@ public final class OriginLifecycle
     }
 
     /**
-     * Returns true if this node has made contact with a peer. In that case, also restarts the timeouts for declaring
-     * missing messages lost, because the messages could not be requested earlier.
+     * Returns true if this node has made its first contact with a peer. On first contact, also restarts the timeouts
+     * for declaring missing messages lost, because until now there was no peer to request the messages from.
      */
     private boolean checkFirstContact()
     {

@@ -20,19 +20,22 @@ final class PendingResponse
     int length;
 
     /**
-     * Byte offset in <code>ranges</code> of the requested range that is being served. It equals <code>length</code>
-     * when all ranges have been served.
+     * The byte offset in <code>ranges</code> of the range whose messages are currently being sent. It equals
+     * <code>length</code> once all ranges have been processed.
      */
     int at;
 
-    /** The next sequence to send from the current range, or 0 at the start of a range. */
+    /**
+     * The sequence number of the next message to send from the requested range that is being served, or 0 if that range
+     * has not been started.
+     */
     long sequence;
     boolean hasMissing;
 
     /** The peer that sent the pull request, or null if this pooled instance is not in use. */
     Peer peer;
 
-    /** Bytes sent to the requesting peer since this pooled instance was assigned to that peer. */
+    /** The number of bytes sent to {@link #peer} since that field was assigned. */
     long sentLength;
 
     /**
@@ -44,11 +47,13 @@ final class PendingResponse
     /** ID of the journal read that must complete before this pull response can continue. */
     long readToken = JournalResponder.NONE;
 
-    /** True if the journal was too busy to accept a read for this response, so the read must be retried. */
+    /** True if the journal was too busy to read the messages for this pull response, so the read must be retried. */
     boolean isRejected;
     long rejectedNs;
 
-    /** Copies the ranges of a pull request and starts at the first range. */
+    /**
+     * Starts a response to a pull request. Copies the requested message ranges and prepares to serve the first range.
+     */
     void begin(final DirectBuffer buffer, final int offset, final int rangesLength)
     {
         length = Math.min(rangesLength, MAX_LENGTH);
@@ -59,10 +64,11 @@ final class PendingResponse
     }
 
     /**
-     * Replaces the requested ranges with those of a newer pull request from the same peer. The new ranges are rotated,
-     * so that the range that overlaps the journal read in progress is served first.
+     * Switches this response to a newer pull request from the same peer, without restarting the journal read in
+     * progress. The response continues with the requested range that overlaps the messages being read. Ranges listed
+     * earlier in the request are served last.
      *
-     * @return false, without changing anything, if no range overlaps the read.
+     * @return false, without changing anything, if the new request includes none of the messages being read.
      */
     boolean resume(
         final long origin,

@@ -17,16 +17,21 @@ import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.table.TableStore;
 
 /**
- * Drives anti-entropy by sending a sync packet to a random peer every <code>syncInterval</code>. The packet contains
- * the digest of the replicated table and the sequence ranges that this node can provide. Origins with missing messages
- * are listed first, then origins with new messages, and then the others in round-robin order. A new peer receives a
- * sync immediately.
+ * Drives anti-entropy by sending a sync packet to a random peer every <code>syncInterval</code>, and to each new peer
+ * immediately. The packet contains the digest of the replicated table and advertises the messages that this node can
+ * provide.
+ * <p>
+ * The messages are listed by origin (publisher). Origins from which this node is missing messages come first, followed
+ * by origins with new messages. The remaining origins follow in round-robin order.
  */
 public final class PeriodicSync
 {
     private static final int MAX_CHECKED = 1_024;
 
-    /** The minimum interval between syncs that contain only the table digest. */
+    /**
+     * The minimum interval between anti-entropy packets that carry only the digest of the replicated table. The limit
+     * applies once the initial table sync is complete.
+     */
     private static final long TABLE_INTERVAL_NS = 1_000_000_000L;
 
     private final CycleClock clock;
@@ -133,7 +138,8 @@ public final class PeriodicSync
     }
 
     /**
-     * Adds matching origins to the sync in round-robin order until the packet is full.
+     * Adds the available message ranges of each origin that satisfies <code>condition</code> to the sync packet.
+     * Origins are checked in round-robin order until the packet is full.
      *
      * @param from the index of the last origin that the previous call checked.
      * @return the index of the last origin that this call checked.

@@ -325,9 +325,9 @@ public final class PullRequester
             {
                 continue;
             }
-            // If the peer has only messages beyond the receive window, request one of them. Although that message will
-            // be rejected, its arrival proves that the earlier messages were published. They can then be declared
-            // lost, which advances the window.
+            // If the peer has only messages beyond the receive window, request one of them to unblock the window. This
+            // node will reject that message, but its arrival proves that all messages with lower sequence numbers
+            // exist. This node can then declare the missing messages lost and advance the window.
             final boolean isBeyond = missing > windowEnd && origin.window.highest() < windowEnd;
             final long end = isBeyond && missing <= range.last() ?
                 missing : Math.min(range.last(), windowEnd);

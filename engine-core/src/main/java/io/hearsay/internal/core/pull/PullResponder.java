@@ -36,7 +36,10 @@ public final class PullResponder
      * lets a peer fetch missing messages as fast as new messages are pushed.
      */
     private static final int MAX_PACKETS_PER_CYCLE = 16;
-    /** Limits the datagrams served from the journal, so that requests served from the log are not starved. */
+    /**
+     * The maximum number of response datagrams per duty cycle that are served from the journal. The limit leaves
+     * capacity for responses from the in-memory log.
+     */
     private static final int MAX_STORED_PACKETS_PER_CYCLE = 8;
     private static final int MAX_SCANS_PER_CYCLE = 256;
     private static final int MAX_SCANS_PER_TURN = 64;
@@ -55,7 +58,7 @@ public final class PullResponder
     private final SyncWriter writer;
     private final ResponseWriter responseWriter;
     private final JournalResponder journalResponder;
-    /** The pool of responses, with the active responses at the start of the array. */
+    /** The reusable objects that track responses to pull requests. The objects in use are at the start of the array. */
     private final PendingResponse[] responses = new PendingResponse[MAX_RESPONSES];
     private int scansLeft;
     private int turnScansLeft;
@@ -228,7 +231,10 @@ public final class PullResponder
         return true;
     }
 
-    /** Returns the origin of a requested range, or null. A point-to-point stream is served only to its destination. */
+    /**
+     * Returns the message stream to which a requested range belongs. Returns null if the stream is unknown, or if it is
+     * a point-to-point stream to a node other than the requester.
+     */
     private Origin originOf(final PendingResponse response, final int at)
     {
         final long id = RangeFlyweight.origin(response.ranges, at);
@@ -287,11 +293,12 @@ public final class PullResponder
     }
 
     /**
-     * Tries to cancel a pull response in progress, so that a new request can be served. Selects the response that has
-     * sent the most data, preferring responses to unlisted peers (peers that discovery did not return).
+     * Tries to cancel a pull response in progress, so that a new request can be served. Peers returned by discovery
+     * have high priority, and all other peers have low priority. Among the responses with the lowest priority, the
+     * method selects the response that has sent the most data.
      * <p>
-     * A listed peer can always displace an unlisted peer, but never the reverse. Between peers of the same kind, a
-     * response is canceled only if it has already sent some data.
+     * The selected response is canceled if the new request has a higher priority. With equal priorities, it is canceled
+     * only if it has already sent some data.
      */
     private boolean freeSlot(final boolean isForDiscovered)
     {

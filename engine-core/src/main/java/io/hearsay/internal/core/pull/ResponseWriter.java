@@ -67,10 +67,11 @@ final class ResponseWriter
     }
 
     /**
-     * Adds as many of the requested messages of a batch as fit. A batch with an authenticator is never split.
+     * Copies requested messages from a batch into the response packet until the packet is full. A batch that carries
+     * origin authentication MACs is copied whole or not at all.
      *
-     * @param from the first requested sequence, which must be in the batch.
-     * @param to the last requested sequence, which may be beyond the batch.
+     * @param from the first requested sequence number, which must be in the batch.
+     * @param to the last requested sequence number, which may be beyond the batch.
      * @return the number of requested messages that were added.
      */
     int add(final DirectBuffer buffer, final int batch, final long from, final long to)

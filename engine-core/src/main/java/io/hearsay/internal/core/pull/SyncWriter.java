@@ -14,9 +14,9 @@ import io.hearsay.internal.core.wire.RangeFlyweight;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Writes PullSync packets, which advertise the messages available from this node's log and journal. For each origin,
- * the packet lists the lowest available sequence range, followed by later ranges in ascending order. If not all ranges
- * fit, some may be omitted directly after the lowest range or at the end of the list.
+ * Writes PullSync packets, which advertise the messages available from this node's log and journal. A packet lists each
+ * origin's sequence ranges in ascending order, and always includes the lowest range. If space is short, ranges are
+ * omitted in only two places: between the first two listed ranges, and after the last listed range.
  */
 public final class SyncWriter
 {
@@ -52,7 +52,9 @@ public final class SyncWriter
         this.counters = counters;
     }
 
-    /** Starts a sync in the shared packet buffer. The packet sender must be ready. */
+    /**
+     * Starts writing a sync packet into the shared send buffer. {@link PacketSender#isReady} must have returned true.
+     */
     public void begin()
     {
         begin(sender.packet(), PacketFlyweight.BODY_OFFSET, sender.syncCapacity());
@@ -94,9 +96,11 @@ public final class SyncWriter
     }
 
     /**
-     * Advertises the available ranges of an origin. The caller must check {@link #hasCapacity} first.
+     * Adds ranges of an origin's available messages to the sync packet. The caller must check {@link #hasCapacity}
+     * first.
      *
-     * @param isNewest true to list the newest ranges, or false to continue where the previous periodic sync stopped.
+     * @param isNewest true to list the newest ranges, or false to list the ranges that follow those in the previous
+     *     periodic sync.
      * @param isOnlyOrigin true if no other origin needs space in the packet.
      * @return false if no message of the origin is available.
      */
@@ -123,10 +127,9 @@ public final class SyncWriter
         if (count > 0 && count < max && lowest < lowestEnd &&
             retainedRanges.next(origin, lowestEnd + 1, firsts[from]) == firsts[from])
         {
-            // A receiver treats the sequences between two listed ranges as unavailable. The exception is between the
-            // first and second range, where a sender may omit ranges to save space. Nothing was omitted here, so write
-            // the lowest range as two adjacent ranges. The unavailable sequences then follow the second range, where
-            // the receiver recognizes them.
+            // Split the lowest range in two, so that the receiver learns that the messages just above it are
+            // unavailable. Receivers ignore a gap between the first two listed ranges, but treat every later gap as
+            // unavailable messages. The split moves the first gap to after the second range.
             put(origin.wireId(), lowest, lowest);
             put(origin.wireId(), lowest + 1, lowestEnd);
         }
@@ -163,7 +166,10 @@ public final class SyncWriter
         sender.seal(PacketFlyweight.PULL_SYNC, length(), clock.nowUs());
     }
 
-    /** Sends the encrypted sync to an address. Returns false if the anti-amplification limit prevented sending. */
+    /**
+     * Sends the encrypted PullSync packet to an address. Returns false if the packet would exceed the
+     * anti-amplification limit, which caps the bytes sent to an unverified address.
+     */
     public boolean sendTo(final int address)
     {
         if (!sender.sendTo(address, clock.nowNs()))

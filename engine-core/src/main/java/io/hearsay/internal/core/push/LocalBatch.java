@@ -15,12 +15,12 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Builds a batch of locally published messages directly in the log buffer, at the head of the log. Opening a batch
- * evicts old records to free space for one datagram of messages. The messages are then written consecutively, and
- * {@link #publish()} commits them together. No other record may be appended between opening and publishing.
+ * Builds a batch of locally published messages in place at the head of the message log. Opening a batch evicts old
+ * records to free space for one datagram. Messages are then added, and {@link #publish()} commits them together. No
+ * other record may be appended to the log between opening and publishing.
  * <p>
- * More messages can be added to a published batch until a log reader consumes the batch. This is not possible with
- * origin authentication, because publishing then writes the batch's MACs directly after its last message.
+ * A batch can keep growing after it is published, until a log reader consumes it. However, if origin authentication is
+ * enabled, publishing appends MACs to the batch, and no message can be added after them.
  */
 final class LocalBatch
 {
@@ -98,7 +98,10 @@ final class LocalBatch
             (newLength <= capacity || newLength <= updateCapacity());
     }
 
-    /** Returns true if the authenticator has been appended to the batch, after which no message can be added. */
+    /**
+     * Returns true if the MACs that authenticate the publisher have been appended to the batch. No message can be added
+     * after the MACs.
+     */
     private boolean hasAuthenticator()
     {
         return authenticator != null && publishedCount > 0;
@@ -113,8 +116,8 @@ final class LocalBatch
         close();
         final int firstLength = ENTRIES_OFFSET + entryLength + authenticatorLength();
         final int wantedLength = Math.max(firstLength, longest());
-        // Called for its side effect: it frees space for a full batch, moving unacknowledged records out of the way.
-        // Records cannot be moved once the batch is open.
+        // Free log space for a full batch now, as a side effect of hasCapacity(). Freeing space may require moving
+        // unacknowledged records, which is impossible once the batch is open.
         log.hasCapacity(wantedLength, 0);
         final int claimed = store.claim(
             firstLength, wantedLength / BatchFlyweight.ENTRY_HEADER_LENGTH, reserve.length());
@@ -171,7 +174,10 @@ final class LocalBatch
         BatchFlyweight.markFragment(log.buffer(), payload - BatchFlyweight.ENTRY_HEADER_LENGTH);
     }
 
-    /** Commits the added messages to the log, indexes them, and advances the stream's highest sequence. */
+    /**
+     * Commits this batch's newly added messages to the log and indexes them. Also advances the highest sequence number
+     * of their stream.
+     */
     void publish()
     {
         final long first = stream.window.highest() + 1;
@@ -230,9 +236,9 @@ final class LocalBatch
     }
 
     /**
-     * Closes the batch if no more messages can be added. This is the case once the batch has been read from the log,
-     * has left the retransmit buffer, or is followed by another record. All messages of a batch share one timestamp, so
-     * the batch also closes when the current millisecond ends.
+     * Closes the batch if it can no longer be extended. A batch cannot be extended once it has been read from the log,
+     * has left the retransmit buffer, or is followed by another log record. All messages of a batch share one
+     * timestamp, so the batch is also closed when the clock advances to the next millisecond.
      */
     void closeIfPassed()
     {
@@ -242,8 +248,8 @@ final class LocalBatch
         {
             close();
         }
-        // Force the batch's capacity to be recomputed, because the amount of log space reserved for missing messages
-        // may have changed.
+        // Invalidate the batch's cached capacity. The capacity excludes the log space that is reserved for missing
+        // messages, and that reservation may have changed.
         capacity = 0;
     }
 
@@ -268,7 +274,7 @@ final class LocalBatch
         final int spare = reserve.length();
         if (spare > 0)
         {
-            // Some of the free log space is reserved for missing messages. Limit the batch to the rest.
+            // Keep the batch from growing into the log space that is reserved for receiving missing messages.
             final int free = log.freeLength() + (publishedCount > 0 ? publishedLength : 0) - spare;
             longest = Math.min(longest, free);
         }

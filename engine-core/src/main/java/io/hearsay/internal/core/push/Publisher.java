@@ -34,8 +34,8 @@ import org.agrona.DirectBuffer;
 public final class Publisher
 {
     /**
-     * Limit on the unsent fragments of large messages, measured in datagrams. It bounds how long a short message has to
-     * wait in the same send queue.
+     * The maximum amount of fragment data in the send queue, measured in datagrams. The limit keeps a large fragmented
+     * message from causing a long delay for the short messages queued after it.
      */
     private static final int MAX_QUEUED_DATAGRAMS = 8;
 
@@ -96,9 +96,11 @@ public final class Publisher
     }
 
     /**
-     * Returns the point-to-point stream to a node, creating it if necessary, or null if the origin table is full.
+     * Returns the point-to-point stream to a node, creating the stream if necessary. Returns null if no more streams
+     * can be tracked.
      *
-     * @param from the current ID of this node, or the previous ID if a fragmented message was started under that ID.
+     * @param from this node's ID. If the ID changed in the middle of a fragmented message, pass the old ID for the
+     *     remaining fragments.
      */
     public Origin streamTo(final long from, final long to)
     {
@@ -165,7 +167,10 @@ public final class Publisher
         return tableWriter.write(log.buffer(), at, lastNumber(), localNode.id(), clock.nowUs());
     }
 
-    /** Returns true if the most recently appended message starts a table entry that describes a cluster member. */
+    /**
+     * Returns true if the most recently appended message contains a member entry or the first fragment of one. A member
+     * entry is the table entry that describes a cluster member.
+     */
     public boolean isMemberEntry(final int length)
     {
         final int payload = batch.lastMessage(length);
@@ -186,7 +191,7 @@ public final class Publisher
         return retransmitBuffer.receipts();
     }
 
-    /** Returns the sequence of the most recently appended message. */
+    /** Returns the sequence number of the most recently appended message. */
     public long lastSequence()
     {
         return batch.stream().window.highest() + batch.unpublishedCount();
@@ -215,8 +220,8 @@ public final class Publisher
     }
 
     /**
-     * Returns true if the next fragment must wait until the queued fragments have been pushed. This limits head-of-line
-     * blocking for the short messages of other clients.
+     * Returns true if so many fragments are waiting to be sent that no further fragment may be queued. Limiting the
+     * queue keeps one client's large message from holding up the short messages of other clients.
      */
     public boolean isQueueLong()
     {
@@ -243,7 +248,10 @@ public final class Publisher
         }
     }
 
-    /** Closes the open batch if it can no longer grow. Must be called before messages are read from the clients. */
+    /**
+     * Closes the current message batch if no more messages can be added to it. Call this method before reading new
+     * messages from the clients.
+     */
     public void beforeDrain()
     {
         batch.closeIfPassed();

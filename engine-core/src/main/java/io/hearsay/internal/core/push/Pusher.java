@@ -129,8 +129,9 @@ public final class Pusher
     /**
      * Retransmits locally published messages whose ACKs are overdue.
      * <p>
-     * A peer also confirms a message by advertising it during anti-entropy, but only until the peer evicts the message.
-     * If the ACK was lost and the message has been evicted, only a retransmission can obtain a new confirmation.
+     * Retransmission is needed even if only the ACK was lost. A peer's anti-entropy packets can replace a lost ACK,
+     * because they list the messages that the peer stores. However, once the peer has evicted a message, only a
+     * retransmission makes it confirm that message again.
      */
     private int retransmitOverdue()
     {
@@ -159,7 +160,8 @@ public final class Pusher
             final int bodyLength = slice.length();
             if (content.messageCount() > 1 && bodyLength > sender.bodyLength(minPathMtu(count)))
             {
-                // The batch exceeds the path MTU, so advertise it and let the peers pull it in smaller datagrams.
+                // The message batch exceeds the path MTU. Advertise its messages instead of retransmitting them, so
+                // that the peers can pull them in smaller datagrams.
                 packets += hotOrigins.advertiseLocal(originAt(logBuffer, record), targets, count);
             }
             else
@@ -272,9 +274,9 @@ public final class Pusher
     }
 
     /**
-     * Adds the unsent messages of the current batch to the packet and returns the number of bytes added. A batch that
-     * does not fit waits for the next packet. A batch that is too large even for an empty packet is split, unless it
-     * has an authenticator, which is valid only for the whole batch.
+     * Adds the unsent messages of the current batch to the packet, and returns the number of bytes added. A batch that
+     * does not fit waits for the next packet. A batch that is too large even for an empty packet is split. The
+     * exception is a batch that carries the publisher's MACs, because the MACs are valid only for the whole batch.
      */
     private int addBatch(final UnsafeBuffer logBuffer, final int record, final int length)
     {
@@ -401,7 +403,11 @@ public final class Pusher
         return shortest;
     }
 
-    /** In a full mesh, removes the destinations that do not need a retransmission. Returns how many remain. */
+    /**
+     * Removes the selected destinations that do not need a retransmission of the record, and returns the number of
+     * remaining destinations. Destinations are removed only in a full mesh, where the publisher pushes directly to
+     * every peer.
+     */
     private int retainUnacked(final int count, final int record)
     {
         int retained = 0;

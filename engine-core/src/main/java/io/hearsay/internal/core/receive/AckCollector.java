@@ -14,10 +14,12 @@ import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Implements delayed ACKs, which acknowledge several pushes in one datagram. After an idle period, the first ACK is
- * sent as soon as a duty cycle passes without another push from the peer. Later ACKs wait for up to
- * <code>ackDelay</code>. If no push arrives in the second half of that delay, the peer has probably stopped sending to
- * wait for the ACK. The next few ACKs to that peer are then sent without delay.
+ * Implements delayed ACKs, which acknowledge several pushed packets in one datagram. An ACK normally waits for up to
+ * <code>ackDelay</code>. The first ACK after an idle period waits only until a duty cycle passes without another push
+ * from the peer.
+ * <p>
+ * If a peer pushes nothing during the second half of <code>ackDelay</code>, it has probably stalled while waiting for
+ * the ACK. The next few ACKs to that peer are then sent without delay.
  * <p>
  * Each peer's pending ACKs are collected in a buffer from a shared pool. If no buffer is free, the ACK is sent
  * immediately. ACKs that cannot be sent are dropped (counter <code>acks-dropped</code>), and the peer recovers through

@@ -20,19 +20,22 @@ import io.hearsay.internal.core.spi.SenderKeys;
 import org.agrona.ErrorHandler;
 
 /**
- * Changes the node ID before a nonce or sequence can be reused. This is necessary when another node has the same ID,
- * when a clock step suggests a restored VM snapshot, or when packet numbers or sequences are exhausted. No packet is
- * sent between detecting the condition and changing the ID.
+ * Changes this node's ID to prevent the reuse of a nonce or a message sequence number. The ID changes in three cases.
+ * Another node has the same ID; the clock has jumped, which suggests a restored VM snapshot; or the packet numbers or
+ * sequence numbers are running out. Once any of these cases is detected, no packet is sent until the ID has changed.
  */
 public final class IdRenewal
 {
     /**
-     * The node ID is changed when fewer than this many message sequence numbers remain. The check runs once per duty
-     * cycle, so this margin exceeds the number of messages that one cycle can publish.
+     * The number of unused message sequence numbers below which this node switches to a new node ID. The threshold is
+     * checked only once per duty cycle, so it must exceed the number of messages that one cycle can publish.
      */
     private static final long SEQUENCE_MARGIN = 1L << 31;
 
-    /** The threshold for detecting a clock step. It is far above any gradual NTP adjustment between two duty cycles. */
+    /**
+     * The largest change of the wall clock relative to the monotonic clock that is tolerated between two duty cycles. A
+     * larger change is treated as a clock step. Gradual NTP adjustments stay far below this limit.
+     */
     private static final long MAX_CLOCK_STEP_US = 1_000_000;
 
     /**
@@ -179,9 +182,11 @@ public final class IdRenewal
     }
 
     /**
-     * Switches to an unused node ID, and adds an origin (message stream) for that ID even if the origin table is full.
-     * Waiting for free space could deadlock: evicting an origin may require requesting its missing messages first, but
-     * this node cannot send requests until it has the new ID.
+     * Switches to an unused node ID and adds the new ID's message stream to the origin table, even if the table is
+     * full.
+     * <p>
+     * Waiting for free space could deadlock. A stream may have to fetch its missing messages before it can be evicted,
+     * but this node cannot send requests until its ID has changed.
      */
     private void changeId()
     {

@@ -103,9 +103,9 @@ public final class PacketDispatcher
         final int newCount = acceptor.accept(packet);
         if (packet.bodyLength == 0 && peers.shouldAckProbeAt(packet.peer, packet.address))
         {
-            // Send the ACK to the probe's source address, although the sender is not registered there. If two nodes
-            // restart or move at the same time, each has outdated information about the other. If ACKs went only to
-            // registered addresses, neither node could ever verify the other's address.
+            // Send the ACK to the probe's source address, even though the peer table does not list the sender at that
+            // address. Two nodes that restart or move at the same time both have outdated peer tables. If they sent
+            // ACKs only to the listed addresses, neither node could verify the other's address.
             ackCollector.ackImmediately(packet.sender, packet.address, packet.number, AckFlyweight.PROBE);
         }
         else if (packet.peer != null)

@@ -117,8 +117,9 @@ public final class PacketReceiver implements PacketHandler
         }
 
         packet.wrap(address, buffer, offset, paddedLength);
-        // A packet with this node's ID as its sender needs special handling, unless it is a handshake. Handshakes
-        // proceed normally, because completing one proves that another node, such as a cloned VM, uses this ID.
+        // A packet whose sender ID equals this node's ID may come from another node with the same ID, such as a cloned
+        // VM. Handshake packets bypass this conflict check, because the handshake must complete to prove that the other
+        // node exists.
         if (packet.sender == localNode.id() && !packet.isHandshake())
         {
             idRenewal.onPacketWithLocalId(address, packet.number);
@@ -160,8 +161,8 @@ public final class PacketReceiver implements PacketHandler
     }
 
     /**
-     * Locates the MAC intended for this node in the packet trailer, which has one MAC per recipient. Also restores the
-     * header's size field to the value it had at encryption, before the sender appended the trailer.
+     * Locates the MAC intended for this node among the MACs at the end of the packet. Also resets the header's size
+     * field to exclude the MACs, because the sender encrypted the packet before appending them.
      */
     private void locateMac(
         final MutableDirectBuffer buffer, final int offset, final int sealedLength, final int length)

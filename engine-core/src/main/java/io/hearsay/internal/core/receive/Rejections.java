@@ -12,9 +12,10 @@ import org.agrona.ErrorHandler;
 import org.agrona.collections.Long2LongCounterMap;
 
 /**
- * Counts rejected packets by cause. If packets from an address are rejected repeatedly and no live peer has that
- * address, a misconfiguration is likely. An error is then logged once per address and cause. For this limit, all
- * addresses that discovery does not list count as a single address, so that unknown senders cannot fill the error log.
+ * Counts rejected packets by cause, and logs likely misconfigurations. An error is logged if packets are repeatedly
+ * rejected from an address that belongs to no live peer. For addresses returned by discovery, each cause is logged once
+ * per address. For all other addresses together, each cause is logged only once, so that unknown senders cannot fill
+ * the error log.
  */
 public final class Rejections
 {

@@ -189,8 +189,8 @@ public final class SyncReceiver
         final boolean isOrigin = peer.id() == origin.publisher();
         if (isOrigin)
         {
-            // Mark unreceived messages up to the highest advertised sequence as missing. Only the publisher is trusted
-            // for this, because another peer could advertise messages that were never published.
+            // The publisher's advertisement proves that all messages up to its highest sequence number exist, so mark
+            // the unreceived messages as missing. Other peers could advertise messages that were never published.
             origin.window.missingUpTo(
                 Math.min(highest, origin.window.start() + receiveWindow), clock.nowNs(), gapStepNs);
         }
@@ -220,8 +220,9 @@ public final class SyncReceiver
     {
         if (first <= last)
         {
-            // Record that the peer cannot supply these messages, but only if the peer is live. This information must
-            // not survive a peer's outage, and is cleared only once, at the moment the peer fails.
+            // Record that the peer cannot supply these messages, but only if the peer is live. These records are
+            // cleared at the moment a peer fails. A record added after the failure would wrongly remain when the peer
+            // recovers.
             if (peers.isCandidate(peer.address()))
             {
                 origin.window.markUnavailable(first, last, peer.bit(), isOrigin);

@@ -12,9 +12,10 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Tracks which peers have acknowledged each locally published broadcast, using a bit mask in the message's log record.
- * In a full mesh, all peers that were live at publication must acknowledge. In larger clusters, a message is pushed to
- * only <code>fanout</code> peers. ACKs from a majority of those peers are sufficient, once they have had time to
- * forward the message through the cluster.
+ * <p>
+ * In a full mesh, a message needs an ACK from every peer that was live when the message was published. In a larger
+ * cluster, a message is pushed to only <code>fanout</code> peers and needs ACKs from a majority of them. In addition,
+ * enough time must have passed for those peers to forward the message through the cluster.
  */
 final class AckMasks
 {
@@ -28,9 +29,8 @@ final class AckMasks
     private final AwaitedPeers awaitedPeers;
     private final UnackedStream broadcast;
     /**
-     * The sequence up to which each peer has confirmed all messages in the retransmit buffer, indexed by
-     * {@link Peer#bit()}. When the peer next advertises the messages that it has, only later sequences need to be
-     * checked.
+     * The sequence number up to which each peer has confirmed receiving this node's broadcasts, indexed by
+     * {@link Peer#bit()}. It avoids checking the same messages again each time the peer advertises them.
      */
     private final long[] confirmedTo = new long[Long.SIZE];
 
@@ -55,8 +55,9 @@ final class AckMasks
     {
         if (awaitedPeers.includesAll())
         {
-            // Clear the ACK mask bits of removed peers before writing this record's mask. A new peer may have reused
-            // such a bit, and clearing the bit afterward would end the wait for that peer's ACK.
+            // Clear the bits of removed peers from all ACK masks before writing this record's mask. A new peer may have
+            // inherited a removed peer's bit. Clearing that bit later would make it appear that the new peer had
+            // acknowledged this record.
             clearStaleBits();
             log.buffer().putShort(record + RecordDescriptor.EXPECTED_ACKS_OFFSET, RecordDescriptor.ALL_PEERS);
             log.buffer().putLong(record + RecordDescriptor.HOLDERS_OFFSET, awaitedPeers.live());
@@ -81,8 +82,8 @@ final class AckMasks
     }
 
     /**
-     * Returns true if enough peers have acknowledged a record. Unresponsive peers are ignored, unless all peers are
-     * unresponsive, which suggests that this node is partitioned.
+     * Returns true if enough peers have acknowledged a record. Normally, ACKs are not required from unresponsive peers.
+     * If all peers are unresponsive, this node itself may be partitioned, so it keeps waiting for ACKs.
      */
     boolean isEnough(final int record)
     {
@@ -104,7 +105,10 @@ final class AckMasks
         return Long.bitCount(bits(record)) >= expectedPeers / 2 + 1;
     }
 
-    /** Returns true if a record is old enough for its first recipients to have propagated it through the cluster. */
+    /**
+     * Returns true if a log record's messages were published long enough ago for gossip to have spread them through the
+     * cluster.
+     */
     boolean isSpread(final int record)
     {
         return broadcast.ageNs(record) >= rtt.spreadNs(topology.rounds());
@@ -120,7 +124,7 @@ final class AckMasks
         return isForAll(record) && isAny(record) ? bits(record) : ALL_PEERS;
     }
 
-    /** Returns the sequence up to which a peer has confirmed all buffered messages. */
+    /** Returns the sequence number up to which a peer has confirmed receiving all messages in the retransmit buffer. */
     long confirmedTo(final Peer peer)
     {
         clearStaleBits();
@@ -132,7 +136,10 @@ final class AckMasks
         confirmedTo[peer.bit()] = sequence;
     }
 
-    /** Resets the highest confirmed sequence of every peer, because sequences restart when this node changes its ID. */
+    /**
+     * Resets the highest sequence number that each peer has confirmed. Called when this node changes its ID, because
+     * its sequence numbers then restart.
+     */
     void onRenewal()
     {
         Arrays.fill(confirmedTo, 0);

@@ -14,7 +14,8 @@ public interface AckWindowHandler
     void onBackPressure();
 
     /**
-     * Called when too few peers accepted a push, once per batch in the packet, with the index of the batch's origin.
+     * Called when too few peers accepted a pushed packet. There is one call for each message batch in the packet, and
+     * {@code originIndex} identifies the batch's publisher.
      */
     void onNoMajority(int originIndex);
 

@@ -58,12 +58,12 @@ public final class AckWindows
     private static final byte RETRANSMISSION = 16;
 
     /**
-     * Allocates the ring buffers for the ACK windows.
+     * Allocates the ring buffers for the ACK windows. Each window tracks the ACKs for one pushed packet.
      *
      * @param capacity the maximum number of open windows.
-     * @param stride the maximum number of peers that are expected to acknowledge one push.
-     * @param bodyLength the maximum body length of a push with several messages.
-     * @param lingerNs how long after a push its ACKs are still processed.
+     * @param stride the maximum number of peers that are expected to acknowledge one packet.
+     * @param bodyLength the maximum body length of a packet with several messages.
+     * @param lingerNs how long to keep processing a packet's ACKs after sending the packet.
      */
     public AckWindows(
         final int capacity,
@@ -199,7 +199,9 @@ public final class AckWindows
         }
         if (!isBackPressure)
         {
-            reportAcked(slot, address); // Even an unexpected ACK confirms that the peer has the messages.
+            // An ACK proves that the peer has the messages, even if that peer was not expected to acknowledge this
+            // push.
+            reportAcked(slot, address);
         }
         if (peerIndex < 0)
         {

@@ -8,11 +8,12 @@ import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 
 /**
- * Computes the set of peers whose ACKs the retransmit buffer waits for, as a bit mask of {@link Peer#bit()}. The set is
- * refreshed every millisecond and when the peer count changes.
+ * Computes the set of peers that must acknowledge the messages in the retransmit buffer. The set is a bit mask indexed
+ * by {@link Peer#bit()}. It is refreshed every millisecond and when the peer count changes.
  * <p>
- * With more than {@value #MAX_PEERS} peers, the mask cannot identify individual peers and all its bits are set. A
- * failed peer then cannot be removed from the set, so a wait for its ACK ends only after <code>deliveryTimeout</code>.
+ * With more than {@value #MAX_PEERS} peers, the mask cannot identify individual peers, so all its bits are set. A
+ * failed peer then stays in the set, and the retransmit buffer waits for that peer's ACK until
+ * <code>deliveryTimeout</code> expires.
  */
 final class AwaitedPeers
 {

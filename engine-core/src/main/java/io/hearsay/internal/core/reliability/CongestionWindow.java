@@ -24,10 +24,13 @@ public final class CongestionWindow
     private static final long RECOVERY_NS = 1_000_000_000;
     private static final long NONE = Long.MAX_VALUE;
 
-    /** Queueing delays below this value cannot be distinguished from delayed ACKs. */
+    /**
+     * The longest queueing delay that is treated as no congestion. A delay this short may only mean that the peer
+     * delayed its ACK.
+     */
     private static final long SHORT_QUEUE_NS = 1_000_000;
 
-    /** Queueing delays above this value add noticeable latency and risk overflowing a socket buffer. */
+    /** The threshold above which a queueing delay adds noticeable latency and risks overflowing a socket buffer. */
     private static final long LONG_QUEUE_NS = 3_000_000;
 
     private final long minimum;
@@ -126,13 +129,13 @@ public final class CongestionWindow
     }
 
     /**
-     * Adjusts the congestion window if a round trip has passed and there are new ACKs, timeouts or back pressure
-     * signals.
+     * Adjusts the congestion window if new ACKs, timeouts or back pressure signals have occurred. Adjustments are at
+     * least one round trip apart.
      *
      * @param rttNs the recent minimum RTT, or 0 if unknown.
-     * @param pullBudget the number of bytes that a peer can fetch with pull requests per RTT. This value caps the
-     *     window, but not below the minimum window size. Without the cap, a peer that relies on pull requests could not
-     *     keep up, and messages would be evicted from every node before that peer fetched them.
+     * @param pullBudget the number of bytes that a peer can fetch with pull requests per RTT. The window is capped at
+     *     this value or the minimum window size, whichever is larger. The cap lets peers that rely on pull requests
+     *     fetch messages before all other nodes evict them.
      */
     public void onCycle(final long cycleNs, final long rttNs, final long pullBudget)
     {
@@ -170,7 +173,8 @@ public final class CongestionWindow
         }
 
         periodStartNs = nowNs;
-        // A window change takes one RTT plus the queueing delay to have a measurable effect.
+        // Wait one RTT plus the queueing delay before adjusting the congestion window again. An adjustment takes that
+        // long to have a measurable effect.
         periodNs = quickestNs == NONE ? periodNs : quickestNs;
         quickestNs = NONE;
         completedCount = 0;
@@ -179,7 +183,10 @@ public final class CongestionWindow
         wasReached = false;
     }
 
-    /** Returns the additive increase per round trip, sized so that a halved window recovers within one second. */
+    /**
+     * Returns the number of bytes by which the congestion window grows per round trip after slow start. At this rate, a
+     * halved window regains its size within one second.
+     */
     private long step(final long roundNs)
     {
         return Math.max(datagramLength, slowStartThreshold / (RECOVERY_NS / Math.min(RECOVERY_NS, roundNs)));

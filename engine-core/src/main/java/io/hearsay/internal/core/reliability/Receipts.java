@@ -8,11 +8,11 @@ import io.hearsay.internal.core.node.StalePeerBits;
 
 /**
  * Tracks delivery confirmation for reliable broadcasts. A message is <em>settled</em> once it is either confirmed or
- * reported as unconfirmed. Messages are identified by receipt numbers. Sequences restart when this node changes its ID,
- * whereas receipt numbers keep increasing.
+ * reported as unconfirmed. Each message is identified by a <em>receipt number</em>. Unlike sequence numbers, receipt
+ * numbers keep increasing when this node changes its ID.
  * <p>
- * The retransmit buffer may release a message without the ACK of an unresponsive peer. This class keeps such a message
- * unsettled until that peer confirms the message, the peer fails, or <code>deliveryTimeout</code> expires.
+ * A message may leave the retransmit buffer before an unresponsive peer has acknowledged it. The message then stays
+ * unsettled until the peer acknowledges it, the peer fails, or <code>deliveryTimeout</code> expires.
  */
 public final class Receipts
 {
@@ -33,8 +33,8 @@ public final class Receipts
     private long lastUnconfirmed;
 
     /**
-     * Bit mask of the live peers whose ACKs are still outstanding for messages that have already left the retransmit
-     * buffer. <code>firstUnacked</code> and <code>lastUnacked</code> store the range of those messages for each peer.
+     * The bit mask of live peers that have yet to acknowledge messages that this node no longer retransmits. For each
+     * of these peers, <code>firstUnacked</code> and <code>lastUnacked</code> delimit the unacknowledged messages.
      */
     private long unackedPeers;
     private final long[] firstUnacked = new long[Long.SIZE];
@@ -58,21 +58,29 @@ public final class Receipts
     }
 
     /**
-     * Converts the sequence of a local broadcast to its receipt number, which identifies the message in delivery
-     * confirmations. Unlike sequences, receipt numbers do not restart when this node changes its ID.
+     * Converts the sequence number of a message that this node broadcast to a receipt number, which identifies the
+     * message in delivery confirmations. Sequence numbers restart when this node changes its ID, but receipt numbers
+     * keep increasing.
      */
     public long numberOf(final long sequence)
     {
         return formerCount + sequence;
     }
 
-    /** Returns the receipt number of the last message whose delivery could not be confirmed, or 0 if there is none. */
+    /**
+     * Returns the number that {@link #numberOf} assigned to the last message whose delivery could not be confirmed, or
+     * 0 if there is no such message.
+     */
     public long lastUnconfirmed()
     {
         return lastUnconfirmed;
     }
 
-    /** Returns the receipt number up to which every message has a final outcome, either confirmed or unconfirmed. */
+    /**
+     * Returns the number of the last local broadcast up to which no delivery confirmation is pending. Each message up
+     * to that point has either been confirmed or been marked as unconfirmed. Messages are numbered by
+     * {@link #numberOf}.
+     */
     public long settled()
     {
         long first = broadcast.from;

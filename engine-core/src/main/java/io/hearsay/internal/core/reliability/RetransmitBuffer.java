@@ -25,11 +25,12 @@ import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.ErrorHandler;
 
 /**
- * Keeps reliable local messages in the log until enough peers acknowledge them or <code>deliveryTimeout</code> expires.
- * An undeliverable point-to-point message is reported to the client that sent it.
+ * Keeps reliable, locally published messages in the log until enough peers acknowledge them or
+ * <code>deliveryTimeout</code> expires. An undeliverable point-to-point message is reported to the client that sent it.
  * <p>
- * Unacknowledged records may fill half of the log. Point-to-point records have a quota of a quarter of the log. Each
- * destination must leave as much of the quota free as it uses, so a stalled destination cannot exhaust the quota.
+ * Unacknowledged records may fill half of the log. Within that half, point-to-point records share a quota of a quarter
+ * of the log. Each destination may use about half of the quota that other destinations leave unused, so one stalled
+ * destination cannot exhaust the quota.
  */
 public final class RetransmitBuffer
 {
@@ -64,8 +65,8 @@ public final class RetransmitBuffer
     private long lastBackPressureNs = Long.MIN_VALUE / 2;
     private boolean isIsolated;
     /**
-     * Number of reliable messages that were not kept for retransmission because no peer was live at publication. The
-     * count is reset when a peer advertises that it has the newest of these messages.
+     * The number of reliable messages that were published while no peer was live, and were therefore not kept for
+     * retransmission. The count is reset when a peer reports that it has received the newest of these messages.
      */
     private long unbufferedCount;
     private long lastUnbuffered;
@@ -162,8 +163,9 @@ public final class RetransmitBuffer
     }
 
     /**
-     * Returns true if this node is the only cluster member, in which case its messages need no ACK. Returns false
-     * during shutdown: a leaving node marks its running peers as departed, so it only appears to be alone.
+     * Returns true if this node is the only cluster member, so that its messages need no ACK. Always returns false
+     * while this node is leaving the cluster. A leaving node stops counting the peers that it has notified, although
+     * those peers are still members.
      */
     private boolean isOnlyMember()
     {
@@ -304,8 +306,9 @@ public final class RetransmitBuffer
     }
 
     /**
-     * Returns true if a record should be retransmitted to a peer. A peer that has sent nothing since the record was
-     * published may have failed. Such a peer is skipped until the record's age reaches <code>ackTimeout</code>.
+     * Returns true if a peer has not acknowledged a record and should be sent the record again. While the record is
+     * younger than <code>ackTimeout</code>, returns false for a peer that has been silent since the record was
+     * published, because that peer may have failed.
      */
     public boolean shouldRetransmitTo(final Peer peer, final int record)
     {
@@ -315,8 +318,8 @@ public final class RetransmitBuffer
     }
 
     /**
-     * Releases records that are confirmed, have timed out, or have no destination left. Each call checks the broadcast
-     * stream and at most one point-to-point stream.
+     * Removes records from the retransmit buffer if they have been acknowledged, have timed out, or no longer have a
+     * recipient. Each call checks the broadcast stream and at most one point-to-point stream.
      */
     public int onCycle()
     {
@@ -327,7 +330,10 @@ public final class RetransmitBuffer
         return advance(broadcast) + (pending.length > 0 && pending != broadcast ? advance(pending) : 0);
     }
 
-    /** Releases broadcasts that have enough ACKs and are old enough to have been gossiped through the cluster. */
+    /**
+     * Removes broadcast messages from the retransmit buffer once they have the required ACKs and gossip has had time to
+     * spread them through the cluster.
+     */
     private void releaseSpread()
     {
         int record = broadcast.length == 0 || awaitedPeers.includesAll() ?
@@ -343,7 +349,10 @@ public final class RetransmitBuffer
         }
     }
 
-    /** Releases a stream's oldest records from the retransmit buffer, up to the first that must still await ACKs. */
+    /**
+     * Releases a stream's records from the retransmit buffer, oldest first. Stops at the first record that is still
+     * waiting for ACKs.
+     */
     private int advance(final UnackedStream pending)
     {
         final Origin stream = pending.stream;
@@ -373,7 +382,10 @@ public final class RetransmitBuffer
         return broadcast.ageNs(record) >= deliveryTimeoutNs && clock.nowNs() - lastBackPressureNs >= deliveryTimeoutNs;
     }
 
-    /** Stops retransmitting a record. Returns false if the log is too full to report the failure to the sender. */
+    /**
+     * Stops retransmitting the messages in a log record. Returns false if the log has no space for the report that
+     * notifies the publishing client of the failed delivery.
+     */
     private boolean abandon(final UnackedStream pending, final int record, final long last)
     {
         if (pending != broadcast)
@@ -386,7 +398,8 @@ public final class RetransmitBuffer
                 pending.stream.markReported(reported);
                 return false;
             }
-            // Appending the failure report to the log may have relocated the record, so look up its offset again.
+            // Look up the record's offset again. reportUndeliverable() appends to the log, which can move existing
+            // records.
             pending.release(retainedIndex.get(pending.stream.index(), last));
             return true;
         }
@@ -430,7 +443,10 @@ public final class RetransmitBuffer
         }
     }
 
-    /** Stops keeping new broadcasts for retransmission while no peer is known. Any later ACK cancels this mode. */
+    /**
+     * Marks this node as isolated until it next receives an ACK. An isolated node that knows no peer does not keep new
+     * broadcasts for retransmission.
+     */
     public void markIsolated()
     {
         isIsolated = true;

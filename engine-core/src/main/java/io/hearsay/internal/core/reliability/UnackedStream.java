@@ -46,9 +46,12 @@ final class UnackedStream
     private final PeerTable peers;
     private final long ackTimeoutNs;
     Origin stream;
-    /** All messages before this sequence have been released from the retransmit buffer. */
+    /**
+     * The sequence number at which the retransmit buffer starts. All earlier messages have been removed from the
+     * buffer.
+     */
     long from;
-    /** All messages before this sequence are old enough to have propagated through the cluster. */
+    /** The sequence number below which all messages are old enough to have propagated through the cluster. */
     long spreadTo;
     /** Total length of the unacknowledged records, in bytes. */
     long length;
@@ -97,7 +100,10 @@ final class UnackedStream
         log.clearUnacked(record);
     }
 
-    /** Returns the oldest record that may be unacknowledged, or {@link #NONE} if all records have been released. */
+    /**
+     * Returns the log offset of this stream's oldest record that may still need an ACK, or {@link #NONE} if no record
+     * needs an ACK.
+     */
     int first()
     {
         return length == 0 ? NONE : recordFrom(from);
@@ -109,8 +115,8 @@ final class UnackedStream
     }
 
     /**
-     * Returns the offset of the log record that contains a sequence. If that record was evicted, returns the offset of
-     * the stream's next record, or {@link #NONE}.
+     * Returns the offset of the log record that contains the message with the given sequence number. If that record was
+     * evicted, returns the offset of the stream's next record. Returns {@link #NONE} if neither record exists.
      */
     int recordFrom(final long sequence)
     {
@@ -206,8 +212,9 @@ final class UnackedStream
     }
 
     /**
-     * Returns the delay before a retransmission. The delay is longer if the cluster is not a full mesh. Retransmissions
-     * then go to random peers, most of which already have the message.
+     * Returns the delay before a retransmission, in nanoseconds. Broadcasts wait longer in a cluster that is too large
+     * for a full mesh. Retransmitting is less useful there, because it targets random peers, most of which already have
+     * the message.
      */
     private long retransmitDelayNs()
     {

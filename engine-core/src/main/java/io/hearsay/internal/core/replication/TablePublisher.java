@@ -176,8 +176,8 @@ public final class TablePublisher implements ClientPort
 
         ring.buffer().putInt(index + PublicationDescriptor.TOPIC_OFFSET, BatchFlyweight.TABLE_TOPIC);
         ring.buffer().putInt(index + PublicationDescriptor.FLAGS_OFFSET, flags);
-        // Write the destination node ID unconditionally. A broadcast has no destination field, so its payload starts at
-        // this offset and overwrites the ID.
+        // Only point-to-point messages have a destination node ID. Writing the ID for a broadcast is harmless, because
+        // the next statement overwrites it with the payload.
         ring.buffer().putLong(index + PublicationDescriptor.PAYLOAD_OFFSET, to);
         ring.buffer().putBytes(index + payloadOffset, buffer, offset, length);
         ring.commit(index);
@@ -199,8 +199,8 @@ public final class TablePublisher implements ClientPort
     @Override
     public RingBuffer delivery()
     {
-        // The publication ring buffer serves as a placeholder. This client subscribes to no topics, so the engine never
-        // delivers messages to it.
+        // This client needs no delivery ring, because it subscribes to no topics. Return its publication ring as a
+        // placeholder.
         return ring;
     }
 
@@ -248,8 +248,8 @@ public final class TablePublisher implements ClientPort
                 Arrays.fill(requested, 0);
                 hasRequest = false;
             }
-            // Scan the table from the beginning for a new request. Also start over if compaction has passed the scan
-            // position, because compaction may have moved unsent entries beyond the range being scanned.
+            // Restart the table scan for each new request. Also restart if compaction has overtaken the scan.
+            // Compaction moves entries to the head of the log, where the current scan would miss them.
             if (isNext || position < table.tail())
             {
                 position = table.tail();

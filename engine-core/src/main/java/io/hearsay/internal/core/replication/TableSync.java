@@ -37,9 +37,9 @@ public final class TableSync
     private static final long IDLE_TIMEOUT_NS = 200 * CycleClock.MS_NS;
 
     /**
-     * The score that each hash bucket of the replicated table must reach to complete the initial table sync. A bucket
-     * gets the full score when its digest matches a peer's digest. A bucket also gains one point each time its entries
-     * are requested, because the digest of a continuously updated bucket might never match.
+     * The number of points at which a hash bucket of the replicated table counts as synced after startup. A bucket
+     * earns three points when its digest matches a peer's digest. It earns one point each time this node requests its
+     * entries from a peer. Requests earn points because the digest of a continuously updated bucket might never match.
      */
     private static final int COMPARED = 3;
 
@@ -61,8 +61,9 @@ public final class TableSync
     private long receivedCount;
 
     /**
-     * The progress of the initial table sync, as one score per hash bucket of the table. A bucket is synced when its
-     * score reaches {@link #COMPARED}. Null unless the initial sync is in progress.
+     * The progress of the initial table sync, or null if that sync is not in progress. Each hash bucket of the table
+     * has a score, which increases as the bucket is compared with a peer's copy. A bucket is synced when its score
+     * reaches {@link #COMPARED}.
      */
     private byte[] comparisons;
     private int comparedCount;
@@ -107,8 +108,9 @@ public final class TableSync
         {
             if ((first == last || table.digest(first, last) == 0) && !table.isFull())
             {
-                // The requested part of the table is a single hash bucket or is empty locally, so the peer will send
-                // entries instead of finer digests. Count the request as progress of the initial table sync.
+                // Count this request as progress of the initial table sync, because the peer will respond with table
+                // entries rather than more digests. A peer sends entries if a request covers only one hash bucket, or
+                // only buckets that are empty on this node.
                 onCompared(peer, first, last, 1);
             }
             RangeFlyweight.put(
@@ -122,8 +124,9 @@ public final class TableSync
     }
 
     /**
-     * Records progress of the initial table sync for a range of the table's hash buckets. Progress is tracked per
-     * bucket, because under concurrent writes the digest of the whole table might never match a peer's digest.
+     * Records that a range of the table's hash buckets was compared with a peer's copy during the initial table sync.
+     * Each bucket is tracked separately, because concurrent writes might keep the two tables from ever matching as a
+     * whole.
      */
     private void onCompared(final Peer peer, final int first, final int last, final int weight)
     {
@@ -165,8 +168,9 @@ public final class TableSync
     }
 
     /**
-     * Returns true if a range of the table's hash buckets may be requested from a peer. While a table sync is in
-     * progress, requests may go only to the peer of that sync, and may not start over with the whole table.
+     * Returns true if this node may request a range of the replicated table's hash buckets from a peer. Any request is
+     * allowed if no table sync is in progress. During a sync, the request must go to the peer that this node is already
+     * syncing with, and must cover less than the whole table.
      */
     private boolean mayRequest(final Peer peer, final int first, final int last)
     {

@@ -51,8 +51,9 @@ public final class DeliveryDescriptor
     public static final int GAP_CAUSE_ORDER = 2;
 
     /**
-     * Gap cause: messages were not journaled because the disk was full. Only their count is known, so the gap record
-     * has origin 0 and the sequence range 1 to that count.
+     * Gap cause: messages were not journaled because the disk was full. Only the number of lost messages is known. In
+     * the gap record, the origin is 0, the first sequence number is 1, and the last sequence number is the number of
+     * lost messages.
      */
     public static final int GAP_CAUSE_JOURNAL_FULL = 3;
 
@@ -69,15 +70,16 @@ public final class DeliveryDescriptor
     public static final int GAP_CAUSE_JOURNAL_CORRUPT = 5;
 
     /**
-     * Gap cause: an observer (a client that never causes back pressure) read too slowly, and the log evicted its unread
-     * records. The gap record has origin 0 and the sequence range 1 to the number of missed messages.
+     * The gap cause for messages that were evicted from the log before an observer read them. An observer is a client
+     * that never causes back pressure. In the gap record, the origin is 0, the first sequence number is 1, and the last
+     * sequence number is the count of missed messages.
      */
     public static final int GAP_CAUSE_SLOW_CONSUMER = 6;
 
     /**
-     * Gap cause: point-to-point messages sent by this client were not delivered, because the destination node
-     * terminated, left or did not acknowledge them. The gap record's origin field contains the destination node ID. Its
-     * sequence range is 1 to the number of messages.
+     * The gap cause for point-to-point messages that this client sent but that were not delivered. The destination node
+     * terminated, left or did not acknowledge them. In the gap record, the origin field contains the destination's node
+     * ID. The first sequence number is always 1, and the last is the number of undelivered messages.
      */
     public static final int GAP_CAUSE_UNDELIVERABLE = 7;
 
@@ -111,7 +113,10 @@ public final class DeliveryDescriptor
     /** The member is unreachable. */
     public static final int MEMBER_FAILED = 4;
 
-    /** The client can discard its state for a departed member. Any later message is preceded by a new join event. */
+    /**
+     * Membership event: the client can discard its state for a departed member. If another message from that member
+     * arrives, the client first receives a new join event.
+     */
     public static final int MEMBER_EXPIRED = 5;
 
     /**

@@ -131,8 +131,8 @@ public final class Fragmenter
             final int headerLength = i == 0 ? header.capacity() : 0;
             buffer.putInt(body + PublicationDescriptor.TOPIC_OFFSET, topic);
             buffer.putInt(body + PublicationDescriptor.FLAGS_OFFSET, flags | PublicationDescriptor.FRAGMENT);
-            // A broadcast record has no destination field. Writing the destination is still harmless, because the
-            // fragment header then overwrites the same bytes.
+            // Write the destination unconditionally, although only point-to-point records have this field. In a
+            // broadcast record, the next statement overwrites these bytes with the fragment header.
             buffer.putLong(body + PublicationDescriptor.PAYLOAD_OFFSET, destination);
             FragmentFlyweight.putHeader(buffer, record + fragmentOffset, 0, written, length);
             buffer.putBytes(record + bytesOffset, header, 0, headerLength);

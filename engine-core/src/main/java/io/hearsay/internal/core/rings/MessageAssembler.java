@@ -28,15 +28,19 @@ public final class MessageAssembler
     public static final int MAX_CAPACITY = 128 * 1024 * 1024;
 
     /**
-     * Idle time after which a partially received message may be evicted. The engine stops requesting a missing fragment
-     * after {@code gapTimeout}, and this value is several times the default of that option.
+     * The time without a new fragment after which a partially received message may be evicted. By then the missing
+     * fragments are unlikely to arrive: the engine stops requesting them after {@code gapTimeout}, which by default is
+     * much shorter.
      */
     static final long IDLE_TIMEOUT_NS = 60_000_000_000L;
 
-    /** Limits the partial messages per origin, because each fragment is matched to its message by linear search. */
+    /**
+     * The maximum number of partially received messages per publisher. The limit bounds the linear search that finds
+     * the message to which a fragment belongs.
+     */
     static final int MAX_MESSAGES_PER_ORIGIN = 1_024;
 
-    /** Memory in bytes that one publisher needs for a message of the maximum length, including storage overhead. */
+    /** The number of bytes needed to reassemble one message of the maximum length, including storage overhead. */
     private static final int MIN_QUOTA = FragmentFlyweight.MAX_MESSAGE_LENGTH / 16 * 17;
     private static final long SWEEP_INTERVAL_NS = 1_000_000_000L;
     private static final long NO_MARK = -1;
@@ -154,9 +158,11 @@ public final class MessageAssembler
     }
 
     /**
-     * Returns the input position (see {@link #mark}) at which the oldest incomplete message began, or
-     * <code>otherwise</code> if there is no such message. Ignores messages that began below <code>limit</code>, and
-     * messages that appear to have begun before the caller started reading.
+     * Returns the input position (see {@link #mark}) at which the oldest partially received message began. Ignores
+     * messages whose first fragment appears to precede the position at which the caller started reading.
+     *
+     * @param limit the lowest position to consider. Messages that began earlier are ignored.
+     * @param otherwise the value to return if no message qualifies.
      */
     public long firstMark(final long limit, final long otherwise)
     {
@@ -185,13 +191,13 @@ public final class MessageAssembler
         return complete.length;
     }
 
-    /** Returns the sequence of the complete message, which is the sequence of its last fragment. */
+    /** Returns the sequence number of the reassembled message, which is the sequence number of its last fragment. */
     public long sequence()
     {
         return complete.highestSequence;
     }
 
-    /** Returns the memory of the complete message to the pool. */
+    /** Releases the pooled memory of the message that was just reassembled. */
     public void release()
     {
         remove(complete);
@@ -225,9 +231,9 @@ public final class MessageAssembler
     }
 
     /**
-     * Reserves heap memory for the buffer that receives a reassembled message. If the heap budget is exhausted, frees
-     * unused pages of the fragment pool. Without this step, the pool could keep the whole budget and block delivery
-     * permanently.
+     * Reserves heap memory for the buffer that receives a reassembled message. This buffer shares a heap budget with
+     * the pooled pages that store fragments. If the budget is exhausted, unused pages are freed so that they cannot
+     * block delivery permanently.
      */
     private boolean reserveOutput(final int length)
     {

@@ -107,7 +107,8 @@ final class PartialMessage
             }
         }
 
-        // If the fragment lengths sum to the message length and no byte is missing, the fragments cannot overlap.
+        // Check that the fragments cover every byte and that their lengths sum to the message length. Together, these
+        // checks rule out overlapping fragments.
         return receivedLength == length && covered.nextClearBit(prefixLength) == length;
     }
 

@@ -44,7 +44,9 @@ public interface ClientPort
      */
     RingBuffer delivery();
 
-    /** Returns true to deliver each origin's messages in sequence order instead of arrival order. */
+    /**
+     * Returns true if the client requires each publisher's messages in sequence number order instead of arrival order.
+     */
     default boolean isOrdered()
     {
         return false;
@@ -72,8 +74,9 @@ public interface ClientPort
     }
 
     /**
-     * Returns true if the client replays the journal first. Live delivery starts once {@link #isLiveRequested()}
-     * returns true, at the position passed to {@link #onLive}. Replay requires a journal and delivery in arrival order.
+     * Returns true if the client reads past messages from the journal before it receives live messages. The engine
+     * starts live delivery once {@link #isLiveRequested()} returns true, and passes the starting position to
+     * {@link #onLive}. Journaling must be enabled, and the client must receive messages in arrival order.
      */
     default boolean replays()
     {

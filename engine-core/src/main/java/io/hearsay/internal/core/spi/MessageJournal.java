@@ -49,8 +49,9 @@ public interface MessageJournal
     long position();
 
     /**
-     * Returns the lowest sequence number of a publisher such that no message at or above it has been deleted from the
-     * journal. Returns {@link Long#MAX_VALUE} if the journal has no messages from that publisher.
+     * Returns the sequence number from which the journal still has every message that it recorded for a publisher.
+     * Earlier messages may have been deleted. Returns {@link Long#MAX_VALUE} if the journal has no messages from that
+     * publisher.
      */
     long storedFrom(long origin);
 

@@ -51,6 +51,9 @@ public interface OriginAuthenticator
      */
     void hash(DirectBuffer packet, int offset, int length, MutableDirectBuffer hash);
 
-    /** Returns the MAC of a hash under the key shared with the given node, or 0 if that node is not a member. */
+    /**
+     * Returns the MAC of a datagram's hash, computed with the key that this node shares with the given node. Returns 0
+     * if the given node is not a member.
+     */
     long mac(long nodeId, DirectBuffer hash);
 }

@@ -15,7 +15,7 @@ public interface PacketProtection extends AutoCloseable
     /** This node has no key with the packet's key ID. */
     int UNKNOWN_KEY = -1;
 
-    /** This node does not accept the packet's algorithm. */
+    /** This node does not accept the packet's encryption algorithm. */
     int ALGORITHM_NOT_ACCEPTED = -2;
 
     /** The sender is unknown, and the packet's timestamp is more than {@code maxClockSkew} from the local clock. */
@@ -66,8 +66,9 @@ public interface PacketProtection extends AutoCloseable
     void onCycle(long nowNs, long nowUs);
 
     /**
-     * Seals a packet in place and writes its algorithm, size and key ID. The caller must write the other header fields
-     * and leave {@link #overheadLength()} bytes free after the body. Returns the packet length including the tag.
+     * Encrypts and authenticates a packet in place, and fills in the algorithm, size and key ID in its header. The
+     * caller must first write the other header fields and leave {@link #overheadLength()} bytes free after the body.
+     * Returns the packet length including the authentication tag.
      */
     int seal(MutableDirectBuffer packet, int offset, int bodyLength);
 

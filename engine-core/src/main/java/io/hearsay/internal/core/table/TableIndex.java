@@ -63,7 +63,7 @@ final class TableIndex
         memory.putInt(link, memory.getInt(record(link) + TableDescriptor.NEXT_OFFSET));
     }
 
-    /** Updates the hash chain pointer at offset {@code link} after its record has been copied to a new offset. */
+    /** Points the hash chain link at offset {@code link} to the new offset of a record that has moved. */
     void move(final int link, final int record)
     {
         memory.putInt(link, record + 1);

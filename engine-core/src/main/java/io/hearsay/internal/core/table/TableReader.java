@@ -30,7 +30,10 @@ public final class TableReader
     private final ExpandableArrayBuffer valueBuffer = new ExpandableArrayBuffer(1_024);
     private final ExpandableArrayBuffer copy = new ExpandableArrayBuffer(1_024);
 
-    /** Value of the table's change counter when this reader was created. Earlier key removals are not reported. */
+    /**
+     * The value of the table's change counter when this reader was created. The reader does not report keys that were
+     * removed before its creation.
+     */
     private long firstChange;
     private long position;
 
@@ -112,8 +115,9 @@ public final class TableReader
     }
 
     /**
-     * Returns true if the pending writes could fill more than 9/16 of the table. This threshold is midway between the
-     * limit for client writes (1/2) and the level at which the engine rejects entries (5/8).
+     * Returns true if the table could be more than 9/16 full after the pending writes are applied. Clients may fill 1/2
+     * of the table, and the engine rejects entries when the table is 5/8 full. The threshold of 9/16 is midway between
+     * these two limits.
      */
     public boolean mayOverflow(final long pendingLength)
     {
@@ -246,7 +250,10 @@ public final class TableReader
         return position >= memory.getLongVolatile(capacity + MessageLog.HEAD_OFFSET);
     }
 
-    /** Advances by one record and copies its entry. Returns the entry length, or 0 if the record is skipped. */
+    /**
+     * Reads the next record and copies the table entry that it contains. Returns the entry length, or 0 if the record
+     * has no new entry for this reader.
+     */
     private int copyEntry()
     {
         final long before = tail();
@@ -270,7 +277,9 @@ public final class TableReader
         VarHandle.loadLoadFence();
         if (tail() > position)
         {
-            return 0; // The record may have been overwritten while it was copied. The next call rescans the table.
+            // Discard the copy, because the engine may have overwritten the record during copying. The next read
+            // rescans the table.
+            return 0;
         }
         if (recordLength < RecordDescriptor.ALIGNMENT || recordLength > capacity - record ||
             isWanted && !EntryFlyweight.isValid(copy, 0, length))

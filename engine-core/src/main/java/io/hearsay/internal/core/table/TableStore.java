@@ -29,13 +29,19 @@ public final class TableStore implements EvictionHandler
 
     private static final int NONE = TableIndex.NONE;
 
-    /** Passed as the current time during a restore, to disable tombstone expiry and the check for future timestamps. */
+    /**
+     * The placeholder for the current time while the table is being restored. With this value, tombstones do not expire
+     * and future timestamps are accepted.
+     */
     private static final long UNKNOWN_TIME = 0;
 
     /** Maximum number of records that one step of an incremental scan examines. */
     private static final int MAX_RECORDS_PER_SCAN = 1_024;
 
-    /** Bytes compacted for each byte written. The factor is high enough to free space faster than writes use it. */
+    /**
+     * The number of bytes that table compaction processes for each byte written. This ratio lets compaction free space
+     * faster than writes consume it.
+     */
     private static final int COMPACTION_FACTOR = 4;
 
     private final int capacity;
@@ -55,7 +61,7 @@ public final class TableStore implements EvictionHandler
     private long usedLength;
     private long latestChange;
 
-    /** No stored entry has a higher version than this value. */
+    /** The upper bound for the versions of all stored table entries. */
     private long highestVersion;
     private long nowUs;
     private boolean isFull;
@@ -108,8 +114,9 @@ public final class TableStore implements EvictionHandler
     }
 
     /**
-     * Rebuilds the index of a persisted table from each key's latest record. Recomputes the {@code REPLACED} flags,
-     * which a crash can leave inconsistent. Discards cluster member entries, because they are outdated.
+     * Rebuilds the index of a persisted table from each key's latest record. Also recomputes which records are flagged
+     * as {@code REPLACED}, because a crash can leave the flags inconsistent. Entries that describe cluster members are
+     * outdated after a restart and are discarded.
      */
     private void restore()
     {
@@ -241,11 +248,12 @@ public final class TableStore implements EvictionHandler
     }
 
     /**
-     * Performs one step of a table scan, including tombstones. If compaction advances the {@link #tail} past the scan
-     * position between steps, the unvisited entries that are still current move to the end of the log.
+     * Visits a limited number of table entries, including tombstones, starting at log position {@code from}. Between
+     * calls, compaction may advance the {@link #tail} past entries that have not been visited yet. It moves those
+     * entries to the end of the log, unless they are obsolete.
      *
      * @param buckets a bit set of the key hash buckets to visit, or null to visit all entries.
-     * @return the position at which to resume.
+     * @return the log position at which the next call should resume.
      */
     public long forEach(final long from, final long to, final long[] buckets, final EntryConsumer consumer)
     {
@@ -275,11 +283,12 @@ public final class TableStore implements EvictionHandler
     }
 
     /**
-     * Replaces far-future entry versions (timestamps) with the current time. Such entries were stored while
-     * the local clock was wrong, and peers would request and reject them indefinitely.
+     * Finds table entries whose version, a timestamp, is far in the future, and sets their version to the current time.
+     * These entries were stored while the local clock was wrong. Without this correction, peers would keep requesting
+     * and rejecting them.
      * <p>
-     * Call this only after a peer's packet has confirmed the local time. If the local clock were far too early, all
-     * entries would appear to be in the future and would be backdated.
+     * Call this method only after the timestamp in a peer's packet has shown that the local clock is correct. If the
+     * clock were set far in the past, this method would backdate valid entries.
      */
     public void correctFutureVersions(final long nodeId, final long timeUs)
     {
@@ -307,7 +316,10 @@ public final class TableStore implements EvictionHandler
         endChange();
     }
 
-    /** Stores an entry without broadcasting it. Other nodes create it independently or fetch it by anti-entropy. */
+    /**
+     * Stores a table entry locally without broadcasting it. Other nodes either write an identical entry when they
+     * observe the same event, or fetch the entry through anti-entropy.
+     */
     public void storeUnpublished(
         final MutableDirectBuffer buffer, final int length, final long version, final long writer, final long timeUs)
     {
@@ -425,7 +437,10 @@ public final class TableStore implements EvictionHandler
         digests.add(record);
     }
 
-    /** Removes the record that {@code link} points to from the index, the used byte count and the table digest. */
+    /**
+     * Removes the record that {@code link} points to from the hash index. Updates the used byte count and the table
+     * digest accordingly.
+     */
     private void remove(final int link)
     {
         final int record = index.record(link);
@@ -434,7 +449,10 @@ public final class TableStore implements EvictionHandler
         digests.remove(record);
     }
 
-    /** Compacts incrementally while free space is low, so that no single write has to compact the whole log. */
+    /**
+     * Compacts a small part of the table's log if free space is low. Spreading the work over many writes avoids one
+     * long pause.
+     */
     private void compact(final int length)
     {
         final long end = log.tail() + (long)COMPACTION_FACTOR * length;

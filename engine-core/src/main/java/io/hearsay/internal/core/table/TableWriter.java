@@ -17,7 +17,10 @@ public final class TableWriter
         /** The write was accepted. The entry is stored, is already superseded, or awaits its remaining fragments. */
         ACCEPTED,
 
-        /** The entry is stored, but its timestamp is so far ahead that a peer with a slower clock may reject it. */
+        /**
+         * The entry is stored locally, but its timestamp is so far in the future that a peer whose clock is behind may
+         * reject it.
+         */
         UNCONFIRMABLE,
 
         /** The entry is malformed or does not fit into the table. */

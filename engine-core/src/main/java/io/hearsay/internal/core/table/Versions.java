@@ -18,8 +18,9 @@ final class Versions
     static final long TOMBSTONE_LIFETIME_US = 86_400_000_000L;
 
     /**
-     * Margin by which a stored version may exceed the limit {@link #MAX_AHEAD_US}. Replacing an entry that is exactly
-     * at the limit requires a slightly higher version. The margin also absorbs small clock adjustments.
+     * The extra time, beyond {@link #MAX_AHEAD_US}, by which a stored entry's version (a timestamp) may be ahead of the
+     * local clock. Overwriting an entry requires a higher version, so this margin is needed to overwrite an entry that
+     * is already at the limit. The margin also absorbs small clock adjustments.
      */
     private static final long GRACE_US = 1_000_000L;
 

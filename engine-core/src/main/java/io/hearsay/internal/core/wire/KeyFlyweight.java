@@ -28,7 +28,7 @@ public final class KeyFlyweight
     /** First handshake message, which requests the receiver's keys. The response is {@link #GIVE}. */
     public static final int ASK = 2;
 
-    /** Second handshake message, which carries the responder's keys. The response is {@link #RETURN}. */
+    /** The second handshake message, which carries the responder's keys. The initiator replies with {@link #RETURN}. */
     public static final int GIVE = 3;
 
     /** Last handshake message, which carries the initiator's keys. The response is {@link #HAVE}. */

@@ -6,8 +6,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Accessors for a big-endian range record in a PullSync or PullRequest. The record identifies an inclusive range of one
- * origin's sequences.
+ * Accessors for a big-endian range record in a PullSync or PullRequest. The record identifies an inclusive range of
+ * message sequence numbers from one origin (publishing node).
  * <pre>
  *   0                   1                   2                   3
  *   0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1
@@ -28,9 +28,9 @@ public final class RangeFlyweight
     public static final int LENGTH = LAST_OFFSET + Long.BYTES;
 
     /**
-     * A range record can describe hash buckets of the replicated tables instead of messages. Bucket n is encoded as
-     * this value plus n, which is higher than any message sequence number. The origin field of such a record contains
-     * the digest of the entries in those buckets.
+     * The value that represents hash bucket 0 of the replicated table in a range record. Bucket n is encoded as this
+     * value plus n. These values exceed all message sequence numbers, which distinguishes bucket ranges from message
+     * ranges. In a bucket range, the origin field holds the digest of the buckets' entries.
      */
     public static final long FIRST_BUCKET = BatchFlyweight.MAX_BROADCAST_SEQUENCE / 2 * 3 + 1;
 

@@ -133,10 +133,9 @@ final class CbcHmacCipher implements PacketCipher
     }
 
     /**
-     * Computes the CBC initialization vector from the nonce. Uses the first block of the {@code target} array as
-     * temporary space.
+     * Computes the CBC initialization vector by encrypting the nonce. Overwrites the first block of {@code target}.
      *
-     * @param scratchOffset offset of a block in the {@code source} array that is also used as temporary space.
+     * @param scratchOffset the offset of a block in {@code source} that this method may overwrite.
      */
     private void computeIv(final int nonceHigh, final long nonceLow, final int scratchOffset)
     {

@@ -103,9 +103,9 @@ final class JceCipher implements PacketCipher
         }
         if (!isGcm && nonceHigh == lastNonceHigh && nonceLow == lastNonceLow)
         {
-            // JDK 17's ChaCha20 rejects the same key and nonce twice in a row, even for decryption. The nonce is the
-            // packet number, so a forged packet could make the genuine packet with the same number fail. Initialize the
-            // cipher with a different nonce in between.
+            // Initialize the cipher with a dummy nonce first, because JDK 17's ChaCha20 rejects the same key and nonce
+            // twice in a row, even for decryption. The nonce is the packet number. Without this step, a genuine packet
+            // would be rejected if it followed a forged packet with the same number.
             replaceState(Cipher.DECRYPT_MODE, ~nonceHigh, nonceLow);
         }
 
@@ -146,7 +146,8 @@ final class JceCipher implements PacketCipher
         }
         catch (final GeneralSecurityException ignore)
         {
-            // Ignore the failure, which means that the JDK cipher already has the requested key and nonce.
+            // The JDK rejects initializing a cipher with the key and nonce that it already has. The cipher is then
+            // already in the desired state, so ignore the exception.
         }
     }
 

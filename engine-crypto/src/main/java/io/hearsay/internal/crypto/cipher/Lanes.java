@@ -60,7 +60,10 @@ final class Lanes
         }
     }
 
-    /** Returns the first 64 bits of the mask that selects the first {@code length} bytes (1 to 15) of a block. */
+    /**
+     * Returns the first half of a 16-byte mask in which the first {@code length} bytes (1 to 15) are 0xFF and the rest
+     * are zero.
+     */
     static long maskHigh(final int length)
     {
         return length >= Long.BYTES ? -1L : (1L << 8 * length) - 1;
@@ -72,7 +75,10 @@ final class Lanes
         return length <= Long.BYTES ? 0 : (1L << 8 * length - 64) - 1;
     }
 
-    /** Returns the first 64 bits of OCB's padding block, which has a single 1 bit after {@code length} bytes. */
+    /**
+     * Returns the first 64 bits of OCB's 128-bit padding block. The block consists of {@code length} zero bytes, a 1
+     * bit, and then zeros.
+     */
     static long endHigh(final int length)
     {
         return length < Long.BYTES ? 0x80L << 8 * length : 0;

@@ -37,8 +37,8 @@ final class OcbBody
     }
 
     /**
-     * XORs each full block with its OCB offset and writes the result to the AES input array. The body starts at index
-     * {@code from} of the packet.
+     * XORs each full block of the packet body with its mask, which OCB calls the offset. Writes the masked blocks to
+     * the AES input array. The body starts at index {@code from} of the packet.
      */
     void mask(final OcbKey key, final OcbNonce nonce, final int from, final int length)
     {
@@ -74,10 +74,12 @@ final class OcbBody
     }
 
     /**
-     * Turns the output of AES decryption into OCB plaintext, and computes the plaintext's checksum. Each output block
-     * is XORed with its OCB offset. For speed, AES ran in CBC mode, so each block is also XORed with the preceding AES
-     * input block to undo the chaining. For the first block, {@code chainedHigh} and {@code chainedLow} supply that
-     * preceding block.
+     * Converts the output of AES decryption into OCB plaintext, and computes the plaintext's checksum. Each output
+     * block is XORed with its OCB offset.
+     * <p>
+     * OCB needs independently decrypted blocks, but AES is run in CBC mode for speed. To undo the CBC chaining, each
+     * output block is also XORed with the preceding AES input block. {@code chainedHigh} and {@code chainedLow} are the
+     * halves of the input block that precedes the first block.
      */
     void unmaskDeciphered(final long chainedHigh, final long chainedLow, final int length)
     {

@@ -163,8 +163,9 @@ final class OcbCipher implements PacketCipher
         Lanes.put(source, tagAt, tagHigh, tagLow);
         decipher.transform(source, 0, tagAt + BLOCK_LENGTH, target, 0);
 
-        // The tag was decrypted in CBC mode, which XORed the preceding AES input block into it. Find that block in
-        // order to undo the XOR. If the packet body has no full block, use the previous packet's last input block.
+        // CBC mode XORed the decrypted tag with the previous block passed to the cipher. Find that block so that the
+        // XOR can be undone. It is the last full block of this packet's body or, if there is none, the last block from
+        // the previous packet.
         final long lastHigh = whole == 0 ? chainHigh : Lanes.high(source, whole - BLOCK_LENGTH);
         final long lastLow = whole == 0 ? chainLow : Lanes.low(source, whole - BLOCK_LENGTH);
         body.unmaskDeciphered(chainHigh, chainLow, whole);
@@ -188,7 +189,10 @@ final class OcbCipher implements PacketCipher
         return bodyLength;
     }
 
-    /** Writes Offset_* of RFC 7253 to the AES input. Encrypting it yields the keystream for a final partial block. */
+    /**
+     * Writes the block that RFC 7253 calls {@code Offset_*} to the AES input array. Encrypting this block yields the
+     * keystream for the partial block at the end of the packet.
+     */
     private void putPad(final int at)
     {
         body.offsetHigh ^= key.starHigh;

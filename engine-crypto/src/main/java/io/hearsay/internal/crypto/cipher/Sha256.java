@@ -20,7 +20,7 @@ public final class Sha256
         final MessageDigest digest = JdkCrypto.newDigest("SHA-256");
         digest.update(purpose.getBytes(US_ASCII));
         final byte[] result = digest.digest(value);
-        digest.reset(); // Without a reset, the digest would retain its secret input.
+        digest.reset(); // Clear the secret input from the MessageDigest's internal state.
         return result;
     }
 

@@ -42,7 +42,10 @@ final class WipeableKey implements SecretKey
         return "RAW";
     }
 
-    /** Returns a copy of the key. The JDK's ciphers zero the returned array, which would destroy the original. */
+    /**
+     * Returns a copy of the key bytes. A copy is needed because the JDK's ciphers zero the array that this method
+     * returns.
+     */
     @Override
     public byte[] getEncoded()
     {

@@ -37,7 +37,10 @@ public final class Handshakes implements SenderKeys
         void close();
     }
 
-    /** Maximum number of handshake sessions. At this limit, all sessions are discarded and must restart. */
+    /**
+     * The maximum number of handshake sessions. If a new session would exceed this limit, all sessions are discarded,
+     * and unfinished handshakes must start again.
+     */
     private static final int MAX_SESSIONS = 1_024;
 
     private static final int FINAL_MESSAGE_LENGTH = NodeKeys.LENGTH + SymmetricState.TAG_LENGTH;
@@ -53,8 +56,9 @@ public final class Handshakes implements SenderKeys
     private final Queue<Step> finished = new ConcurrentLinkedQueue<>();
     private long localId;
     /**
-     * The session for handshakes with another process that has this node's ID. It is kept until the ID changes, because
-     * it stores the last request sent. An echo of that request could otherwise be mistaken for such a process.
+     * The handshake session that detects a clone (another process with this node's ID). The session remembers the last
+     * request that this node sent, so that an echo of the request is not mistaken for a clone. It must therefore be
+     * kept until this node's ID changes.
      */
     private Session cloneSession = new Session(new Side(), new Side());
 
@@ -102,7 +106,8 @@ public final class Handshakes implements SenderKeys
     {
         if (id != localId)
         {
-            // Move the handshake session for the previous node ID into the session map, to be wiped with the rest.
+            // Store the handshake session for this node's old ID in the session map, so that its secrets are wiped when
+            // the map is cleared.
             sessions.put(localId, cloneSession);
             localId = id;
             cloneSession = new Session(new Side(), new Side());
@@ -132,7 +137,9 @@ public final class Handshakes implements SenderKeys
     public void generateKey(final long nodeId)
     {
         onId(nodeId);
-        discardSessions(); // An attacker who stole old handshake state could recover earlier sender keys.
+        // Old handshake sessions must not be kept, because an attacker who stole them could recover earlier sender
+        // keys.
+        discardSessions();
         nodeKeys.generateKey();
     }
 
@@ -147,7 +154,8 @@ public final class Handshakes implements SenderKeys
     {
         final Session session = session(peerId, address, true);
         final Side side = session.initiator;
-        // Do not initiate while responding to the same peer: either handshake exchanges the keys of both nodes.
+        // Do not start a handshake while another handshake with this peer is being processed. One handshake exchanges
+        // the keys of both nodes, regardless of which node started it.
         if (side.isBusy || session.responder.isBusy)
         {
             return false;
@@ -210,7 +218,8 @@ public final class Handshakes implements SenderKeys
         }
         if (session == cloneSession && (cloneSession.initiator.isBusy || cloneSession.initiator.hasSent(request)))
         {
-            return false; // This may be an echo of this node's request, not a second process with the same ID.
+            // The handshake request carries this node's ID, but may be only an echo of a request that this node sent.
+            return false;
         }
 
         final byte[] handshakeKey = nodeKeys.handshakeKey(clusterKeyId);
@@ -295,8 +304,9 @@ public final class Handshakes implements SenderKeys
     }
 
     /**
-     * Returns the handshake session for a peer ID and address. If none exists, creates one for a request and otherwise
-     * returns null. Sessions are per address, so an impostor at another address cannot disturb a member's handshake.
+     * Returns the handshake session for a peer ID and address. A missing session is created if <code>isRequest</code>
+     * is true; otherwise this method returns null. Each address has a separate session, so an impostor at another
+     * address cannot disturb a member's handshake.
      */
     private Session session(final long peerId, final int address, final boolean isRequest)
     {
@@ -368,7 +378,8 @@ public final class Handshakes implements SenderKeys
         }
         catch (final ParseException ex)
         {
-            // Report the received trust list as invalid. The node responds by republishing its current list.
+            // An empty value signals that the received trust list could not be parsed. This node then republishes its
+            // current trust list.
             lists.add(Optional.empty());
         }
     }
@@ -467,8 +478,8 @@ public final class Handshakes implements SenderKeys
         }
 
         /**
-         * Completes the handshake and returns its output. If the peer's keys could not be decrypted, returns null and
-         * leaves the handshake open for a genuine message.
+         * Completes the handshake and returns a reply that contains the peer's keys. If the keys could not be
+         * decrypted, the received message may be forged. In that case, returns null and keeps the handshake open.
          */
         private Reply finish(final int kind, final byte[] message, final byte[] keys)
         {

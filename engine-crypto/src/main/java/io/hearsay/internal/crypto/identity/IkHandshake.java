@@ -190,7 +190,10 @@ final class IkHandshake implements AutoCloseable
         }
     }
 
-    /** Reads the initiator's transport message and returns its payload, or null if authentication fails. */
+    /**
+     * Decrypts the initiator's final message, which is a Noise transport message. Returns the payload, or null if
+     * authentication fails.
+     */
     byte[] readLast(final byte[] message)
     {
         final SymmetricState last = state.copy();

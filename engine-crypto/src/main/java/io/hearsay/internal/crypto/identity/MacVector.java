@@ -148,8 +148,8 @@ public final class MacVector implements OriginAuthenticator, AutoCloseable
             number < authenticatorLength / Long.BYTES;
         if (!isWellFormed)
         {
-            // The authenticator is an array of MACs indexed by member number. A valid array is at least long enough to
-            // include the member that published the messages.
+            // The authenticator is an array of MACs, indexed by each member's number in the trust list. It is invalid
+            // if, for example, it is too short to have an element for the publisher.
             return INVALID;
         }
         if (localNumber >= authenticatorLength / Long.BYTES)

@@ -71,8 +71,8 @@ final class SymmetricState
     }
 
     /**
-     * Implements Noise's Split. Only the initiator's sending key is kept, because the responder sends no transport
-     * message.
+     * Derives the key for messages after the handshake (the Split function of the Noise protocol). Only the initiator
+     * sends after the handshake, so only the initiator's sending key is kept.
      */
     void split()
     {
@@ -81,7 +81,7 @@ final class SymmetricState
         Arrays.fill(derived, (byte)0);
     }
 
-    /** Encrypts or decrypts a transport message, which has no associated data. */
+    /** Encrypts or decrypts a Noise transport message (a message sent after the handshake), without associated data. */
     byte[] transport(final int mode, final byte[] text) throws GeneralSecurityException
     {
         return newCipher(mode).doFinal(text);

@@ -51,7 +51,7 @@ public final class PathCheck
         this.isPod = isPod;
     }
 
-    /** Returns the instance for the user who runs this process. */
+    /** Returns a checker that validates file ownership and permissions for the user who runs this process. */
     public static PathCheck ofProcess()
     {
         return PROCESS;
@@ -262,8 +262,8 @@ public final class PathCheck
     }
 
     /**
-     * Returns the bits of a Unix file mode that are also in {@code forbidden}, or 0 if the mode is acceptable. If
-     * {@code forbidden} includes {@link #STICKY}, a directory with the sticky bit is always acceptable.
+     * Returns the {@code forbidden} permission bits that are set in a Unix file mode, or 0 if the mode is acceptable.
+     * The {@link #STICKY} bit in {@code forbidden} has a special meaning: it exempts sticky directories from the check.
      */
     int violations(final int owner, final int mode, final int forbidden)
     {
@@ -273,8 +273,8 @@ public final class PathCheck
             return 0;
         }
 
-        // Allow group permissions in two cases: in a Kubernetes pod, where the kubelet grants them, and for reading a
-        // file that root owns and has shared with a group.
+        // In a Kubernetes pod, allow all group permissions, because the kubelet sets them. Elsewhere, allow group read
+        // permission if root owns the file and this process runs as another user.
         final int shared = isPod ? 0070 : owner == ROOT && userId != ROOT ? 0040 : 0;
         return mode & forbidden & ~shared;
     }

@@ -6,9 +6,10 @@ import java.util.concurrent.TimeUnit;
  * Rate-limits key derivations for received packets. A derivation is the most expensive work that a forged packet can
  * cause: several microseconds and up to 5 KB of garbage.
  * <p>
- * Each duty cycle allows {@link #LIMIT} derivations. Packets that fail authentication also drain a token bucket of size
- * {@link #CAPACITY} that refills at {@link #PER_SECOND}. Half of each limit is reserved for addresses listed by
- * discovery, so a flood from other addresses cannot lock out a listed node.
+ * Two limits apply. First, each duty cycle allows {@link #LIMIT} derivations. Second, derivations for packets that fail
+ * authentication are limited to {@link #PER_SECOND} per second, with bursts of up to {@link #CAPACITY}. Half of each
+ * limit is reserved for addresses returned by discovery, so a flood from other addresses cannot lock those addresses
+ * out.
  */
 final class DerivationBudget
 {
@@ -25,8 +26,8 @@ final class DerivationBudget
     static final int CAPACITY = 1_024;
 
     /**
-     * Sustained key derivations per second allowed for packets that fail authentication. Deriving keys at this rate
-     * uses a few percent of one CPU core.
+     * The maximum sustained number of key derivations per second for packets that then fail authentication. Deriving
+     * keys at this rate uses a few percent of one CPU core.
      */
     static final int PER_SECOND = 8_000;
 
@@ -72,8 +73,8 @@ final class DerivationBudget
     }
 
     /**
-     * Returns a token to the rate limiter's token bucket after a packet passes authentication. The packet's key
-     * derivation still counts toward the separate limit per duty cycle.
+     * Refunds the rate limiter token that was spent on deriving a packet's key, because the packet proved authentic.
+     * The derivation still counts toward {@link #LIMIT} for the current duty cycle.
      */
     void onVerified()
     {

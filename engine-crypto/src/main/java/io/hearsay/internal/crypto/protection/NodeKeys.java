@@ -137,11 +137,11 @@ public final class NodeKeys implements AutoCloseable
     }
 
     /**
-     * Zeroes the sender keys of the nodes that were removed from the trust list.
+     * Zeroes the encryption keys of the nodes that were removed from the trust list.
      * <p>
-     * A removed member also knows the keys of all other peers and could use them to impersonate those peers. Live peers
-     * replace their keys, but a crashed peer cannot. Therefore all remaining peer keys expire in one second unless a
-     * handshake renews them.
+     * Also makes the keys of all other peers expire in one second, because a removed node knows those keys and could
+     * use them for impersonation. Live peers supply new keys in a handshake. The expiry is needed for crashed peers,
+     * which cannot replace their keys.
      */
     public void revoke(final LongPredicate isRevoked)
     {

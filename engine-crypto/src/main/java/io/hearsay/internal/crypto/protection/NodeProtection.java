@@ -106,8 +106,8 @@ final class NodeProtection implements Keyring
             return protection.explain(code, packet, offset);
         }
 
-        // A peer's key is unknown until the handshake finishes, which is not an error. Report only a peer that encrypts
-        // data with the shared cluster key, which shows that the peer has no identity configured.
+        // Report an error only if the peer encrypted the packet with the shared cluster key, which shows that the peer
+        // has no identity configured. Other unknown keys are normal until the handshake with the peer has finished.
         return ring.hasKey(PacketFlyweight.keyId(packet, offset)) ?
             "the sender has no identity, but this node accepts only members of the trust list. " +
             "Set hearsay.identity and hearsay.trust on the sender." : null;

@@ -47,8 +47,8 @@ final class ReplayWindow
             return PacketProtection.TOO_OLD;
         }
 
-        // The bitmap may be smaller than the replay window, but it covers every accepted packet number in that window.
-        // A number outside the bitmap is therefore not a replay.
+        // The bitmap starts smaller than the replay window, and grows when needed to record accepted packets. A packet
+        // number that is inside the window but outside the bitmap has therefore never been accepted.
         final boolean isCovered = age < capacity();
         return isCovered && (words[word(packetNumber)] & bit(packetNumber)) != 0 ? PacketProtection.REPLAYED : 0;
     }
@@ -108,7 +108,8 @@ final class ReplayWindow
             final long[] small = words;
             words = new long[width >> WORD_SHIFT];
             final int mask = small.length - 1;
-            // The old bitmap covers every packet number accepted so far, so copying its bits is sufficient.
+            // Copy the accepted packet numbers from the old bitmap to the enlarged bitmap. No packet outside the old
+            // bitmap's range has been accepted, so the remaining bits stay zero.
             for (long age = 0; age < capacity && age <= highest - lowest; age++)
             {
                 final long packetNumber = highest - age;

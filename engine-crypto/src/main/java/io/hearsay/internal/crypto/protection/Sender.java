@@ -22,7 +22,7 @@ final class Sender
     private final int[] epochs = new int[CACHE_SIZE];
     private int newest;
 
-    /** True until a packet from this sender arrives from an address that discovery lists. */
+    /** True if none of this sender's packets so far came from an address that discovery lists. */
     private boolean isUnlisted = true;
 
     /** Monotonic time at which the sender's last packet was accepted. */

@@ -17,10 +17,16 @@ import org.agrona.collections.Long2ObjectHashMap;
  */
 final class SenderTable implements AutoCloseable
 {
-    /** Maximum senders evicted per duty cycle, which matches the rate at which senders can be added. */
+    /**
+     * The maximum number of senders that are evicted per duty cycle. It equals the limit on adding senders, so that
+     * eviction can keep up.
+     */
     static final int EVICTION_LIMIT = DerivationBudget.LIMIT;
 
-    /** Heap usage in bytes of a sender with two packet keys and a replay window of the default size. */
+    /**
+     * The heap usage in bytes of one entry in the sender table, assuming two cached packet keys and a replay window of
+     * the default size.
+     */
     static final int MAX_SENDER_LENGTH = 7_168;
 
     private static final int HEAP_SHARE = 8;
@@ -59,8 +65,8 @@ final class SenderTable implements AutoCloseable
     }
 
     /**
-     * Returns true if a new sender must be rejected. Addresses that discovery does not list may use only half the
-     * table.
+     * Returns true if the table has no capacity for a new sender. Senders whose addresses were not returned by peer
+     * discovery may together occupy at most half of the table.
      */
     boolean isFull(final boolean isDiscovered)
     {
@@ -119,8 +125,8 @@ final class SenderTable implements AutoCloseable
             }
             else
             {
-                // Keep this idle sender. Its clock was ahead, so its last packets can still pass the timestamp check,
-                // and only its replay window prevents them from being accepted again.
+                // Keep this idle sender's replay window. The sender's clock was ahead, so the timestamps of its old
+                // packets still look recent. Without the window, a replay of those packets would be accepted.
                 append(sender);
             }
         }
@@ -174,8 +180,8 @@ final class SenderTable implements AutoCloseable
     {
         if (sweep != null)
         {
-            // An incremental pass over the sender list is wiping the ciphers of removed keys. This sender is leaving
-            // its position and could be skipped by that pass, so wipe its affected ciphers here.
+            // A cleanup that wipes the ciphers of removed keys is partway through the sender list. The cleanup could
+            // miss this sender once it is unlinked, so wipe this sender's obsolete ciphers now.
             sender.wipeClosedSuites();
             sweep = sweep == sender ? sender.next() : sweep;
         }

@@ -269,8 +269,8 @@ final class SuiteProtection implements Keyring
     }
 
     /**
-     * Derives a packet key and decrypts the packet. The key and any new sender are stored only if the packet is
-     * authentic.
+     * Derives the decryption key for a packet and decrypts the packet. Only an authentic packet causes the key to be
+     * cached, or an unknown sender to be added to the sender table.
      */
     private int openWithNewKey(
         final CipherSuite suite,
@@ -313,11 +313,15 @@ final class SuiteProtection implements Keyring
     }
 
     /**
-     * Returns the ID under which a packet's sender and its replay window are stored in the sender table.
+     * Returns the lookup ID for the replay window of a packet's sender. With a shared cluster key, this is the sender's
+     * node ID.
      * <p>
-     * If nodes use separate encryption keys, the ID combines the node ID and the key ID, giving each key a new replay
-     * window. A revoked member who forged high packet numbers with an old key then cannot block packets that use the
-     * new key. The ID's lowest byte is still the member number, so different members never share an ID.
+     * With per-node keys, the key ID is mixed in, so each key has a separate replay window. A revoked member could use
+     * a sender's old key to forge high packet numbers and advance the window. Separate windows keep this forgery from
+     * blocking packets that use the sender's new key.
+     * <p>
+     * Mixing preserves the lowest byte of the node ID, which is unique to each member. Two members therefore never
+     * share a lookup ID.
      */
     private long senderId(final DirectBuffer packet, final int offset)
     {
@@ -331,9 +335,10 @@ final class SuiteProtection implements Keyring
     }
 
     /**
-     * Checks a known sender's packet against the sender's replay window. The window has no record of packets accepted
-     * before it was created, for example before this node restarted. A packet that may have been sent that early must
-     * therefore also have a timestamp close to the current time.
+     * Checks whether a packet from a known sender is a replay. The sender's replay window detects repeated packet
+     * numbers, but cannot recognize packets accepted before the window was created, for example before this node
+     * restarted. A packet that may predate the window is therefore accepted only if its timestamp is close to the
+     * current time.
      */
     private int checkKnown(final Sender sender, final MutableDirectBuffer packet, final int offset)
     {

@@ -72,7 +72,10 @@ final class SuiteRing implements AutoCloseable
         return null;
     }
 
-    /** Creates a cipher suite for a per-node sender key. Returns null if the algorithm is not accepted. */
+    /**
+     * Creates a cipher suite for the key with which one node encrypts its packets. Returns null if this node is not
+     * configured to accept the algorithm.
+     */
     CipherSuite newSuite(final int algorithm, final PacketKeys packetKeys)
     {
         for (final Algorithm accepted : algorithms)
@@ -250,7 +253,10 @@ final class SuiteRing implements AutoCloseable
         return find(keyId, sending.algorithm().number());
     }
 
-    /** Creates any missing suites for the current keys and algorithms. Existing suites keep their packet counts. */
+    /**
+     * Ensures that a cipher suite exists for each combination of key and algorithm. Existing suites are reused, so they
+     * keep their packet counts.
+     */
     private void rebuild()
     {
         final CipherSuite[] all = new CipherSuite[keys.size() * algorithms.size()];

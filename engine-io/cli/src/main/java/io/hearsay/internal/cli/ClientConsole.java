@@ -138,8 +138,8 @@ final class ClientConsole
         boolean isReplaying = client.isReplaying();
         while (remaining > 0 && !isStopped && !isDone.getAsBoolean())
         {
-            // Read the closed state before polling. One more poll then always follows the close, and prints the
-            // messages that arrived just before the client was closed.
+            // Check whether the client is closed before polling, not after. This order guarantees a final poll after
+            // the client closes, so that its last messages are printed.
             final boolean isClosed = client.isClosed();
             final int polled = client.poll(handler, (int)Math.min(POLL_LIMIT, remaining));
             remaining -= polled;

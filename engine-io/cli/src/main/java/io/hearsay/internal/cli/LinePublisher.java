@@ -30,7 +30,9 @@ final class LinePublisher implements Runnable
         new BackoffIdleStrategy(10, 5, TimeUnit.MICROSECONDS.toNanos(1), TimeUnit.MILLISECONDS.toNanos(1));
     /** Number of lines that the engine accepted. */
     private volatile long accepted;
-    /** The client's stream position after the last published line, which is used to wait for delivery confirmation. */
+    /**
+     * The client's stream position after the last published line. Delivery is complete once this position is confirmed.
+     */
     private volatile long position;
     /** Number of best-effort lines dropped because of back pressure. */
     private volatile long dropped;

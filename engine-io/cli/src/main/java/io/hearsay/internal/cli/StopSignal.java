@@ -11,8 +11,8 @@ final class StopSignal
     private static final long SHUTDOWN_TIMEOUT_S = 10;
 
     /**
-     * The time in seconds that a command has to stop after a signal. After this time, standard output is closed in case
-     * the command is blocked in a write.
+     * The delay, in seconds, between SIGINT or SIGTERM and the closing of standard output if the command is still
+     * running. Closing the output releases a command that is blocked in a write.
      */
     private static final long OUTPUT_TIMEOUT_S = 1;
 

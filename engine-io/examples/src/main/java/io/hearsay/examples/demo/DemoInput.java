@@ -12,8 +12,8 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * The lines of a file, repeated up to a total number. They are decoded as ISO 8859-1, which preserves every byte
- * whatever the file's encoding is.
+ * The input of a demo: the lines of a file, repeated to produce <code>total</code> messages. The lines are decoded as
+ * ISO 8859-1, which preserves every byte regardless of the file's encoding.
  */
 record DemoInput(byte[] bytes, String[] lines, int total)
 {
@@ -66,7 +66,9 @@ record DemoInput(byte[] bytes, String[] lines, int total)
         return lines[number % lines.length];
     }
 
-    /** Returns the SHA-256 of the original bytes, repeated as often as the lines. */
+    /**
+     * Returns the SHA-256 hash of the whole demo input, which consists of one or more copies of the file's contents.
+     */
     String sha256()
     {
         final MessageDigest digest = newDigest();

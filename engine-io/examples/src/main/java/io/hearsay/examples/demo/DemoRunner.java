@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Runs a demo with settings from system properties. The last line is <code>DEMO OK …</code> or <code>DEMO FAILED
- * reason</code>, and the exit code 0 or 1.
+ * Runs a demo with settings from system properties. On success, the output ends with <code>DEMO OK …</code> and the
+ * exit code is 0. On failure, the output ends with <code>DEMO FAILED reason</code> and the exit code is 1.
  */
 record DemoRunner(Function<String, String> properties)
 {

@@ -10,7 +10,10 @@ import java.util.Map;
 /** One node's copy of the file, rebuilt from messages of the form <code>lineNumber:text</code>. Thread-safe. */
 final class ReceivedFile
 {
-    /** Lines of different publishers can overtake each other. */
+    /**
+     * The lines that are waiting for an earlier line, keyed by line number. Lines from different publishers can arrive
+     * out of order.
+     */
     private final Map<Integer, String> earlyLines = new HashMap<>();
     private final MessageDigest digest = DemoInput.newDigest();
     private int lineCount;
@@ -36,7 +39,10 @@ final class ReceivedFile
         return lineCount;
     }
 
-    /** Completes the copy and returns its SHA-256. Throws if the content differs or a line arrived twice. */
+    /**
+     * Returns the SHA-256 hash of the received file. Throws if the hash differs from the expected hash, or if a line
+     * arrived twice.
+     */
     synchronized String verify(final String node, final String expectedSha256)
     {
         final String sha256 = HexFormat.of().formatHex(digest.digest());

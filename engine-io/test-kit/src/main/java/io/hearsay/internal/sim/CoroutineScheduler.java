@@ -84,7 +84,8 @@ final class CoroutineScheduler implements Scheduler
             {
                 while (!hasBlocked && network.step(limitNs))
                 {
-                    // Process simulation events until one blocks. Another coroutine then takes over the event loop.
+                    // Process simulation events until an event handler blocks this coroutine. Another coroutine then
+                    // takes over the event loop.
                 }
             }
             catch (final Throwable ex)

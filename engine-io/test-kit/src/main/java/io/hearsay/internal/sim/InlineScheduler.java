@@ -3,9 +3,9 @@ package io.hearsay.internal.sim;
 import io.hearsay.internal.simnet.SimulatedNetwork;
 
 /**
- * Implements a simulated wait by running the simulation's event loop inside the waiting call. All code runs on the
- * test's thread, so the application's monitors and thread-local state cannot block the simulation. If an event also
- * waits, that inner wait must end before the outer wait can return.
+ * Lets application code wait in simulated time. Instead of blocking, a call to {@link #sleep} runs the simulation's
+ * event loop on the test's thread. No other thread is involved, so a lock that the application holds cannot block the
+ * simulation. Calls can nest: if a simulated event also sleeps, the outer call cannot return before the inner call.
  */
 final class InlineScheduler implements Scheduler
 {

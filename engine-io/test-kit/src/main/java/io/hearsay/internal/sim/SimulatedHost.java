@@ -213,8 +213,8 @@ public final class SimulatedHost implements Host
     @Override
     public void pause(final long durationNs)
     {
-        // A zero duration marks the start of a wait. Wake the other simulated threads, because the caller may be
-        // waiting for work that it just submitted to them.
+        // A caller passes a zero duration when it has just started waiting. It may be waiting for work that it
+        // submitted to other simulated threads, so wake those threads.
         if (durationNs == 0)
         {
             wake();
@@ -322,8 +322,8 @@ public final class SimulatedHost implements Host
             }
             else
             {
-                // Tests raise the maximum idle interval to simulate long periods quickly. In that case, an idle thread
-                // sleeps for the maximum immediately, because a gradual backoff would add many costly wakeups.
+                // If a test has raised the maximum idle time above the default, an idle thread sleeps for that maximum
+                // instead of backing off gradually. Fewer wakeups make long periods faster to simulate.
                 final long maxIdleNs = simulation.maxIdleNs();
                 idleNs = work > 0 ? MIN_IDLE_NS : maxIdleNs > Simulation.DEFAULT_MAX_IDLE_NS ?
                     maxIdleNs : Math.min(maxIdleNs, BACKOFF_FACTOR * idleNs);
