@@ -143,7 +143,7 @@ class TrustListTest
         for (int i = 0; i < text.length; i++)
         {
             final byte[] changed = text.clone();
-            changed[i] ^= 1 << random.nextInt(8);
+            changed[i] ^= (byte)(1 << random.nextInt(8));
             assertThrows(ParseException.class, () -> TrustList.parse(changed), () -> new String(changed, ISO_8859_1));
             final byte[] cut = Arrays.copyOf(text, i);
             assertThrows(ParseException.class, () -> TrustList.parse(cut), i + " bytes");
