@@ -164,7 +164,7 @@ final class MessagePrinter implements MessageHandler, GapHandler, MemberHandler
             case JOURNAL_FULL -> "The journal skipped " + count + " while it was blocked.";
             case JOURNAL_REMOVED -> positions + " were deleted by the retention policy.";
             case JOURNAL_CORRUPT -> positions + " are corrupt and were skipped.";
-            case SLOW_CONSUMER -> "Missed " + count + " because the output was read too slowly.";
+            case SLOW_CONSUMER -> "Missed " + count + ": evicted from the log during slow output or catch-up.";
             case UNDELIVERABLE -> "Could not deliver " + count + " to " + origin + ": the node left or is unreachable.";
             case INCOMPLETE -> "Dropped an incomplete fragmented message from " + origin + " (sequence numbers " +
                 first + " to " + last + ").";

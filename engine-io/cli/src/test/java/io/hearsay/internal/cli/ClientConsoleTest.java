@@ -426,7 +426,7 @@ class ClientConsoleTest
             hearsay: Journal positions 0 to 1023 were deleted by the retention policy.
             hearsay: Journal positions 128 to 191 are corrupt and were skipped.
             hearsay: Missed messages 1 to 2 from 00000000000000ab for an unknown reason.
-            hearsay: Missed 17 messages because the output was read too slowly.
+            hearsay: Missed 17 messages: evicted from the log during slow output or catch-up.
             """,
             errors.toString());
     }
