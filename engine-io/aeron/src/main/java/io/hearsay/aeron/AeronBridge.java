@@ -45,13 +45,12 @@ public final class AeronBridge implements Agent, AutoCloseable
     private final DriverLink driver;
     private final InboundStream[] inputs;
     private final Republisher republisher;
-    private final List<Registration<?>> registrations = new ArrayList<>();
+    private final Registrations registrations = new Registrations();
     private final boolean isManualKeepAlive;
     private final int limit;
     private final long intervalNs;
     private long checkDeadlineNs = SystemNanoClock.INSTANCE.nanoTime();
     private boolean isGossipClosed;
-    private volatile boolean isConnected;
 
     private AeronBridge(final Context context)
     {
@@ -130,7 +129,7 @@ public final class AeronBridge implements Agent, AutoCloseable
     {
         int workCount = isManualKeepAlive ? gossip.keepAlive() : 0;
         workCount += driver.doWork(nowNs);
-        workCount += register(nowNs);
+        workCount += registrations.step(driver.aeron(), nowNs);
         if (checkDeadlineNs - nowNs <= 0)
         {
             checkDeadlineNs = nowNs + intervalNs;
@@ -143,33 +142,6 @@ public final class AeronBridge implements Agent, AutoCloseable
         }
 
         return workCount + republisher.poll(limit);
-    }
-
-    private int register(final long nowNs)
-    {
-        final Aeron aeron = driver.aeron();
-        int workCount = 0;
-        boolean areAllRegistered = aeron != null;
-        for (int i = 0; i < registrations.size(); i++)
-        {
-            final Registration<?> registration = registrations.get(i);
-            if (aeron == null)
-            {
-                registration.drop();
-            }
-            else
-            {
-                workCount += registration.step(aeron, nowNs);
-                areAllRegistered &= registration.resource() != null;
-            }
-        }
-
-        if (areAllRegistered != isConnected)
-        {
-            isConnected = areAllRegistered;
-        }
-
-        return workCount;
     }
 
     private void checkGossip()
@@ -229,7 +201,7 @@ public final class AeronBridge implements Agent, AutoCloseable
      */
     public boolean isConnected()
     {
-        return isConnected;
+        return registrations.isConnected();
     }
 
     /** Closes the bridge when its agent runner stops. */
@@ -262,7 +234,7 @@ public final class AeronBridge implements Agent, AutoCloseable
     private void free()
     {
         state.set(CLOSED);
-        isConnected = false;
+        registrations.onClosed();
         driver.close();
         gossip.close();
     }

@@ -5,7 +5,6 @@ import java.util.stream.Stream;
 
 import io.hearsay.internal.core.clients.ClientSessions;
 import io.hearsay.internal.core.clients.JournalCursor;
-import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.handshake.KeyExchange;
 import io.hearsay.internal.core.membership.AddressBook;
@@ -18,31 +17,17 @@ import io.hearsay.internal.core.node.GossipContext;
 import io.hearsay.internal.core.probe.MulticastProber;
 import io.hearsay.internal.core.probe.PathMtuProber;
 import io.hearsay.internal.core.probe.Prober;
-import io.hearsay.internal.core.pull.AdvertisedRanges;
-import io.hearsay.internal.core.pull.HotOrigins;
-import io.hearsay.internal.core.pull.LossDetector;
-import io.hearsay.internal.core.pull.OrderReserve;
 import io.hearsay.internal.core.pull.OriginLifecycle;
 import io.hearsay.internal.core.pull.PeriodicSync;
 import io.hearsay.internal.core.pull.PullRequester;
-import io.hearsay.internal.core.pull.PullResponder;
-import io.hearsay.internal.core.pull.SyncWriter;
-import io.hearsay.internal.core.push.Publisher;
-import io.hearsay.internal.core.push.PushOutcome;
 import io.hearsay.internal.core.push.Pusher;
-import io.hearsay.internal.core.receive.Acceptor;
 import io.hearsay.internal.core.receive.AckCollector;
-import io.hearsay.internal.core.receive.AckReceiver;
 import io.hearsay.internal.core.receive.IdRenewal;
-import io.hearsay.internal.core.receive.PacketDispatcher;
 import io.hearsay.internal.core.receive.PacketReceiver;
-import io.hearsay.internal.core.receive.Rejections;
-import io.hearsay.internal.core.receive.SyncReceiver;
 import io.hearsay.internal.core.reliability.AckWindows;
 import io.hearsay.internal.core.reliability.CongestionWindow;
 import io.hearsay.internal.core.reliability.RetransmitBuffer;
 import io.hearsay.internal.core.replication.TablePublisher;
-import io.hearsay.internal.core.replication.TableSync;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.spi.PacketTransport;
@@ -111,116 +96,71 @@ public final class GossipAgent implements Agent
         clockOffsetNs = nanoClock.nanoTime() - CycleClock.START_NS;
         node = new NodeComponents(context);
 
-        keyExchange = node.keys == null ? null :
-            new KeyExchange(
-                node.clock, node.localNode, node.peers, node.sender, node.keys, node.counters, node.errorHandler,
-                transport);
-        prober = new Prober(node.clock, node.peers, node.sender, node.counters, keyExchange);
-        pathMtuProber =
-            new PathMtuProber(node.clock, node.peers, node.sender, node.settings, node.errorHandler, transport, prober);
-        multicastProber = new MulticastProber(
-            node.clock, node.topology, node.peers, node.sender, node.settings, prober, transport.hasMulticast());
-        congestionWindow = new CongestionWindow(
-            node.sender.maxDatagramLength(),
-            node.store.log().capacity() / 2,
-            node.settings.get(EngineOption.SOCKET_BUFFER_LENGTH) / 4);
-        final AdvertisedRanges advertisedRanges =
-            new AdvertisedRanges(node.counters, node.peers, AdvertisedRanges.capacity(node.store.origins().capacity()));
-        final OrderReserve reserve =
-            new OrderReserve(node.clock, node.topology, node.rtt, node.store, node.settings, advertisedRanges);
-        retransmitBuffer = new RetransmitBuffer(
-            node.clock, node.localNode, node.topology, node.rtt, node.store, node.peers, node.staleBits, node.sender,
-            node.settings, node.counters, node.errorHandler);
-        final PullRequester requester = new PullRequester(
-            node.clock, node.rtt, node.store, node.peers, node.sender, node.settings, node.counters, advertisedRanges,
-            reserve);
-        final LossDetector lossDetector = new LossDetector(
-            node.clock, node.topology, node.rtt, node.store, node.peers, node.counters, advertisedRanges,
-            node.authenticator != null, node.settings);
-        lifecycle = new OriginLifecycle(
-            node.clock, node.localNode, node.store, node.peers, node.settings, node.counters, advertisedRanges,
-            requester, lossDetector);
-        final Publisher publisher = new Publisher(
-            node.clock, node.localNode, node.store, node.peers, node.sender, node.table, node.authenticator,
-            node.settings, node.counters, retransmitBuffer, lifecycle, reserve, congestionWindow);
-        final SyncWriter syncWriter =
-            new SyncWriter(node.clock, node.store.ranges(), node.peers, node.sender, node.table, node.counters);
-        final HotOrigins hotOrigins = new HotOrigins(
-            node.clock, node.topology, node.rtt, node.store.origins(), node.peers, node.sender, node.counters,
-            syncWriter);
-        final long clockOffsetUs = epochClock.microTime() - nowNs() / 1_000;
-        idRenewal = new IdRenewal(
-            node.clock, node.localNode, node.store.origins(), node.peers, node.sender, node.random, node.counters,
-            node.errorHandler, retransmitBuffer, lifecycle, hotOrigins, keyExchange, transport, clockOffsetUs);
-        ackWindows = new AckWindows(
-            node.settings.getInt(EngineOption.ACK_WINDOWS),
-            node.topology.maxFanout(),
-            node.sender.bodyLength(node.sender.maxDatagramLength()),
-            node.settings.get(EngineOption.ACK_TIMEOUT),
-            new PushOutcome(
-                node.clock, node.rtt, node.peers, node.counters, hotOrigins, retransmitBuffer, congestionWindow,
-                pathMtuProber),
-            node.counters);
-        final AckCollector ackCollector = new AckCollector(
-            node.clock, node.peers, node.sender, node.counters, node.settings.get(EngineOption.ACK_DELAY));
+        // Some constructors draw random numbers or register message log cursors. Reordering those constructors changes
+        // the results of seeded simulations.
+        final ProbeWiring probes = new ProbeWiring(node, transport);
+        keyExchange = probes.keyExchange;
+        prober = probes.prober;
+        pathMtuProber = probes.pathMtuProber;
+        multicastProber = probes.multicastProber;
 
-        final Acceptor acceptor = new Acceptor(
-            node.clock, node.localNode, node.store, node.entryReceiver, node.authenticator, node.settings,
-            node.counters, lifecycle, reserve);
-        final Pusher pusher = new Pusher(
-            node.clock, node.localNode, node.topology, node.rtt, node.store, node.peers, node.sender, node.counters,
-            ackWindows, hotOrigins, retransmitBuffer, publisher, congestionWindow);
-        final PullResponder responder = new PullResponder(
-            node.clock, node.localNode, node.store, node.peers, node.sender, node.settings, node.counters, syncWriter);
-        final TablePublisher tablePublisher =
-            new TablePublisher(node.topology, node.table, node.counters, this::attachInternal);
-        final TableSync tableSync = new TableSync(
-            node.clock, node.localNode, node.peers, node.sender, node.table, node.entryReceiver, node.counters,
-            syncWriter, tablePublisher);
-        members = new Members(
-            node.clock, node.localNode, node.store.origins(), node.peers, node.table, node.keys, node.settings,
-            node.counters, node.errorHandler, transport, tablePublisher, self, this::onMemberEvent);
-        memberLookup = new MemberLookup(
-            node.clock, node.localNode, node.rtt, node.store, node.peers, node.table, members, tableSync);
-        addressBook = new AddressBook(
-            node.clock, node.localNode, node.peers, node.counters, node.errorHandler, transport, members);
-        trustListDistributor = keyExchange == null ? null :
-            new TrustListDistributor(
-                node.clock, node.localNode, node.topology, node.peers, node.table, node.keys, node.random,
-                node.errorHandler, keyExchange, members, tablePublisher);
-        final SyncReceiver syncReceiver =
-            new SyncReceiver(
-                node.clock, node.localNode, node.rtt, node.store, node.peers, node.sender, node.table, node.settings,
-                node.counters, lifecycle, advertisedRanges, requester, retransmitBuffer, syncWriter, tableSync);
-        final AckReceiver ackReceiver = new AckReceiver(
-            node.clock, node.localNode, node.rtt, node.peers, node.sender, node.counters, ackWindows, multicastProber);
-        final PacketDispatcher dispatcher = new PacketDispatcher(
-            node.localNode, node.peers, node.counters, acceptor, ackCollector, ackReceiver, syncReceiver, requester,
-            responder, tableSync, pathMtuProber);
-        packetReceiver = new PacketReceiver(
-            node.clock, node.localNode, node.store.origins(), node.peers, node.sender, node.authenticator,
-            node.counters, protection,
-            new Rejections(node.peers, node.counters, node.errorHandler, transport, protection), dispatcher, idRenewal,
-            keyExchange, prober, hotOrigins);
+        final PullWiring pull = new PullWiring(node);
+        lifecycle = pull.lifecycle;
+
+        final PushWiring push = new PushWiring(node, probes, pull);
+        congestionWindow = push.congestionWindow;
+        retransmitBuffer = push.retransmitBuffer;
+        ackWindows = push.ackWindows;
+
+        final MembershipWiring membership =
+            new MembershipWiring(node, transport, probes, pull, self, this::attachInternal, this::onMemberEvent);
+        members = membership.members;
+        memberLookup = membership.memberLookup;
+        addressBook = membership.addressBook;
+        trustListDistributor = membership.trustListDistributor;
+
+        final long clockOffsetUs = epochClock.microTime() - nowNs() / 1_000;
+        final ReceiveWiring inbound =
+            new ReceiveWiring(node, transport, protection, probes, pull, push, membership, clockOffsetUs);
+        idRenewal = inbound.idRenewal;
+        packetReceiver = inbound.packetReceiver;
+
         final PeriodicSync periodicSync = new PeriodicSync(
             node.clock, node.localNode, node.store.origins(), node.peers, node.sender, node.table, node.random,
-            node.settings, node.counters, syncWriter, nowNs());
-
+            node.settings, node.counters, pull.syncWriter, nowNs());
         journalCursor = node.store.journal() == null ? null :
             new JournalCursor(node.clock, node.store, node.settings, node.counters);
         clients = new ClientSessions(
             node.clock, node.localNode, node.topology, node.store, node.peers, node.settings, node.counters,
-            node.errorHandler, publisher, reserve, journalCursor, memberLookup);
+            node.errorHandler, push.publisher, pull.reserve, journalCursor, memberLookup);
         lifecycle.originHandler(clients);
         departure = new Departure(
             node.clock, node.localNode, node.rtt, node.store, node.peers, node.sender, node.settings, node.counters,
-            clients, retransmitBuffer, ackCollector);
-        gauges = new Gauges(
+            clients, retransmitBuffer, inbound.ackCollector);
+        gauges = newGauges();
+        steps = dutyCycle(push.pusher, pull, membership.tablePublisher, periodicSync, inbound.ackCollector);
+        restoreFromJournal();
+    }
+
+    private Gauges newGauges()
+    {
+        final StatusTables statusTables = new StatusTables(
+            node.clock, node.localNode, node.store.origins(), node.peers, node.sender, node.counters, transport);
+        return new Gauges(
             node.clock, node.rtt, node.store, node.peers, node.counters, congestionWindow, ackWindows, clients,
-            journalCursor,
-            new StatusTables(
-                node.clock, node.localNode, node.store.origins(), node.peers, node.sender, node.counters, transport));
-        steps = Stream.of(
+            journalCursor, statusTables);
+    }
+
+    /** Returns the steps of the duty cycle in execution order. */
+    private DutyStep[] dutyCycle(
+        final Pusher pusher,
+        final PullWiring pull,
+        final TablePublisher tablePublisher,
+        final PeriodicSync periodicSync,
+        final AckCollector ackCollector)
+    {
+        final PullRequester requester = pull.requester;
+        return Stream.of(
             // Add newly discovered addresses before publishing, so that even the first messages are kept for
             // retransmission to the nodes at those addresses.
             (DutyStep)addressBook::onCycle,
@@ -232,9 +172,9 @@ public final class GossipAgent implements Agent
             this::onTimers,
             // A node that is leaving no longer requests missing messages.
             () -> departure.hasStarted() ? 0 : requester.onCycle(),
-            responder::onCycle,
+            pull.responder::onCycle,
             tablePublisher::onCycle,
-            hotOrigins::onCycle,
+            pull.hotOrigins::onCycle,
             periodicSync::onCycle,
             // Append messages to the journal before delivering them.
             journalCursor == null ? null : (DutyStep)journalCursor::onCycle,
@@ -243,6 +183,10 @@ public final class GossipAgent implements Agent
             // Send ACKs after delivering to clients, so that the send system call does not delay delivery.
             ackCollector::onCycle,
             this::flush).filter(Objects::nonNull).toArray(DutyStep[]::new);
+    }
+
+    private void restoreFromJournal()
+    {
         if (node.store.journal() != null &&
             new JournalRestore(node.localNode, node.store, node.settings, node.counters).restore())
         {

@@ -1,7 +1,5 @@
 package io.hearsay.internal.core.clients;
 
-import java.util.Arrays;
-
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.log.LogCursor;
@@ -17,7 +15,6 @@ import io.hearsay.internal.core.pull.OrderReserve;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.wire.BatchFlyweight;
-import org.agrona.collections.IntArrayQueue;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -29,7 +26,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class OrderedDelivery implements Delivery
 {
-    private static final long NOT_STARTED = 0;
+    private static final long NOT_STARTED = DeliveryPositions.NOT_STARTED;
     private static final int NOTHING = -2;
 
     /**
@@ -53,18 +50,7 @@ final class OrderedDelivery implements Delivery
     private final boolean isObserver;
     private final MissedMessages missed;
     private final LogCursor cursor;
-    private final IntArrayQueue ready = new IntArrayQueue(Origin.NONE);
-
-    /** The sequence number of the next message to deliver from each publisher, indexed by {@link Origin#index}. */
-    private long[] next = new long[16];
-
-    /**
-     * The sequence number at which delivery to the client started, for each publisher. If an older message arrives
-     * after delivery has started, it is reported to the client as lost. Storing the sequence number negated suppresses
-     * this report.
-     */
-    private long[] startSequences = new long[16];
-    private boolean[] isReady = new boolean[16];
+    private final DeliveryPositions positions = new DeliveryPositions();
     private final LogCursor wakeCursor;
     private final DeliveryLatency latency;
 
@@ -106,7 +92,7 @@ final class OrderedDelivery implements Delivery
             final Origin origin = origins.at(i);
             if (origin != null && !isUnwanted(origin))
             {
-                start(origin, port.fromRetained() ? oldest(origin) : contiguousEnd(origin));
+                positions.start(origin, port.fromRetained() ? oldest(origin) : contiguousEnd(origin));
             }
         }
         latency = new DeliveryLatency(clock, log, counters);
@@ -132,36 +118,20 @@ final class OrderedDelivery implements Delivery
     @Override
     public void onBaseMoved(final Origin origin)
     {
-        final int index = origin.index();
-        wake(index);
-        final boolean isWaiting = next[index] != NOT_STARTED && startSequences[index] == -next[index];
-        if (isWaiting && next[index] <= origin.window.base())
-        {
-            // The client is waiting for old messages that the receive window has now skipped. They will never arrive,
-            // so start delivery after them.
-            start(origin, origin.window.begin());
-        }
-        else
-        {
-            startSequences[index] = Math.abs(startSequences[index]);
-        }
+        positions.onBaseMoved(origin);
     }
 
     @Override
     public void onReset(final int originIndex)
     {
-        if (originIndex < next.length)
-        {
-            next[originIndex] = NOT_STARTED;
-            startSequences[originIndex] = NOT_STARTED;
-        }
+        positions.reset(originIndex);
     }
 
     @Override
     public int onCycle(final int limit)
     {
         final UnsafeBuffer logBuffer = log.buffer();
-        for (int i = 0; members.writeUpTo(wakeCursor.position(), ready.isEmpty()) &&
+        for (int i = 0; members.writeUpTo(wakeCursor.position(), !positions.hasReady()) &&
             i < limit && wakeCursor.position() < log.head(); i++)
         {
             final int record = log.offset(wakeCursor.position());
@@ -178,16 +148,16 @@ final class OrderedDelivery implements Delivery
                 {
                     break;
                 }
-                wake(RecordDescriptor.originIndex(logBuffer, record));
+                positions.wake(RecordDescriptor.originIndex(logBuffer, record));
             }
             wakeCursor.position(log.next(wakeCursor.position()));
         }
 
         int delivered = 0;
         int records = 0;
-        while (!ready.isEmpty() && records < limit)
+        while (positions.hasReady() && records < limit)
         {
-            final int index = ready.peekInt();
+            final int index = positions.peekReady();
             final Origin origin = origins.at(index);
             final int written = origin == null ? NOTHING : deliver(origin);
             if (written == BACK_PRESSURED)
@@ -197,8 +167,7 @@ final class OrderedDelivery implements Delivery
             }
             if (written == NOTHING)
             {
-                ready.pollInt();
-                isReady[index] = false;
+                positions.removeReady();
             }
             else
             {
@@ -229,18 +198,18 @@ final class OrderedDelivery implements Delivery
         final int record = log.offset(cursor.position());
         final UnsafeBuffer logBuffer = log.buffer();
         final Origin origin = origins.at(RecordDescriptor.originIndex(logBuffer, record));
-        if (nextOf(origin.index()) == NOT_STARTED)
+        if (positions.nextOf(origin.index()) == NOT_STARTED)
         {
             // Start delivering this publisher's messages without waiting for those published before this node joined.
             // If those older messages arrive later, they can no longer be delivered in order, and are reported to this
             // client as lost.
-            start(origin, origin.window.begin());
-            startSequences[origin.index()] = next[origin.index()];
+            positions.start(origin, origin.window.begin());
+            positions.enableLateReports(origin.index());
             return true;
         }
 
-        final long missing = nextOf(origin.index());
-        final boolean waitsForRing = isReady[origin.index()];
+        final long missing = positions.nextOf(origin.index());
+        final boolean waitsForRing = positions.isReady(origin.index());
         if (waitsForRing || missing >= RecordDescriptor.first(logBuffer, record))
         {
             return false;
@@ -259,8 +228,8 @@ final class OrderedDelivery implements Delivery
             return false;
         }
 
-        next[origin.index()] = first;
-        wake(origin.index());
+        positions.moveTo(origin.index(), first);
+        positions.wake(origin.index());
         return true;
     }
 
@@ -274,15 +243,15 @@ final class OrderedDelivery implements Delivery
     private int deliver(final Origin origin)
     {
         final int index = origin.index();
-        if (nextOf(index) == NOT_STARTED)
+        if (positions.nextOf(index) == NOT_STARTED)
         {
             if (origin.window.isHistoryOpen() || isUnwanted(origin))
             {
                 return NOTHING;
             }
-            start(origin, origin.window.begin());
+            positions.start(origin, origin.window.begin());
         }
-        final long sequence = next[index];
+        final long sequence = positions.nextOf(index);
 
         final UnsafeBuffer logBuffer = log.buffer();
         final int record = retainedIndex.get(index, sequence);
@@ -297,7 +266,7 @@ final class OrderedDelivery implements Delivery
             final int skipped = (int)(sequence - BatchFlyweight.firstSequence(logBuffer, batch));
             if (!topics.isWanted(BatchFlyweight.topic(logBuffer, batch)))
             {
-                next[index] += BatchFlyweight.count(logBuffer, batch) - skipped;
+                positions.moveTo(index, sequence + BatchFlyweight.count(logBuffer, batch) - skipped);
                 return 0;
             }
 
@@ -308,7 +277,7 @@ final class OrderedDelivery implements Delivery
                 return BACK_PRESSURED;
             }
 
-            next[index] += written;
+            positions.moveTo(index, sequence + written);
             latency.onDelivered(record, attachedAt);
             return written;
         }
@@ -319,7 +288,7 @@ final class OrderedDelivery implements Delivery
             {
                 return BACK_PRESSURED;
             }
-            next[index] = RecordDescriptor.last(logBuffer, gap) + 1;
+            positions.moveTo(index, RecordDescriptor.last(logBuffer, gap) + 1);
             return 0;
         }
 
@@ -335,7 +304,7 @@ final class OrderedDelivery implements Delivery
     {
         final int index = RecordDescriptor.originIndex(logBuffer, record);
         final long first = RecordDescriptor.first(logBuffer, record);
-        if (index >= startSequences.length || first >= startSequences[index])
+        if (!positions.isLate(index, first))
         {
             return true;
         }
@@ -365,7 +334,7 @@ final class OrderedDelivery implements Delivery
             return BACK_PRESSURED;
         }
 
-        next[origin.index()] = retained;
+        positions.moveTo(origin.index(), retained);
         return 0;
     }
 
@@ -401,14 +370,6 @@ final class OrderedDelivery implements Delivery
         return true;
     }
 
-    private void start(final Origin origin, final long sequence)
-    {
-        ensureCapacity(origin.index());
-        next[origin.index()] = sequence;
-        startSequences[origin.index()] = -sequence;
-        wake(origin.index());
-    }
-
     /**
      * Returns true if a message stream must not be delivered to this client. This applies to all outgoing
      * point-to-point streams. It also applies to this node's broadcasts, unless the client opted in to them.
@@ -431,16 +392,6 @@ final class OrderedDelivery implements Delivery
         return origin.window.nextMissing(origin.window.begin());
     }
 
-    private void wake(final int originIndex)
-    {
-        ensureCapacity(originIndex);
-        if (!isReady[originIndex])
-        {
-            isReady[originIndex] = true;
-            ready.addInt(originIndex);
-        }
-    }
-
     /** Advances {@link #cursor} past log records that the client no longer needs, so that they can be evicted. */
     private void advance()
     {
@@ -460,13 +411,8 @@ final class OrderedDelivery implements Delivery
             return true;
         }
 
-        final long started = nextOf(RecordDescriptor.originIndex(logBuffer, record));
+        final long started = positions.nextOf(RecordDescriptor.originIndex(logBuffer, record));
         return started != NOT_STARTED && RecordDescriptor.last(logBuffer, record) < started;
-    }
-
-    private long nextOf(final int originIndex)
-    {
-        return originIndex < next.length ? next[originIndex] : NOT_STARTED;
     }
 
     /**
@@ -487,18 +433,7 @@ final class OrderedDelivery implements Delivery
             topics.isWanted(BatchFlyweight.topic(logBuffer, record + RecordDescriptor.BODY_OFFSET));
         if (isWanted && !isDone(logBuffer, record) && retainedIndex.get(index, first) < 0)
         {
-            missed.add(RecordDescriptor.last(logBuffer, record) - Math.max(first, nextOf(index)) + 1);
-        }
-    }
-
-    private void ensureCapacity(final int originIndex)
-    {
-        if (originIndex >= next.length)
-        {
-            final int length = Math.max(originIndex + 1, next.length * 2);
-            next = Arrays.copyOf(next, length);
-            startSequences = Arrays.copyOf(startSequences, length);
-            isReady = Arrays.copyOf(isReady, length);
+            missed.add(RecordDescriptor.last(logBuffer, record) - Math.max(first, positions.nextOf(index)) + 1);
         }
     }
 }

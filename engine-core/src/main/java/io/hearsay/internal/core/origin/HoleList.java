@@ -2,9 +2,9 @@ package io.hearsay.internal.core.origin;
 
 /**
  * The ranges of missing messages of one origin, as a linked list in ascending order. The elements come from a pool that
- * all origins share.
+ * all origins share. Only the {@link ReceiveWindow} that owns the list may change which messages are missing.
  */
-final class HoleList
+public final class HoleList
 {
     private final HolePool holes;
     /** The sentinel of the linked list. It precedes the first range of missing messages. */
@@ -104,7 +104,11 @@ final class HoleList
         }
     }
 
-    void restartLossTimers(final long nowNs)
+    /**
+     * Restarts the timeouts for declaring missing messages lost. Called at first contact with a peer, because the
+     * messages could not be requested before then.
+     */
+    public void restartLossTimers(final long nowNs)
     {
         for (Hole hole = head.next(); hole != null; hole = hole.next())
         {
@@ -112,7 +116,13 @@ final class HoleList
         }
     }
 
-    void markUnavailable(final long first, final long last, final int peerBit, final boolean isOrigin)
+    /**
+     * Records that a peer cannot provide a range of messages. If the report covers only part of a hole (range of
+     * missing messages), the hole is split, provided that the {@link HolePool} has a free element.
+     *
+     * @param isOrigin true if the peer is the publisher of the messages.
+     */
+    public void markUnavailable(final long first, final long last, final int peerBit, final boolean isOrigin)
     {
         for (Hole hole = holeFrom(first); hole != null && hole.first() <= last; hole = hole.next())
         {
@@ -139,12 +149,49 @@ final class HoleList
         }
     }
 
-    void onAdvertised(final long first, final long last, final int peerBit, final boolean isOrigin)
+    /**
+     * Records that a peer advertised a range, and discards that peer's earlier reports that the range is unavailable.
+     */
+    public void onAdvertised(final long first, final long last, final int peerBit, final boolean isOrigin)
     {
         for (Hole hole = holeFrom(first); hole != null && hole.first() <= last; hole = hole.next())
         {
             hole.clearUnavailable(peerBit, isOrigin);
         }
+    }
+
+    /**
+     * Returns the last sequence number of the hole (range of missing messages) that contains {@code missing}. Returns
+     * {@link Long#MAX_VALUE} if {@code missing} is above all holes.
+     */
+    long endOfMissing(final long missing)
+    {
+        final Hole hole = holeFrom(missing);
+        return hole == null ? Long.MAX_VALUE : hole.last();
+    }
+
+    /**
+     * Returns the last sequence number of the consecutive missing messages that begin with the given range. Returns
+     * {@link Long#MAX_VALUE} if no later message has been received.
+     *
+     * @param highest the highest sequence number that is known to exist.
+     */
+    static long endOfHoles(final Hole first, final long highest)
+    {
+        Hole hole = first;
+        while (hole.next() != null && hole.next().first() == hole.last() + 1)
+        {
+            hole = hole.next();
+        }
+
+        return hole.last() == highest ? Long.MAX_VALUE : hole.last();
+    }
+
+    /** Returns true if the given messages cover the start or the end of a range of missing messages. */
+    boolean canFillWithoutSplit(final long first, final long last)
+    {
+        final Hole hole = holeFrom(first);
+        return hole != null && (hole.first() == first || hole.first() < first && hole.last() <= last);
     }
 
     /** Returns the first hole (range of missing messages) that ends at or after the given sequence number, or null. */

@@ -19,7 +19,7 @@ public final class ReceiveWindow
      */
     private static final long MAX_JUMP = 1L << 40;
 
-    private final HolePool holes;
+    private final HolePool pool;
     private final HoleList holeList;
     private long base;
     /**
@@ -47,10 +47,10 @@ public final class ReceiveWindow
     private boolean isBaseFinal;
     private boolean isAdvertised;
 
-    ReceiveWindow(final HolePool holes)
+    ReceiveWindow(final HolePool pool)
     {
-        this.holes = holes;
-        holeList = new HoleList(holes);
+        this.pool = pool;
+        holeList = new HoleList(pool);
     }
 
     void init(final long firstBase, final long nowNs)
@@ -114,6 +114,12 @@ public final class ReceiveWindow
     public Hole firstHole()
     {
         return holeList.first();
+    }
+
+    /** Returns the ranges of messages that are missing from the receive window. */
+    public HoleList holes()
+    {
+        return holeList;
     }
 
     public long missingCount()
@@ -197,7 +203,7 @@ public final class ReceiveWindow
      */
     public boolean beginEarlier(final long first, final int maxInFlight, final long nowNs)
     {
-        final boolean isPossible = !isBaseFinal && measuredFrom - first < maxInFlight && holes.freeCount() > 0;
+        final boolean isPossible = !isBaseFinal && measuredFrom - first < maxInFlight && pool.freeCount() > 0;
         if (isPossible)
         {
             addHistory(first - 1, nowNs);
@@ -261,25 +267,10 @@ public final class ReceiveWindow
         final Hole hole = holeList.holeFrom(sequence);
         if (hole != null && hole.first() <= sequence)
         {
-            return Math.min(last, endOfHoles(hole)) - sequence + 1;
+            return Math.min(last, HoleList.endOfHoles(hole, highest)) - sequence + 1;
         }
 
         return sequence - 1 - Math.min(last, hole == null ? highest : hole.first() - 1);
-    }
-
-    /**
-     * Returns the last sequence number of the consecutive missing messages that begin with the given range. Returns
-     * {@link Long#MAX_VALUE} if no later message has been received.
-     */
-    private long endOfHoles(final Hole first)
-    {
-        Hole hole = first;
-        while (hole.next() != null && hole.next().first() == hole.last() + 1)
-        {
-            hole = hole.next();
-        }
-
-        return hole.last() == highest ? Long.MAX_VALUE : hole.last();
     }
 
     /**
@@ -289,13 +280,7 @@ public final class ReceiveWindow
      */
     public boolean canAccept(final long first, final long last)
     {
-        if (holes.freeCount() > 0 || first == highest + 1)
-        {
-            return true;
-        }
-
-        final Hole hole = holeList.holeFrom(first);
-        return hole != null && (hole.first() == first || hole.first() < first && hole.last() <= last);
+        return pool.freeCount() > 0 || first == highest + 1 || holeList.canFillWithoutSplit(first, last);
     }
 
     void accept(final long first, final long last, final long nowNs)
@@ -395,7 +380,7 @@ public final class ReceiveWindow
     long restore(final long first, final long last, final int spareHoles, final long nowNs)
     {
         long skipped = 0;
-        if (first > highest + 1 && holes.freeCount() <= spareHoles)
+        if (first > highest + 1 && pool.freeCount() <= spareHoles)
         {
             skipped = missingCount() + first - 1 - highest;
             freeHoles();
@@ -408,15 +393,6 @@ public final class ReceiveWindow
 
         accept(first, last, nowNs);
         return skipped;
-    }
-
-    /**
-     * Restarts the timeouts for declaring missing messages lost. Called at first contact with a peer, because the
-     * messages could not be requested before then.
-     */
-    public void restartLossTimers(final long nowNs)
-    {
-        holeList.restartLossTimers(nowNs);
     }
 
     /**
@@ -437,7 +413,7 @@ public final class ReceiveWindow
         {
             highest = last;
         }
-        else if (holes.freeCount() > 0)
+        else if (pool.freeCount() > 0)
         {
             holeList.addLast(highest + 1, last, nowNs);
             highest = last;
@@ -473,25 +449,6 @@ public final class ReceiveWindow
     }
 
     /**
-     * Records that a peer cannot provide a range of messages. If the report covers only part of a hole (range of
-     * missing messages), the hole is split, provided that the {@link HolePool} has a free element.
-     *
-     * @param isOrigin true if the peer is the publisher of the messages.
-     */
-    public void markUnavailable(final long first, final long last, final int peerBit, final boolean isOrigin)
-    {
-        holeList.markUnavailable(first, last, peerBit, isOrigin);
-    }
-
-    /**
-     * Records that a peer advertised a range, and discards that peer's earlier reports that the range is unavailable.
-     */
-    public void onAdvertised(final long first, final long last, final int peerBit, final boolean isOrigin)
-    {
-        holeList.onAdvertised(first, last, peerBit, isOrigin);
-    }
-
-    /**
      * Returns the lowest sequence number at or after <code>from</code> whose message has been neither received nor
      * declared lost.
      */
@@ -501,14 +458,10 @@ public final class ReceiveWindow
         return Math.max(from, hole == null ? highest + 1 : hole.first());
     }
 
-    /**
-     * Returns the last sequence number of the hole (range of missing messages) that contains {@code missing}. Returns
-     * {@link Long#MAX_VALUE} if {@code missing} is above all holes.
-     */
+    /** Returns the end of a range of missing messages, as described by {@link HoleList#endOfMissing}. */
     public long endOfMissing(final long missing)
     {
-        final Hole hole = holeList.holeFrom(missing);
-        return hole == null ? Long.MAX_VALUE : hole.last();
+        return holeList.endOfMissing(missing);
     }
 
     void freeHoles()
@@ -523,7 +476,7 @@ public final class ReceiveWindow
         if (waits != isWaiting)
         {
             isWaiting = waits;
-            holes.onWaiting(waits ? 1 : -1);
+            pool.onWaiting(waits ? 1 : -1);
         }
     }
 }

@@ -403,7 +403,7 @@ public final class OriginLifecycle
             final Origin origin = origins.at(i);
             if (origin != null)
             {
-                origin.window.restartLossTimers(clock.nowNs());
+                origin.window.holes().restartLossTimers(clock.nowNs());
             }
         }
 

@@ -206,7 +206,7 @@ public final class SyncReceiver
             }
             if (origin.window.nextMissing(Math.max(first, origin.window.base() + 1)) <= last)
             {
-                origin.window.onAdvertised(first, last, peer.bit(), isOrigin);
+                origin.window.holes().onAdvertised(first, last, peer.bit(), isOrigin);
                 advertisedRanges.add(origin, peer.address(), first, last);
                 requester.onAdvertised(origin);
             }
@@ -225,7 +225,7 @@ public final class SyncReceiver
             // recovers.
             if (peers.isCandidate(peer.address()))
             {
-                origin.window.markUnavailable(first, last, peer.bit(), isOrigin);
+                origin.window.holes().markUnavailable(first, last, peer.bit(), isOrigin);
             }
             advertisedRanges.retract(origin, peer.address(), first, last);
         }

@@ -1,7 +1,5 @@
 package io.hearsay.internal.core.reliability;
 
-import java.util.ArrayList;
-
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
@@ -43,25 +41,21 @@ public final class RetransmitBuffer
     private final CycleClock clock;
     private final LocalNode localNode;
     private final Topology topology;
-    private final RttStats rtt;
     private final MessageStore store;
     private final MessageLog log;
     private final RetainedIndex retainedIndex;
     private final OriginTable origins;
     private final PeerTable peers;
     private final PacketSender sender;
-    private final Settings settings;
     private final EngineCounters counters;
     private final ErrorHandler errorHandler;
     private final UnackedStream broadcast;
     private final AwaitedPeers awaitedPeers;
     private final AckMasks ackMasks;
     private final Receipts receipts;
-    /** Retransmission state per stream. Index 0 is for broadcasts, and the rest are for point-to-point streams. */
-    private final ArrayList<UnackedStream> streams = new ArrayList<>();
+    private final UnackedStreams streams;
     private final long deliveryTimeoutNs;
     private final long ackTimeoutNs;
-    private int next;
     private long lastBackPressureNs = Long.MIN_VALUE / 2;
     private boolean isIsolated;
     /**
@@ -87,19 +81,18 @@ public final class RetransmitBuffer
         this.clock = clock;
         this.localNode = localNode;
         this.topology = topology;
-        this.rtt = rtt;
         this.store = store;
         this.log = store.log();
         this.retainedIndex = store.index();
         this.origins = store.origins();
         this.peers = peers;
         this.sender = sender;
-        this.settings = settings;
         this.counters = counters;
         this.errorHandler = errorHandler;
-        broadcast = new UnackedStream(clock, localNode, topology, rtt, store, peers, settings);
+        streams =
+            new UnackedStreams(log, () -> new UnackedStream(clock, localNode, topology, rtt, store, peers, settings));
+        broadcast = streams.broadcast();
         broadcast.begin(localNode.origin(), 1);
-        streams.add(broadcast);
         awaitedPeers = new AwaitedPeers(clock, topology, peers, settings);
         ackMasks = new AckMasks(topology, rtt, log, staleBits, awaitedPeers, broadcast);
         receipts = new Receipts(clock, staleBits, settings, awaitedPeers, broadcast);
@@ -116,13 +109,7 @@ public final class RetransmitBuffer
 
     public boolean hasCapacity(final Origin stream, final int recordLength)
     {
-        long free = log.capacity() / 4;
-        for (int i = 1; i < streams.size(); i++)
-        {
-            final UnackedStream pending = streams.get(i);
-            free -= pending.stream == stream ? 2 * pending.length : pending.length;
-        }
-
+        final long free = streams.freeQuota(stream);
         return log.unackedLength() + recordLength <= log.capacity() / 2 &&
             (stream == localNode.origin() || recordLength <= free);
     }
@@ -139,7 +126,7 @@ public final class RetransmitBuffer
         final boolean needsAck = needsAck(record);
         if (needsAck)
         {
-            track(stream, record).length += unackedLength;
+            streams.track(stream, record).length += unackedLength;
         }
         if (stream.isPointToPoint())
         {
@@ -183,16 +170,7 @@ public final class RetransmitBuffer
      */
     public long unconfirmedCount()
     {
-        long count = peers.expectsOtherNodes() ? unbufferedCount : 0;
-        for (final UnackedStream pending : streams)
-        {
-            for (int record = pending.first(); record != NONE; record = pending.next(record))
-            {
-                count += needsAck(record) ? count(record) : 0;
-            }
-        }
-
-        return count;
+        return (peers.expectsOtherNodes() ? unbufferedCount : 0) + streams.unackedCount();
     }
 
     /**
@@ -201,7 +179,7 @@ public final class RetransmitBuffer
      */
     public void onAckedBy(final Peer peer, final int originIndex, final long first, final int count)
     {
-        final UnackedStream pending = find(origins.at(originIndex));
+        final UnackedStream pending = streams.find(origins.at(originIndex));
         if (pending == broadcast)
         {
             receipts.onAcked(peer.bit(), first, first + count - 1);
@@ -219,7 +197,7 @@ public final class RetransmitBuffer
      */
     public void onAdvertised(final Peer peer, final Origin stream, final long first, final long last)
     {
-        final UnackedStream pending = find(stream);
+        final UnackedStream pending = streams.find(stream);
         if (pending == broadcast)
         {
             unbufferedCount = last >= lastUnbuffered ? 0 : unbufferedCount;
@@ -296,13 +274,7 @@ public final class RetransmitBuffer
      */
     public int nextOverdue(final long pushed)
     {
-        int record = NONE;
-        for (int i = 0; i < streams.size() && record == NONE; i++)
-        {
-            record = streams.get(i).nextOverdue(pushed);
-        }
-
-        return record;
+        return streams.nextOverdue(pushed);
     }
 
     /**
@@ -325,8 +297,7 @@ public final class RetransmitBuffer
     {
         receipts.onCycle();
         releaseSpread();
-        next = next + 1 < streams.size() ? next + 1 : 0;
-        final UnackedStream pending = streams.get(next);
+        final UnackedStream pending = streams.nextInTurn();
         return advance(broadcast) + (pending.length > 0 && pending != broadcast ? advance(pending) : 0);
     }
 
@@ -430,17 +401,7 @@ public final class RetransmitBuffer
     /** Discards all unacknowledged point-to-point messages of a client without reporting them as undeliverable. */
     public void discard(final long clientId)
     {
-        for (final UnackedStream pending : streams)
-        {
-            for (int record = pending == broadcast ? NONE : pending.first(); record != NONE; record =
-                pending.next(record))
-            {
-                if (needsAck(record) && log.buffer().getLong(record + RecordDescriptor.CLIENT_OFFSET) == clientId)
-                {
-                    pending.release(record);
-                }
-            }
-        }
+        streams.discard(clientId);
     }
 
     /**
@@ -463,39 +424,6 @@ public final class RetransmitBuffer
         broadcast.begin(localNode.origin(), 1);
         ackMasks.onRenewal();
         unbufferedCount = 0;
-    }
-
-    /** Returns the retransmission state of an origin, or null if there is none. */
-    private UnackedStream find(final Origin stream)
-    {
-        for (int i = 0; i < streams.size(); i++)
-        {
-            if (streams.get(i).stream == stream)
-            {
-                return streams.get(i);
-            }
-        }
-
-        return null;
-    }
-
-    private UnackedStream track(final Origin stream, final int record)
-    {
-        UnackedStream pending = find(stream);
-        for (int i = 1; i < streams.size() && pending == null; i++)
-        {
-            pending = streams.get(i).length == 0 ? streams.get(i) : null;
-        }
-        if (pending == null)
-        {
-            pending = new UnackedStream(clock, localNode, topology, rtt, store, peers, settings);
-            streams.add(pending);
-        }
-        if (pending.length == 0 && pending != broadcast)
-        {
-            pending.begin(stream, RecordDescriptor.first(log.buffer(), record));
-        }
-        return pending;
     }
 
     private boolean needsAck(final int record)

@@ -55,14 +55,10 @@ public final class TableStore implements EvictionHandler
     /** The table memory. Unless it is passed to the constructor, it is allocated when the first entry arrives. */
     private UnsafeBuffer memory;
     private TableIntegrity integrity;
-    private BucketDigests digests;
     private MessageLog log;
     private TableIndex index;
-    private long usedLength;
+    private CurrentRecords records;
     private long latestChange;
-
-    /** The upper bound for the versions of all stored table entries. */
-    private long highestVersion;
     private long nowUs;
     private boolean isFull;
     private boolean isComplete;
@@ -103,7 +99,6 @@ public final class TableStore implements EvictionHandler
         }
         log = new MessageLog(
             new UnsafeBuffer(buffer, 0, TableDescriptor.metadataOffset(capacity)), maxRecordLength, this);
-        digests = new BucketDigests(buffer);
         memory = buffer;
         restore();
         if (damaged != null)
@@ -122,6 +117,7 @@ public final class TableStore implements EvictionHandler
     {
         memory.setMemory(TableDescriptor.metadataOffset(capacity), TableDescriptor.METADATA_LENGTH, (byte)0);
         index = new TableIndex(memory, capacity);
+        records = new CurrentRecords(memory, index);
         beginChange();
         for (long position = log.tail(); position < log.head(); position = log.next(position))
         {
@@ -135,8 +131,8 @@ public final class TableStore implements EvictionHandler
                 if (!MemberEntry.isMemberEntry(memory, entry) && (known == NONE ||
                     TableDescriptor.change(memory, record) > TableDescriptor.change(memory, index.record(known))))
                 {
-                    replace(known);
-                    add(record);
+                    records.replace(known);
+                    records.add(record);
                 }
                 else
                 {
@@ -222,7 +218,7 @@ public final class TableStore implements EvictionHandler
     /** Returns the digest of all table entries in an inclusive range of key hash buckets. */
     public long digest(final int firstBucket, final int lastBucket)
     {
-        return memory == null ? 0 : digests.of(firstBucket, lastBucket);
+        return memory == null ? 0 : records.digest(firstBucket, lastBucket);
     }
 
     /** Returns the log position of the oldest record, where a scan starts. */
@@ -292,12 +288,12 @@ public final class TableStore implements EvictionHandler
      */
     public void correctFutureVersions(final long nodeId, final long timeUs)
     {
-        if (!Versions.isImplausible(highestVersion, timeUs))
+        if (memory == null || !Versions.isImplausible(records.highestVersion(), timeUs))
         {
             return;
         }
 
-        highestVersion = 0;
+        records.resetHighestVersion();
         beginChange();
         forEach((buffer, entry, length) ->
         {
@@ -305,12 +301,12 @@ public final class TableStore implements EvictionHandler
             {
                 final int link = index.find(memory, entry);
                 final int record = index.record(link);
-                remove(link);
+                records.remove(link);
                 EntryFlyweight.stamp(memory, entry, timeUs, nodeId);
                 memory.putInt(record + TableDescriptor.CHECKSUM_OFFSET, integrity.checksum(entry, length));
-                add(record);
+                records.add(record);
             }
-            highestVersion = Math.max(highestVersion, EntryFlyweight.version(memory, entry));
+            records.trackVersion(entry);
             return true;
         });
         endChange();
@@ -366,7 +362,7 @@ public final class TableStore implements EvictionHandler
         {
             onFull();
         }
-        isFull &= !isKept || usedLength > capacity / 2;
+        isFull &= !isKept || records.usedLength() > capacity / 2;
         if (isKept && MemberEntry.isMemberEntry(source, offset))
         {
             members.accept(source, offset, length);
@@ -395,7 +391,7 @@ public final class TableStore implements EvictionHandler
         // Allow extra space for the list of trusted members. If a member fills the table, the operator must still be
         // able to store a new list that excludes that member.
         final int limit = capacity / 8 * (TrustEntry.isTrustEntry(source, offset) ? 6 : 5);
-        if (recordLength > maxRecordLength || usedLength - freed + alignedLength > limit)
+        if (recordLength > maxRecordLength || records.usedLength() - freed + alignedLength > limit)
         {
             return false;
         }
@@ -412,41 +408,9 @@ public final class TableStore implements EvictionHandler
         final int checksum = integrity.checksum(entry, length);
         log.append(record, recordLength, RecordDescriptor.ENTRY, 0, 0, checksum, ++latestChange);
         // Look up the key's old record again, because allocating the new record may have triggered compaction.
-        replace(index.find(source, offset));
-        add(record);
+        records.replace(index.find(source, offset));
+        records.add(record);
         return true;
-    }
-
-    /** Removes the record that {@code link} points to, if any, from the index and marks the record as replaced. */
-    private void replace(final int link)
-    {
-        if (link != NONE)
-        {
-            final int record = index.record(link);
-            remove(link);
-            RecordDescriptor.flags(
-                memory, record, RecordDescriptor.flags(memory, record) | TableDescriptor.REPLACED);
-        }
-    }
-
-    private void add(final int record)
-    {
-        index.add(record);
-        highestVersion = Math.max(highestVersion, EntryFlyweight.version(memory, TableDescriptor.entry(record)));
-        usedLength += aligned(RecordDescriptor.length(memory, record));
-        digests.add(record);
-    }
-
-    /**
-     * Removes the record that {@code link} points to from the hash index. Updates the used byte count and the table
-     * digest accordingly.
-     */
-    private void remove(final int link)
-    {
-        final int record = index.record(link);
-        index.remove(link);
-        usedLength -= aligned(RecordDescriptor.length(memory, record));
-        digests.remove(record);
     }
 
     /**
@@ -485,9 +449,9 @@ public final class TableStore implements EvictionHandler
     {
         final int counts = TableDescriptor.metadataOffset(capacity);
         memory.putLong(counts + TableDescriptor.LATEST_OFFSET, latestChange);
-        memory.putLong(counts + TableDescriptor.USED_OFFSET, usedLength);
+        memory.putLong(counts + TableDescriptor.USED_OFFSET, records.usedLength());
         memory.putLong(counts + TableDescriptor.COMPLETE_OFFSET, isComplete ? 1 : 0);
-        counters.set(CounterDescriptor.TABLE_USED, usedLength);
+        counters.set(CounterDescriptor.TABLE_USED, records.usedLength());
         final int changes = counts + TableDescriptor.SEQUENCE_LOCK_OFFSET;
         memory.putLongRelease(changes, memory.getLong(changes) + 1);
     }
@@ -504,15 +468,13 @@ public final class TableStore implements EvictionHandler
     {
         if (!RecordDescriptor.is(memory, offset, TableDescriptor.REPLACED))
         {
-            remove(index.find(memory, TableDescriptor.entry(offset)));
+            records.remove(index.find(memory, TableDescriptor.entry(offset)));
         }
     }
 
     @Override
     public void onMove(final int offset)
     {
-        final int link = index.find(memory, TableDescriptor.entry(offset));
-        RecordDescriptor.flags(memory, index.record(link), TableDescriptor.REPLACED);
-        index.move(link, offset);
+        records.move(offset);
     }
 }

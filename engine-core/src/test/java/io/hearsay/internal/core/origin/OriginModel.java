@@ -203,7 +203,7 @@ final class OriginModel
 
     private void reportUnavailable(final long first, final long last, final int bit)
     {
-        origin.window.markUnavailable(first, last, bit, false);
+        origin.window.holes().markUnavailable(first, last, bit, false);
         for (final long sequence : missing.subSet(first, last + 1))
         {
             votes.merge(sequence, 1L << bit, (a, b) -> a | b);

@@ -136,10 +136,10 @@ class OriginTest
     void shouldCountOneUnavailableVotePerPeer()
     {
         origin.accept(111, 120, 0);
-        origin.window.markUnavailable(1, 1_000, 5, false);
-        origin.window.markUnavailable(101, 110, 5, false);
+        origin.window.holes().markUnavailable(1, 1_000, 5, false);
+        origin.window.holes().markUnavailable(101, 110, 5, false);
         assertEquals(1, Long.bitCount(origin.window.firstHole().unavailableAt()));
-        origin.window.markUnavailable(101, 110, 63, true);
+        origin.window.holes().markUnavailable(101, 110, 63, true);
         assertEquals(2, Long.bitCount(origin.window.firstHole().unavailableAt()));
         assertTrue(origin.window.firstHole().isUnavailableAtOrigin());
         assertNull(origin.window.firstHole().next());

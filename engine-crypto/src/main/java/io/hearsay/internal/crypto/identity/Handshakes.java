@@ -1,15 +1,11 @@
 package io.hearsay.internal.crypto.identity;
 
 import java.nio.ByteBuffer;
-import java.security.InvalidKeyException;
-import java.text.ParseException;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -51,6 +47,7 @@ public final class Handshakes implements SenderKeys
     private final Identity identity;
     private final RandomGenerator random;
     private final Worker worker;
+    private final TrustListUpdates trustLists;
     private final int number;
     private final Long2ObjectHashMap<Session> sessions = new Long2ObjectHashMap<>();
     private final Queue<Step> finished = new ConcurrentLinkedQueue<>();
@@ -61,11 +58,6 @@ public final class Handshakes implements SenderKeys
      * kept until this node's ID changes.
      */
     private Session cloneSession = new Session(new Side(), new Side());
-
-    private volatile TrustList list;
-    /** A received trust list that the worker has yet to parse, or null. */
-    private final AtomicReference<byte[]> pendingList = new AtomicReference<>();
-    private final Queue<Optional<TrustList>> lists = new ConcurrentLinkedQueue<>();
 
     /**
      * Creates the handshake state of one node.
@@ -82,7 +74,7 @@ public final class Handshakes implements SenderKeys
     {
         this.nodeKeys = nodeKeys;
         this.identity = identity;
-        this.list = list;
+        trustLists = new TrustListUpdates(identity, list, worker);
         this.random = random;
         this.worker = worker;
         final byte[] publicKey = identity.publicKey();
@@ -117,7 +109,7 @@ public final class Handshakes implements SenderKeys
     @Override
     public boolean isAdmitted(final long nodeId)
     {
-        final TrustList.Member member = list.member(SenderKeys.memberOf(nodeId));
+        final TrustList.Member member = trustLists.current().member(SenderKeys.memberOf(nodeId));
         return member != null && !member.isRemoved();
     }
 
@@ -341,7 +333,7 @@ public final class Handshakes implements SenderKeys
 
     private byte[] publicKey(final long peerId)
     {
-        return list.member(SenderKeys.memberOf(peerId)).publicKey();
+        return trustLists.current().member(SenderKeys.memberOf(peerId)).publicKey();
     }
 
     private static byte[] prologue(final long initiatorId, final long responderId)
@@ -352,36 +344,18 @@ public final class Handshakes implements SenderKeys
     @Override
     public byte[] list()
     {
-        return list.bytes();
+        return trustLists.current().bytes();
     }
 
     long serial()
     {
-        return list.serial();
+        return trustLists.current().serial();
     }
 
     @Override
     public void onList(final byte[] text)
     {
-        if (!Arrays.equals(text, list.bytes()) && pendingList.getAndSet(text) == null)
-        {
-            // Queue at most one parsing task, so that a flood of trust lists cannot overload the worker thread.
-            worker.execute(this::readList);
-        }
-    }
-
-    private void readList()
-    {
-        try
-        {
-            offer(TrustList.parse(pendingList.getAndSet(null)));
-        }
-        catch (final ParseException ex)
-        {
-            // An empty value signals that the received trust list could not be parsed. This node then republishes its
-            // current trust list.
-            lists.add(Optional.empty());
-        }
+        trustLists.onReceived(text);
     }
 
     /**
@@ -390,43 +364,19 @@ public final class Handshakes implements SenderKeys
      */
     public void offer(final TrustList next)
     {
-        if (next.isNewerThan(list))
-        {
-            next.members().forEach(this::cacheSharedSecret);
-        }
-        lists.add(Optional.of(next));
-    }
-
-    /** Precomputes the Diffie-Hellman secret shared with a member, to keep that work off the agent thread. */
-    private void cacheSharedSecret(final TrustList.Member member)
-    {
-        try
-        {
-            Arrays.fill(identity.agreeWithMember(member.publicKey()), (byte)0);
-        }
-        catch (final InvalidKeyException ignore)
-        {
-            // The public key is invalid, so this member can never complete a handshake.
-        }
+        trustLists.offer(next);
     }
 
     @Override
     public int pollList()
     {
-        final Optional<TrustList> next = lists.poll();
-        if (next == null)
+        final int result = trustLists.poll();
+        if (result == LIST_ADOPTED)
         {
-            return 0;
+            nodeKeys.revoke(id -> !isAdmitted(id));
+            worker.onAdopted(trustLists.current());
         }
-        if (next.isEmpty() || !next.get().isNewerThan(list))
-        {
-            return LIST_REJECTED;
-        }
-
-        list = next.get();
-        nodeKeys.revoke(id -> !isAdmitted(id));
-        worker.onAdopted(list);
-        return LIST_ADOPTED;
+        return result;
     }
 
     @Override

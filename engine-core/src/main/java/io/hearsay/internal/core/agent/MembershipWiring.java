@@ -1,0 +1,54 @@
+package io.hearsay.internal.core.agent;
+
+import java.util.function.Predicate;
+
+import io.hearsay.internal.core.membership.AddressBook;
+import io.hearsay.internal.core.membership.MemberLookup;
+import io.hearsay.internal.core.membership.Members;
+import io.hearsay.internal.core.membership.TrustListDistributor;
+import io.hearsay.internal.core.replication.TablePublisher;
+import io.hearsay.internal.core.replication.TableSync;
+import io.hearsay.internal.core.spi.ClientPort;
+import io.hearsay.internal.core.spi.PacketTransport;
+import io.hearsay.internal.core.table.MemberEntry;
+
+/**
+ * Creates the components that replicate the shared key-value table and maintain the cluster membership stored in that
+ * table.
+ */
+final class MembershipWiring
+{
+    final TablePublisher tablePublisher;
+    final TableSync tableSync;
+    final Members members;
+    final MemberLookup memberLookup;
+    final AddressBook addressBook;
+    /** This component is null if all nodes encrypt with the shared cluster key. */
+    final TrustListDistributor trustListDistributor;
+
+    MembershipWiring(
+        final NodeComponents node,
+        final PacketTransport transport,
+        final ProbeWiring probes,
+        final PullWiring pull,
+        final MemberEntry self,
+        final Predicate<ClientPort> attachInternal,
+        final Members.Listener onMemberEvent)
+    {
+        tablePublisher = new TablePublisher(node.topology, node.table, node.counters, attachInternal);
+        tableSync = new TableSync(
+            node.clock, node.localNode, node.peers, node.sender, node.table, node.entryReceiver, node.counters,
+            pull.syncWriter, tablePublisher);
+        members = new Members(
+            node.clock, node.localNode, node.store.origins(), node.peers, node.table, node.keys, node.settings,
+            node.counters, node.errorHandler, transport, tablePublisher, self, onMemberEvent);
+        memberLookup = new MemberLookup(
+            node.clock, node.localNode, node.rtt, node.store, node.peers, node.table, members, tableSync);
+        addressBook = new AddressBook(
+            node.clock, node.localNode, node.peers, node.counters, node.errorHandler, transport, members);
+        trustListDistributor = probes.keyExchange == null ? null :
+            new TrustListDistributor(
+                node.clock, node.localNode, node.topology, node.peers, node.table, node.keys, node.random,
+                node.errorHandler, probes.keyExchange, members, tablePublisher);
+    }
+}

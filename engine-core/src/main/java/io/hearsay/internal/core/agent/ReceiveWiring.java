@@ -1,0 +1,60 @@
+package io.hearsay.internal.core.agent;
+
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.receive.Acceptor;
+import io.hearsay.internal.core.receive.AckCollector;
+import io.hearsay.internal.core.receive.AckReceiver;
+import io.hearsay.internal.core.receive.IdRenewal;
+import io.hearsay.internal.core.receive.PacketDispatcher;
+import io.hearsay.internal.core.receive.PacketReceiver;
+import io.hearsay.internal.core.receive.Rejections;
+import io.hearsay.internal.core.receive.SyncReceiver;
+import io.hearsay.internal.core.spi.PacketProtection;
+import io.hearsay.internal.core.spi.PacketTransport;
+
+/**
+ * Creates the components that validate, dispatch and acknowledge incoming packets.
+ */
+final class ReceiveWiring
+{
+    final IdRenewal idRenewal;
+    final AckCollector ackCollector;
+    final PacketReceiver packetReceiver;
+
+    ReceiveWiring(
+        final NodeComponents node,
+        final PacketTransport transport,
+        final PacketProtection protection,
+        final ProbeWiring probes,
+        final PullWiring pull,
+        final PushWiring push,
+        final MembershipWiring membership,
+        final long clockOffsetUs)
+    {
+        idRenewal = new IdRenewal(
+            node.clock, node.localNode, node.store.origins(), node.peers, node.sender, node.random, node.counters,
+            node.errorHandler, push.retransmitBuffer, pull.lifecycle, pull.hotOrigins, probes.keyExchange, transport,
+            clockOffsetUs);
+        ackCollector = new AckCollector(
+            node.clock, node.peers, node.sender, node.counters, node.settings.get(EngineOption.ACK_DELAY));
+        final Acceptor acceptor = new Acceptor(
+            node.clock, node.localNode, node.store, node.entryReceiver, node.authenticator, node.settings,
+            node.counters, pull.lifecycle, pull.reserve);
+        final SyncReceiver syncReceiver = new SyncReceiver(
+            node.clock, node.localNode, node.rtt, node.store, node.peers, node.sender, node.table, node.settings,
+            node.counters, pull.lifecycle, pull.advertisedRanges, pull.requester, push.retransmitBuffer,
+            pull.syncWriter, membership.tableSync);
+        final AckReceiver ackReceiver = new AckReceiver(
+            node.clock, node.localNode, node.rtt, node.peers, node.sender, node.counters, push.ackWindows,
+            probes.multicastProber);
+        final PacketDispatcher dispatcher = new PacketDispatcher(
+            node.localNode, node.peers, node.counters, acceptor, ackCollector, ackReceiver, syncReceiver,
+            pull.requester, pull.responder, membership.tableSync, probes.pathMtuProber);
+        final Rejections rejections =
+            new Rejections(node.peers, node.counters, node.errorHandler, transport, protection);
+        packetReceiver = new PacketReceiver(
+            node.clock, node.localNode, node.store.origins(), node.peers, node.sender, node.authenticator,
+            node.counters, protection, rejections, dispatcher, idRenewal, probes.keyExchange, probes.prober,
+            pull.hotOrigins);
+    }
+}
