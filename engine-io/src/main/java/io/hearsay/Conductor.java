@@ -155,9 +155,6 @@ final class Conductor
      */
     private GossipClient attach(final EngineResources resources)
     {
-        // Refresh the engine's heartbeat timestamp. After a slow startup, the timestamp could be so old that the client
-        // would consider the engine dead.
-        resources.file().activityMs(host.time());
         final ClientContext options = new ClientContext()
             .connectTimeoutNs(0)
             .reattach(true)

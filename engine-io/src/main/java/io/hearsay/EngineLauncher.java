@@ -166,6 +166,9 @@ final class EngineLauncher
 
         final LocalMember member = new LocalMember(self, port, gossip::describe, gossip::discovered);
         final DiscoveryRefresh discovery = startDiscovery(member, resources, agent);
+        // Refresh the engine's heartbeat timestamp. After a slow startup, the timestamp could be so old that clients
+        // would consider the engine dead.
+        resources.file().activityMs(inputs.host.time());
         beforeFirstCycle.accept(resources);
         return new GossipEngine(
             inputs.host,
