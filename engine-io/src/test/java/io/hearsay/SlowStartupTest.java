@@ -1,10 +1,10 @@
 package io.hearsay;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.IntSupplier;
 
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.shm.EngineFileDescriptor;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,21 +15,14 @@ class SlowStartupTest
     @Test
     void shouldAcceptClientsAfterLaunchOutlastsLivenessTimeout(@TempDir final Path directory)
     {
-        final AtomicLong nowMs = new AtomicLong(1_700_000_000_000L);
+        final Path engineFile = directory.resolve("node").resolve(EngineFileDescriptor.FILE_NAME);
         Host.CURRENT.set(new Host()
         {
+            /** Simulates a pause of one minute after the launcher has created the engine's shared-memory file. */
             @Override
             public long time()
             {
-                return nowMs.get();
-            }
-
-            /** Simulates a pause of one minute while the launcher starts its first background service. */
-            @Override
-            public boolean tryRun(final IntSupplier cycle, final Runnable abort)
-            {
-                nowMs.set(1_700_000_060_000L);
-                return false;
+                return 1_700_000_000_000L + (Files.exists(engineFile) ? 60_000 : 0);
             }
         });
 

@@ -203,7 +203,7 @@ class MetricsServerTest
             assertTrue(scrape(server).contains("\nhearsay_up 0.0\n"));
             assertTrue(scrape(server).contains("\nhearsay_up 0.0\n"));
             assertEquals(1, errors.size(), errors.toString());
-            assertTrue(errors.get(0).getMessage().contains("has 10 bytes"), errors.toString());
+            assertTrue(errors.get(0).getMessage().contains("its length is 10 bytes"), errors.toString());
 
             Files.write(file, new byte[100_000]);
             scrape(server);
