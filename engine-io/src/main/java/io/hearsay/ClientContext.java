@@ -339,7 +339,7 @@ public final class ClientContext
             (history != null && !replays() ? ClientFileDescriptor.FLAG_RETAINED : 0) |
             (replays() ? ClientFileDescriptor.FLAG_REPLAYS : 0) |
             (tailsJournal() ? ClientFileDescriptor.FLAG_FOLLOWS : 0) |
-            (requestHandler != null && !isPublishOnly() && !tailsJournal() ? ClientFileDescriptor.FLAG_RESPONDS : 0) |
+            (requestHandler != null && !tailsJournal() ? ClientFileDescriptor.FLAG_RESPONDS : 0) |
             (isObserver ? ClientFileDescriptor.FLAG_OBSERVES : 0);
     }
 
@@ -348,7 +348,7 @@ public final class ClientContext
         final String ignored =
             isUnordered ? "unordered" : deliversLocal ? "deliverLocal" : history != null ? "history" :
             isObserver ? "observer" : gapHandler != null ? "gapHandler" : memberHandler != null ? "memberHandler" :
-            deliveryRingLength != 0 ? "deliveryRingLength" : null;
+            deliveryRingLength != 0 ? "deliveryRingLength" : requestHandler != null ? "requestHandler" : null;
         if (memberHandler != null && tailsJournal())
         {
             throw new IllegalArgumentException(

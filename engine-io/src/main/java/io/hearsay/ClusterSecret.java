@@ -90,15 +90,15 @@ final class ClusterSecret
         {
             throw new IllegalArgumentException(
                 "Option " + EngineProperty.ACCEPTED_ALGORITHMS.key() + "=" + labels(accepted) +
-                " mixes plaintext with another algorithm, which would allow forged packets. Allowed values: " +
-                labels(isInsecure ? Set.of() : EnumSet.complementOf(EnumSet.of(Algorithm.NONE))));
+                " mixes plaintext with another algorithm, which would allow forged packets. " +
+                (isInsecure ? "Remove this option, or replace insecure with a cluster key." :
+                "Allowed values: " + labels(EnumSet.complementOf(EnumSet.of(Algorithm.NONE)))));
         }
     }
 
     private static String labels(final Set<Algorithm> algorithms)
     {
-        return algorithms.isEmpty() ?
-            "none" : algorithms.stream().map(Algorithm::label).collect(Collectors.joining(","));
+        return algorithms.stream().map(Algorithm::label).collect(Collectors.joining(","));
     }
 
     /** Loads the keys and builds the keyring that encrypts and authenticates packets. */

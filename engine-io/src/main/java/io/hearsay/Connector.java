@@ -166,7 +166,7 @@ final class Connector
             throw new IllegalStateException(
                 "Cannot attach to the engine in " + directory + ": " + FileFailure.describe(ex), ex);
         }
-        catch (final RuntimeException ex)
+        catch (final RuntimeException | Error ex)
         {
             CloseHelper.close(replay);
             engine.close();

@@ -35,6 +35,7 @@ import io.hearsay.internal.net.AdvertisedAddress;
 import io.hearsay.internal.net.LossGenerator;
 import io.hearsay.internal.net.LossyTransport;
 import io.hearsay.internal.net.UdpTransport;
+import io.hearsay.internal.shm.DirectMemory;
 import io.hearsay.internal.shm.EngineDirectory;
 import io.hearsay.internal.shm.EngineFile;
 import io.hearsay.internal.shm.EngineInfo;
@@ -82,6 +83,7 @@ final class EngineLauncher
         catch (final RuntimeException | Error ex)
         {
             undo();
+            DirectMemory.throwIfExhausted(ex);
             throw ex;
         }
     }

@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
+import io.hearsay.internal.core.table.TableLimits;
 import org.agrona.DirectBuffer;
 
 /**
@@ -266,7 +267,7 @@ public final class Hearsay implements AutoCloseable
          */
         public CompletionStage<Void> put(final String key, final String value)
         {
-            return write(() -> table.put(key, value));
+            return write(key, value, () -> table.put(key, value));
         }
 
         /**
@@ -278,7 +279,7 @@ public final class Hearsay implements AutoCloseable
          */
         public CompletionStage<Void> remove(final String key)
         {
-            return write(() -> table.remove(key));
+            return write(key, "", () -> table.remove(key));
         }
 
         /**
@@ -307,15 +308,16 @@ public final class Hearsay implements AutoCloseable
                 name, client.table(name), Objects.requireNonNull(changeHandler, "changeHandler"));
         }
 
-        private CompletionStage<Void> write(final LongSupplier action)
+        private CompletionStage<Void> write(final String key, final String value, final LongSupplier action)
         {
-            return conductor.operations.publish(() ->
+            final LongSupplier synchronizedAction = () ->
             {
                 synchronized (table)
                 {
                     return action.getAsLong();
                 }
-            });
+            };
+            return conductor.operations.publish(synchronizedAction, () -> TableLimits.explain(key, value));
         }
     }
 }

@@ -27,7 +27,7 @@ public enum OfferResult
     DROPPED(ResultCodes.DROPPED, "the best-effort message was dropped because the publication ring is full"),
 
     /** The message was rejected because it exceeds a length limit, such as {@link GossipClient#maxMessageLength()}. */
-    TOO_LONG(ResultCodes.TOO_LONG, "the message is longer than this client can send"),
+    TOO_LONG(ResultCodes.TOO_LONG, "the message, table key or table value exceeds its length limit"),
 
     /**
      * The write was rejected because the table is full. A full table still accepts removals, and accepts updates that

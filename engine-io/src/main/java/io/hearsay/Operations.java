@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
@@ -62,11 +63,17 @@ final class Operations
     /** Offers a message or table write, and returns a future that completes when delivery is confirmed. */
     CompletableFuture<Void> publish(final LongSupplier action)
     {
+        return publish(action, () -> rejection(GossipClient.TOO_LONG));
+    }
+
+    /** Works like {@link #publish(LongSupplier)}, with a specific error message for an exceeded length limit. */
+    CompletableFuture<Void> publish(final LongSupplier action, final Supplier<String> tooLongMessage)
+    {
         final long startNs = host.nanoTime();
         final long position = offer(action, startNs, OFFER_TIMEOUT_NS);
         if (position < 0)
         {
-            return rejected(position);
+            return position == GossipClient.TOO_LONG ? failed(tooLongMessage.get()) : rejected(position);
         }
 
         final Receipt receipt = new Receipt(position, startNs + receiptTimeoutNs, host.newFuture());
@@ -108,9 +115,18 @@ final class Operations
 
     <T> CompletableFuture<T> rejected(final long result)
     {
+        return failed(rejection(result));
+    }
+
+    private static String rejection(final long result)
+    {
+        return "The message was not accepted: " + OfferResult.of(result).explanation() + ".";
+    }
+
+    private <T> CompletableFuture<T> failed(final String message)
+    {
         final CompletableFuture<T> future = host.newFuture();
-        future.completeExceptionally(
-            new IllegalStateException("The message was not accepted: " + OfferResult.of(result).explanation() + "."));
+        future.completeExceptionally(new IllegalStateException(message));
         return future;
     }
 

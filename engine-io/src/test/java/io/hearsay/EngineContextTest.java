@@ -173,7 +173,7 @@ class EngineContextTest
             "hearsay.acceptedAlgorithms=NONE", "plaintext", "AES-256-OCB");
         assertRejected(
             context(Map.of()).insecure().option("hearsay.acceptedAlgorithms", "AES-256-OCB"),
-            "hearsay.acceptedAlgorithms=AES-256-OCB", "Allowed values: none");
+            "hearsay.acceptedAlgorithms=AES-256-OCB", "Remove this option, or replace insecure");
     }
 
     @Test

@@ -405,6 +405,7 @@ class GossipClientTest
             new ClientContext().publishOnly().deliverLocal(true),
             new ClientContext().publishOnly().history(History.inMemory()),
             new ClientContext().publishOnly().observer(true),
+            new ClientContext().publishOnly().requestHandler((buffer, offset, length, header) -> {}),
             new ClientContext().publishOnly().deliveryRingLength(1 << 20),
             new ClientContext().publishOnly().gapHandler((origin, first, last, cause) -> {})))
         {

@@ -1,12 +1,9 @@
 package io.hearsay;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -19,6 +16,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 @Timeout(60)
 class HearsayTest
@@ -57,6 +58,22 @@ class HearsayTest
     {
         b.close();
         a.close();
+    }
+
+    @Test
+    void shouldReportExceededTableLimit()
+    {
+        final Hearsay.Table table = a.table("limits");
+        Map.of(
+            "key is too long: it has 257 bytes, but the limit is 256", table.put("k".repeat(257), ""),
+            "key is too long: it has 258 bytes, but the limit is 256", table.remove("ü".repeat(129)),
+            "value is too long: it has 65537 bytes, but the limit is 65536", table.put("k", "v".repeat(65_537)))
+            .forEach((expected, stage) ->
+            {
+                final String message =
+                    assertThrows(CompletionException.class, stage.toCompletableFuture()::join).getMessage();
+                assertTrue(message.contains(expected), message);
+            });
     }
 
     @Test

@@ -94,7 +94,7 @@ public final class Journal implements MessageJournal, AutoCloseable
             }
             return journal;
         }
-        catch (final IOException | RuntimeException ex)
+        catch (final IOException | RuntimeException | Error ex)
         {
             directory.close();
             throw ex;

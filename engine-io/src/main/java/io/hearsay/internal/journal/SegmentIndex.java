@@ -150,7 +150,7 @@ final class SegmentIndex
             read(path, channel, 0, header, HEADER_LENGTH);
             if (header.getLong(0, BIG_ENDIAN) != MAGIC || header.getInt(VERSION_OFFSET, BIG_ENDIAN) != VERSION)
             {
-                throw new InvalidFileException(path + " is not a journal index, or has an unsupported version.");
+                throw invalid(path, "is not a journal index, or has an unsupported version.");
             }
 
             final int length = header.getInt(LENGTH_OFFSET, BIG_ENDIAN);
@@ -162,7 +162,7 @@ final class SegmentIndex
                 stored < 0 || stored > MAX_COUNT || known < 0 || known > MAX_COUNT ||
                 channel.size() != HEADER_LENGTH + (long)(stored + known) * RangeFlyweight.LENGTH + Integer.BYTES)
             {
-                throw new InvalidFileException(path + " is corrupt: the index header is invalid.");
+                throw invalid(path, "is corrupt: the index header is invalid.");
             }
 
             final StoredSegment segment = new StoredSegment(
@@ -201,12 +201,19 @@ final class SegmentIndex
         read(path, channel, HEADER_LENGTH + (long)count * RangeFlyweight.LENGTH, trailer, Integer.BYTES);
         if (trailer.getInt(0, BIG_ENDIAN) != (int)crc.getValue())
         {
-            throw new InvalidFileException(path + " is corrupt: the index has a CRC mismatch.");
+            throw invalid(path, "is corrupt: the index has a CRC mismatch.");
         }
         if (!areRanges)
         {
-            throw new InvalidFileException(path + " is corrupt: the index contains invalid sequence ranges.");
+            throw invalid(path, "is corrupt: the index contains invalid sequence ranges.");
         }
+    }
+
+    private static InvalidFileException invalid(final Path path, final String problem)
+    {
+        return new InvalidFileException(
+            path + " " + problem + " The stored messages are not affected. The engine rebuilds the index from its " +
+            "segment at startup. If this error recurs, check the disk.");
     }
 
     private int readBlock(final FileChannel channel, final int number) throws IOException
@@ -228,7 +235,7 @@ final class SegmentIndex
         {
             if (channel.read(bytes, position + bytes.position()) < 0)
             {
-                throw new InvalidFileException(path + " is truncated: the journal index ends unexpectedly.");
+                throw invalid(path, "is truncated: the journal index ends unexpectedly.");
             }
         }
     }

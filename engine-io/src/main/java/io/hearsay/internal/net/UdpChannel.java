@@ -208,7 +208,7 @@ final class UdpChannel
             setup.apply(opened);
             return opened;
         }
-        catch (final IOException | RuntimeException ex)
+        catch (final IOException | RuntimeException | Error ex)
         {
             channel.close();
             throw ex;

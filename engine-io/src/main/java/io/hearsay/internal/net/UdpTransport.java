@@ -102,8 +102,16 @@ public final class UdpTransport implements PacketTransport
                 settings.getInt(EngineOption.SOCKET_BUFFER_LENGTH),
                 settings.getInt(EngineOption.CONNECTED_PEERS),
                 SystemNanoClock.INSTANCE);
-            return new UdpTransport(
-                channels, new LocalAddress(channels.localAddress()), settings, counters, errorHandler);
+            final LocalAddress local = new LocalAddress(channels.localAddress());
+            try
+            {
+                return new UdpTransport(channels, local, settings, counters, errorHandler);
+            }
+            catch (final RuntimeException | Error ex)
+            {
+                channels.close(new ErrorReporter(errorHandler, local));
+                throw ex;
+            }
         }
         catch (final IOException ex)
         {

@@ -14,7 +14,7 @@ public final class HeartbeatMonitor
     private final long timeoutNs;
     private long lastValue;
     private long lastCheckNs;
-    private long silentNs;
+    private long sinceHeartbeatNs;
 
     public HeartbeatMonitor(final long timeoutNs, final long value, final long nowNs)
     {
@@ -32,14 +32,14 @@ public final class HeartbeatMonitor
         if (value != lastValue)
         {
             lastValue = value;
-            silentNs = 0;
+            sinceHeartbeatNs = 0;
         }
-        else if (silentNs < timeoutNs)
+        else if (sinceHeartbeatNs < timeoutNs)
         {
-            silentNs += Math.min(Math.max(0, nowNs - lastCheckNs), (timeoutNs + MIN_CHECKS - 1) / MIN_CHECKS);
+            sinceHeartbeatNs += Math.min(Math.max(0, nowNs - lastCheckNs), (timeoutNs + MIN_CHECKS - 1) / MIN_CHECKS);
         }
 
         lastCheckNs = nowNs;
-        return silentNs < timeoutNs;
+        return sinceHeartbeatNs < timeoutNs;
     }
 }

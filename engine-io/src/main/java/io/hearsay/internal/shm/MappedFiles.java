@@ -37,11 +37,11 @@ public final class MappedFiles
      */
     static FileChannel create(final Path file, final long length) throws IOException
     {
+        final ByteBuffer zeros = DirectMemory.allocate(BLOCK_LENGTH);
         final FileChannel channel = FileChannel.open(
             file, Set.of(READ, WRITE, CREATE_NEW), ownerOnly(file, "rw-------"));
         try
         {
-            final ByteBuffer zeros = ByteBuffer.allocateDirect(BLOCK_LENGTH);
             for (long position = 0; position < length;)
             {
                 zeros.clear().limit((int)Math.min(BLOCK_LENGTH, length - position));

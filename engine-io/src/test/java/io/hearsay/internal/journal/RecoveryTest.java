@@ -255,6 +255,7 @@ class RecoveryTest
                 }
                 fixture.open();
                 assertEquals(kind == 0 ? 0 : Integer.bitCount(damaged), fixture.journal.damageCount());
+                fixture.errors.forEach(error -> assertTrue(error.toString().contains("rebuilds the index")));
                 assertEquals("2:1-600", fixture.restored());
                 assertEquals(1, fixture.journal.storedFrom(2));
                 assertEquals(600, fixture.readRange(2, 1, 600).size());

@@ -17,14 +17,14 @@ final class StartupWait
     }
 
     /** Polls a condition, which may also drive the cluster, until it holds. Fails after one minute. */
-    static void await(final BooleanSupplier condition, final String what)
+    static void await(final BooleanSupplier condition, final String description)
     {
         final long deadlineNs = System.nanoTime() + TIMEOUT_NS;
         while (!condition.getAsBoolean())
         {
             if (deadlineNs - System.nanoTime() < 0)
             {
-                throw new IllegalStateException("Timed out after 60 s waiting until " + what + ".");
+                throw new IllegalStateException("Timed out after 60 s waiting until " + description + ".");
             }
             LockSupport.parkNanos(POLL_INTERVAL_NS);
         }

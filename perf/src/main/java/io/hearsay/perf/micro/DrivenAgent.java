@@ -158,12 +158,12 @@ final class DrivenAgent
         require(expected, counters.get(counter), counter.name());
     }
 
-    void require(final long expected, final long actual, final String what)
+    void require(final long expected, final long actual, final String description)
     {
         if (actual != expected)
         {
             throw new IllegalStateException(
-                "Invalid benchmark run: expected " + what + " to be " + expected + ", but found " + actual + ".",
+                "Invalid benchmark run: expected " + description + " to be " + expected + ", but found " + actual + ".",
                 error);
         }
     }

@@ -35,7 +35,7 @@ public final class JournalRestore
     private final int spareHoles;
     private int excessCount;
     private int restoredCount;
-    private boolean isBegun;
+    private boolean isStarted;
     /**
      * True if the journal has more ranges of missing messages for the current publisher than this node can track. In
      * that case, the node never requests the oldest ranges from peers.
@@ -82,7 +82,7 @@ public final class JournalRestore
             onRange(ranges.getLong(i), ranges.getLong(i + 1), ranges.getLong(i + 2));
         }
         end();
-        return isBegun;
+        return isStarted;
     }
 
     /**
@@ -109,7 +109,7 @@ public final class JournalRestore
 
     private void onRange(final long originId, final long first, final long last)
     {
-        final boolean isNew = !isBegun || originId != id;
+        final boolean isNew = !isStarted || originId != id;
         if (first < 1 || first > last || last > Origin.MAX_SEQUENCE || originId == localNode.id() ||
             (isNew ? isKnown(originId) : first <= highest))
         {
@@ -148,7 +148,7 @@ public final class JournalRestore
 
     private void begin(final long originId, final long first)
     {
-        isBegun = true;
+        isStarted = true;
         id = originId;
         origin = null;
         if (!isStored(originId))
@@ -176,7 +176,7 @@ public final class JournalRestore
             addHistory();
             origin.onRestored();
         }
-        else if (isBegun)
+        else if (isStarted)
         {
             counters.add(CounterDescriptor.TOMBSTONES_EVICTED, origins.addTombstone(id, highest));
         }

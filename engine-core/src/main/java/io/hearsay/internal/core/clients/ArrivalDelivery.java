@@ -55,7 +55,7 @@ final class ArrivalDelivery implements Delivery
         this.deliversLocal = port.deliversLocal();
         this.attachedAt = attachedAt;
         missed = new MissedMessages(counters, ring);
-        cursor = port.isObserver() ? new LogCursor(this::onOvertaken) : new LogCursor();
+        cursor = port.isObserver() ? new LogCursor(this::onUnreadEvicted) : new LogCursor();
         log.add(cursor, start);
         latency = new DeliveryLatency(clock, log, counters);
     }
@@ -114,7 +114,7 @@ final class ArrivalDelivery implements Delivery
         return delivered;
     }
 
-    private void onOvertaken(final int record)
+    private void onUnreadEvicted(final int record)
     {
         final UnsafeBuffer logBuffer = log.buffer();
         if (RecordDescriptor.kind(logBuffer, record) == RecordDescriptor.GAP ?
@@ -137,7 +137,7 @@ final class ArrivalDelivery implements Delivery
         final boolean isSeen =
             RecordDescriptor.is(logBuffer, record, RecordDescriptor.MOVED) && cursor.position() >= attachedAt;
         return !isSeen && !Delivery.isExcludedLocal(logBuffer, record, deliversLocal) &&
-            topics.isWanted(BatchFlyweight.topic(logBuffer, record + RecordDescriptor.BODY_OFFSET));
+            topics.isSubscribed(BatchFlyweight.topic(logBuffer, record + RecordDescriptor.BODY_OFFSET));
     }
 
     @Override

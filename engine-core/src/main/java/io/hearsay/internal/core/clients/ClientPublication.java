@@ -132,7 +132,7 @@ final class ClientPublication implements ControlledMessageHandler
             return splitForAuthenticator(buffer, index, payload, payloadLength, flags);
         }
 
-        if (isPointToPoint && topology.isGone(destination))
+        if (isPointToPoint && topology.isAbsent(destination))
         {
             return publisher.reportUndeliverable(port.id(), destination) ? skip() : onBackPressure(false);
         }
@@ -164,9 +164,9 @@ final class ClientPublication implements ControlledMessageHandler
         // Start copying a few bytes before the payload to reserve space for the fragment header in the log. The real
         // header overwrites these extra bytes later.
         final int fragment = payload - FragmentFlyweight.HEADER_LENGTH;
-        final boolean isBegun = isHalfPublished && fragmented.isNext(half, length - half, length);
+        final boolean isStarted = isHalfPublished && fragmented.isNext(half, length - half, length);
         isHalfPublished = false;
-        final Action action = isBegun ? Action.CONTINUE : onFragment(buffer, index, fragment, half, flags, 0, length);
+        final Action action = isStarted ? Action.CONTINUE : onFragment(buffer, index, fragment, half, flags, 0, length);
         if (action != Action.CONTINUE)
         {
             return action;
@@ -199,7 +199,7 @@ final class ClientPublication implements ControlledMessageHandler
         {
             return Action.ABORT;
         }
-        if (fragmented.isUndeliverable() || isPointToPoint && offset == 0 && topology.isGone(destination))
+        if (fragmented.isUndeliverable() || isPointToPoint && offset == 0 && topology.isAbsent(destination))
         {
             if (offset == 0 && !publisher.reportUndeliverable(port.id(), destination))
             {

@@ -79,7 +79,7 @@ final class OrderedDelivery implements Delivery
         attachedAt = log.head();
         isObserver = port.isObserver();
         missed = new MissedMessages(counters, ring);
-        cursor = isObserver ? new LogCursor(this::onOvertaken) : new LogCursor();
+        cursor = isObserver ? new LogCursor(this::onUnreadEvicted) : new LogCursor();
         wakeCursor = isObserver ? new LogCursor(record -> {}) : new LogCursor();
         log.add(cursor, port.fromRetained() ? log.tail() : log.head());
         log.add(wakeCursor, cursor.position());
@@ -90,7 +90,7 @@ final class OrderedDelivery implements Delivery
         for (int i = 0; i < origins.indexLimit(); i++)
         {
             final Origin origin = origins.at(i);
-            if (origin != null && !isUnwanted(origin))
+            if (origin != null && !isFilteredOut(origin))
             {
                 positions.start(origin, port.fromRetained() ? oldest(origin) : contiguousEnd(origin));
             }
@@ -245,7 +245,7 @@ final class OrderedDelivery implements Delivery
         final int index = origin.index();
         if (positions.nextOf(index) == NOT_STARTED)
         {
-            if (origin.window.isHistoryOpen() || isUnwanted(origin))
+            if (origin.window.isHistoryOpen() || isFilteredOut(origin))
             {
                 return NOTHING;
             }
@@ -264,7 +264,7 @@ final class OrderedDelivery implements Delivery
         {
             final int batch = record + RecordDescriptor.BODY_OFFSET;
             final int skipped = (int)(sequence - BatchFlyweight.firstSequence(logBuffer, batch));
-            if (!topics.isWanted(BatchFlyweight.topic(logBuffer, batch)))
+            if (!topics.isSubscribed(BatchFlyweight.topic(logBuffer, batch)))
             {
                 positions.moveTo(index, sequence + BatchFlyweight.count(logBuffer, batch) - skipped);
                 return 0;
@@ -315,7 +315,7 @@ final class OrderedDelivery implements Delivery
         }
 
         final int body = record + RecordDescriptor.BODY_OFFSET;
-        return !topics.isWanted(BatchFlyweight.topic(logBuffer, body)) ||
+        return !topics.isSubscribed(BatchFlyweight.topic(logBuffer, body)) ||
             reportSkipped(BatchFlyweight.origin(logBuffer, body), first, RecordDescriptor.last(logBuffer, record));
     }
 
@@ -374,7 +374,7 @@ final class OrderedDelivery implements Delivery
      * Returns true if a message stream must not be delivered to this client. This applies to all outgoing
      * point-to-point streams. It also applies to this node's broadcasts, unless the client opted in to them.
      */
-    private boolean isUnwanted(final Origin origin)
+    private boolean isFilteredOut(final Origin origin)
     {
         return origin == localNode.origin() && !deliversLocal || origin.isOutbound();
     }
@@ -419,7 +419,7 @@ final class OrderedDelivery implements Delivery
      * Counts the messages that this client misses because the log evicted a record before the client read it. A record
      * that was only moved within the log can still be delivered, so its messages are not counted.
      */
-    private void onOvertaken(final int record)
+    private void onUnreadEvicted(final int record)
     {
         final UnsafeBuffer logBuffer = log.buffer();
         if (RecordDescriptor.isReport(logBuffer, record))
@@ -430,7 +430,7 @@ final class OrderedDelivery implements Delivery
         final int index = RecordDescriptor.originIndex(logBuffer, record);
         final long first = RecordDescriptor.first(logBuffer, record);
         final boolean isWanted = RecordDescriptor.kind(logBuffer, record) == RecordDescriptor.GAP ||
-            topics.isWanted(BatchFlyweight.topic(logBuffer, record + RecordDescriptor.BODY_OFFSET));
+            topics.isSubscribed(BatchFlyweight.topic(logBuffer, record + RecordDescriptor.BODY_OFFSET));
         if (isWanted && !isDone(logBuffer, record) && retainedIndex.get(index, first) < 0)
         {
             missed.add(RecordDescriptor.last(logBuffer, record) - Math.max(first, positions.nextOf(index)) + 1);

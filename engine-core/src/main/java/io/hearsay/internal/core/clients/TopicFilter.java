@@ -32,7 +32,7 @@ final class TopicFilter
     /**
      * Returns true if the client subscribes to the topic. Always false for the topic reserved for table replication.
      */
-    boolean isWanted(final int topic)
+    boolean isSubscribed(final int topic)
     {
         return topic != BatchFlyweight.TABLE_TOPIC && (topics == null || topics.contains(topic));
     }

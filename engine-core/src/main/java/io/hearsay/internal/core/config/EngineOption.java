@@ -3,6 +3,8 @@ package io.hearsay.internal.core.config;
 import java.util.EnumSet;
 import java.util.Set;
 
+import io.hearsay.internal.core.wire.PacketFlyweight;
+
 import static io.hearsay.internal.core.config.Unit.BYTES;
 import static io.hearsay.internal.core.config.Unit.COUNT;
 import static io.hearsay.internal.core.config.Unit.TIME;
@@ -162,7 +164,9 @@ public enum EngineOption
     /** Returns the allowed range as text, for example {@code 1ms to 1m}. */
     public String range()
     {
-        return unit.format(min) + " to " + unit.format(max);
+        final String lowest =
+            this == MAX_DATAGRAM_LENGTH ? "0, or " + PacketFlyweight.BASE_PACKET_LENGTH : unit.format(min);
+        return lowest + " to " + unit.format(max);
     }
 
     /** Returns true if this option is stable across releases. All other options are diagnostic and may change. */

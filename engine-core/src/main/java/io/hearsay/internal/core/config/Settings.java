@@ -64,7 +64,9 @@ public final class Settings
                 }
                 catch (final NumberFormatException ignore)
                 {
-                    throw outOfRange(option, text);
+                    throw new IllegalArgumentException(
+                        option.key() + "=" + text + " is invalid: expected " + option.unit().syntax() +
+                        ". The range is " + option.range() + ". " + option.explanation());
                 }
                 set(option, value);
             }

@@ -60,7 +60,18 @@ public enum Unit
 
         throw new NumberFormatException(
             "Invalid " + name().toLowerCase(Locale.ROOT) + " value: " + text +
-            ". Expected an integer with a unit where applicable, such as 3, 64k or 300ms.");
+            ". Expected " + syntax() + ".");
+    }
+
+    /** Describes the accepted syntax, for use in error messages. */
+    String syntax()
+    {
+        return switch (this)
+        {
+            case COUNT -> "an integer without a unit";
+            case BYTES -> "an integer with an optional unit (k, m or g)";
+            case TIME -> "an integer with a unit (ns, us, ms, s, m or h)";
+        };
     }
 
     /** Formats a value in the largest unit that divides it exactly, for example 65,536 bytes as {@code 64k}. */

@@ -64,13 +64,20 @@ public enum CounterDescriptor
     IDS_RENEWED(25, "ids-renewed", "ids", "Node ID changes caused by an ID conflict or a system clock step."),
     REJECTED_PEERS_FULL(23, "rejected-peers-full", "addresses", "Addresses ignored because the peer table was full."),
 
-    MESSAGES_PUBLISHED(30, "messages-published", "messages", "Messages published by this node."),
+    MESSAGES_PUBLISHED(
+        30, "messages-published", "messages",
+        "Messages published by this node. Counts each fragment and internal member or table record."),
     MESSAGES_POINT_TO_POINT(88, "messages-point-to-point", "messages",
-        "Point-to-point messages published by local clients."),
+        "Point-to-point messages published by this node. Counts each fragment and internal member or table record."),
     MESSAGES_UNDELIVERABLE(89, "messages-undeliverable", "messages",
-        "Point-to-point messages reported as undeliverable because the destination left or did not respond."),
-    MESSAGES_BY_PUSH(31, "messages-by-push", "messages", "New messages received in pushes."),
-    MESSAGES_BY_PULL(32, "messages-by-pull", "messages", "New messages received in pull responses."),
+        "Point-to-point messages reported as undeliverable because the destination left or did not respond. Each " +
+        "fragment counts as a message."),
+    MESSAGES_BY_PUSH(
+        31, "messages-by-push", "messages",
+        "New messages received in pushes. Counts each fragment and internal member or table record."),
+    MESSAGES_BY_PULL(
+        32, "messages-by-pull", "messages",
+        "New messages received in pull responses. Counts each fragment and internal member or table record."),
     DUPLICATES_DROPPED(33, "duplicates-dropped", "messages", "Received messages dropped as duplicates."),
     BELOW_BASE(34, "below-base", "messages",
         "Received messages dropped because they precede the receive window of their origin."),
@@ -87,10 +94,13 @@ public enum CounterDescriptor
     REJECTED_ORIGIN_MAC(124, "rejected-origin-mac", "messages",
         "Received messages rejected because origin authentication failed."),
     MESSAGES_DELIVERED(40, "messages-delivered", "messages",
-        "Messages delivered to local clients, counted once per client."),
+        "Messages delivered to local clients, counted once per client. Each fragment counts as a message."),
     DELIVERY_BACK_PRESSURED(41, "delivery-back-pressured", "attempts",
         "Delivery attempts postponed because a client's delivery ring was full."),
-    GAPS_DECLARED(42, "gaps-declared", "messages", "Messages declared lost because no peer supplied them."),
+    GAPS_DECLARED(
+        42, "gaps-declared", "messages",
+        "Messages declared lost because no peer supplied them. Counts each fragment and internal member or table " +
+        "record."),
     GAPS_ORDER(43, "gaps-order", "messages",
         "Missing messages that ordered delivery skipped because later messages had filled the log."),
     BEST_EFFORT_DROPPED(44, "best-effort-dropped", "messages",
@@ -98,9 +108,11 @@ public enum CounterDescriptor
     PUBLISH_BACK_PRESSURED(45, "publish-back-pressured", "cycles",
         "Duty cycles in which local publishers had to wait for log space or ACKs."),
     DELIVERY_TIMEOUTS(46, "delivery-timeouts", "messages",
-        "Locally published messages that were not confirmed within deliveryTimeout."),
+        "Locally published messages that were not confirmed within deliveryTimeout. Counts each fragment and " +
+        "internal member or table record."),
     MESSAGES_CONFIRMED(47, "messages-confirmed", "messages",
-        "Locally published reliable messages that the required peers have acknowledged."),
+        "Locally published reliable messages that the required peers have acknowledged. Counts each fragment and " +
+        "internal member or table record."),
     SLOW_CLIENTS_DISCONNECTED(48, "slow-clients-disconnected", "clients",
         "Clients disconnected because they read too slowly and blocked the message log."),
     CLIENTS_CORRUPT(49, "clients-corrupt", "clients", "Clients disconnected because their ring buffers were corrupt."),
@@ -119,7 +131,8 @@ public enum CounterDescriptor
     HISTORY_SKIPPED(56, "history-skipped", "messages",
         "Messages from before this node joined that were unavailable or beyond joinHistory. No gap is reported."),
     CLOSE_ABANDONED(57, "close-abandoned", "messages",
-        "Locally published messages that were still unconfirmed when the engine closed."),
+        "Locally published messages that were still unconfirmed when the engine closed. Counts each fragment and " +
+        "internal member or table record."),
 
     PUSHES_SENT(60, "pushes-sent", "datagrams", "Push datagrams sent, counting each copy."),
     PUSHES_ACKNOWLEDGED(61, "pushes-acknowledged", "pushes", "Pushes acknowledged by a majority of their recipients."),
@@ -214,7 +227,8 @@ public enum CounterDescriptor
         "Table entries rejected because they were malformed, incomplete or future-dated, or the table was full."),
     TABLE_REPAIRED(122, "table-repaired", "entries", "Missing table entries received through anti-entropy."),
 
-    JOURNAL_APPENDED(140, "journal-appended", "messages", "Messages appended to the journal."),
+    JOURNAL_APPENDED(
+        140, "journal-appended", "messages", "Messages appended to the journal. Each fragment counts as a message."),
     JOURNAL_BACK_PRESSURED(141, "journal-back-pressured", "cycles",
         "Duty cycles in which the journal could not accept more messages."),
     JOURNAL_TIMEOUTS(142, "journal-timeouts", "events", "Times that the engine stopped waiting for a blocked journal."),
@@ -274,8 +288,11 @@ public enum CounterDescriptor
     PEER_PACKETS_SENT(PEER, TOTAL, 207, "packets-sent", "datagrams", "Datagrams sent to the peer since first contact."),
     PEER_BYTES_SENT(PEER, TOTAL, 208, "bytes-sent", "bytes", "Bytes sent to the peer since first contact."),
     PEER_MESSAGES_RECEIVED(PEER, TOTAL, 209, "messages-received", "messages",
-        "Messages received from the peer, including duplicates."),
-    PEER_MESSAGES_NEW(PEER, TOTAL, 210, "messages-new", "messages", "New messages accepted from the peer."),
+        "Messages received from the peer, including duplicates. Counts each fragment and internal member or table " +
+        "record."),
+    PEER_MESSAGES_NEW(
+        PEER, TOTAL, 210, "messages-new", "messages",
+        "New messages accepted from the peer. Counts each fragment and internal member or table record."),
     PEER_ACK_TIMEOUTS(PEER, TOTAL, 211, "ack-timeouts", "pushes", "Pushes that the peer did not acknowledge in time."),
     PEER_BACK_PRESSURE(PEER, TOTAL, 212, "back-pressure", "acks", "ACKs in which the peer signaled back pressure."),
     PEER_PROBES_UNACKED(PEER, GAUGE, 213, "probes-unacked", "probes",
@@ -301,8 +318,12 @@ public enum CounterDescriptor
     ORIGIN_LAST_SEEN(ORIGIN, GAUGE, 308, "last-seen", "ms",
         "Unix time of the last message from the origin or sync record about the origin."),
 
-    CLIENT_PUBLISHED(CLIENT, TOTAL, 400, "published", "messages", "Messages published by the client."),
-    CLIENT_DELIVERED(CLIENT, TOTAL, 401, "delivered", "messages", "Messages written to the client's delivery ring."),
+    CLIENT_PUBLISHED(
+        CLIENT, TOTAL, 400, "published", "messages",
+        "Messages published by the client. Counts each fragment and table write."),
+    CLIENT_DELIVERED(
+        CLIENT, TOTAL, 401, "delivered", "messages",
+        "Messages written to the client's delivery ring. Each fragment counts as a message."),
     CLIENT_PUBLICATION_USED(CLIENT, GAUGE, 402, "publication-used", "bytes",
         "Bytes in the client's publication ring that the engine has not read."),
     CLIENT_PUBLICATION_LENGTH(CLIENT, GAUGE, 403, "publication-length", "bytes",

@@ -124,7 +124,7 @@ public final class KeyExchange
      * address. This is assumed for one minute after any key exchange packet arrives from a node that has already
      * exchanged keys with this node. That packet could be the missing response.
      */
-    public boolean mayRespondFromElsewhere(final int address)
+    public boolean mayRespondFromOtherAddress(final int address)
     {
         return clock.nowNs() - establishedNs < REJECTION_PAUSE_NS && peers.at(address) == null &&
             !peers.isCandidate(address) && !contacts.containsKey(address);

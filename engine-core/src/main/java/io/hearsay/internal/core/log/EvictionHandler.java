@@ -11,7 +11,7 @@ public interface EvictionHandler
      * the head of the log, or false to evict it. The log always keeps unacknowledged records, and does not call this
      * method for them.
      */
-    boolean isKept(int offset);
+    boolean isRetained(int offset);
 
     /** Called just before a record is evicted, while it can still be read. */
     void onEvict(int offset);

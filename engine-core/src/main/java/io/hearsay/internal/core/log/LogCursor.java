@@ -8,7 +8,7 @@ import java.util.function.IntConsumer;
  */
 public final class LogCursor
 {
-    private final IntConsumer overtakenHandler;
+    private final IntConsumer unreadEvictionHandler;
     private long position;
 
     /** Creates a cursor that prevents the eviction of unread records. */
@@ -20,12 +20,12 @@ public final class LogCursor
     /**
      * Creates an observer cursor, which does not prevent the eviction of unread records.
      *
-     * @param overtakenHandler receives the offset of each unread record that is being evicted or relocated. The record
-     *     is still readable during the call. The handler is not called for padding.
+     * @param unreadEvictionHandler receives the offset of each unread record that is being evicted or relocated. The
+     *     record is still readable during the call. The handler is not called for padding.
      */
-    public LogCursor(final IntConsumer overtakenHandler)
+    public LogCursor(final IntConsumer unreadEvictionHandler)
     {
-        this.overtakenHandler = overtakenHandler;
+        this.unreadEvictionHandler = unreadEvictionHandler;
     }
 
     public long position()
@@ -40,11 +40,11 @@ public final class LogCursor
 
     boolean preventsEviction()
     {
-        return overtakenHandler == null;
+        return unreadEvictionHandler == null;
     }
 
-    void onOvertaken(final int offset)
+    void onUnreadEvicted(final int offset)
     {
-        overtakenHandler.accept(offset);
+        unreadEvictionHandler.accept(offset);
     }
 }

@@ -274,7 +274,7 @@ public final class MessageLog
         final int wanted = Math.min(aligned(length), capacity - offset(position));
         while (position + wanted - tail > capacity - relocationReserve)
         {
-            if (tail == position || !canEvictOldest() || isOldestKept())
+            if (tail == position || !canEvictOldest() || isOldestRetained())
             {
                 return (int)Math.min(length, capacity - relocationReserve - (position - tail));
             }
@@ -322,7 +322,7 @@ public final class MessageLog
      */
     public boolean evictOldest()
     {
-        return canEvictOldest() && (isOldestKept() ? moveOldest() : dropOldest());
+        return canEvictOldest() && (isOldestRetained() ? moveOldest() : dropOldest());
     }
 
     private boolean canEvictOldest()
@@ -342,11 +342,11 @@ public final class MessageLog
         return true;
     }
 
-    private boolean isOldestKept()
+    private boolean isOldestRetained()
     {
         final int offset = offset(tail);
         return RecordDescriptor.kind(buffer, offset) != PADDING &&
-            (RecordDescriptor.is(buffer, offset, UNACKED) || evictionHandler.isKept(offset));
+            (RecordDescriptor.is(buffer, offset, UNACKED) || evictionHandler.isRetained(offset));
     }
 
     private boolean dropOldest()
@@ -380,7 +380,7 @@ public final class MessageLog
                 final int offset = offset(tail);
                 if (RecordDescriptor.kind(buffer, offset) != PADDING)
                 {
-                    cursor.onOvertaken(offset);
+                    cursor.onUnreadEvicted(offset);
                 }
                 cursor.position(tail + length);
             }

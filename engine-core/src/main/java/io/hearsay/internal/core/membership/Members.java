@@ -157,8 +157,9 @@ public final class Members
         for (final Member member : members)
         {
             final Peer peer = peers.find(member.id);
-            final boolean isElsewhere = peer != null && peers.isLive(peer) && !isAt(peer, member.address);
-            if (member.id != localNode.id() && !member.address.isEmpty() && !hasLeft(member, null) && !isElsewhere)
+            final boolean isLiveAtOtherAddress = peer != null && peers.isLive(peer) && !isAt(peer, member.address);
+            if (member.id != localNode.id() && !member.address.isEmpty() && !hasLeft(member, null) &&
+                !isLiveAtOtherAddress)
             {
                 addresses.add(member.address);
             }
@@ -314,13 +315,13 @@ public final class Members
             notifyListener(member, isPresent, peer);
         }
 
-        final boolean isGone = !isPresent && !member.isPresent;
-        if (isGone && member.isRemoved)
+        final boolean isAbsent = !isPresent && !member.isPresent;
+        if (isAbsent && member.isRemoved)
         {
             remove(member);
             return;
         }
-        if (isGone && (clock.nowNs() - member.presentNs >= EXPIRY_NS || isPreviousIncarnation(member)))
+        if (isAbsent && (clock.nowNs() - member.presentNs >= EXPIRY_NS || isPreviousIncarnation(member)))
         {
             storeLocally(
                 member.id, MemberEntry.putKey(buffer, 0, member.id, EntryFlyweight.REMOVED), member.version + 1);
@@ -425,16 +426,16 @@ public final class Members
 
         member.lastSeenNs =
             member.id == localNode.id() ? clock.nowNs() : peer == null ? member.lastSeenNs : peer.lastSeenNs();
-        final long silentNs = clock.nowNs() - member.lastSeenNs;
-        final boolean isSilent = silentNs >= peerTimeoutNs / 2 + peerTimeoutNs / 10;
+        final long sinceLastSeenNs = clock.nowNs() - member.lastSeenNs;
+        final boolean isSuspect = sinceLastSeenNs >= peerTimeoutNs / 2 + peerTimeoutNs / 10;
         final boolean isExpected = !member.wasPresent && clock.nowNs() - member.presentNs < peerTimeoutNs;
         final boolean hasLeft = !member.isPresent && hasLeft(member, peer);
         memberRows.begin(member.row, member.id);
         memberRows.set(member.row, CounterDescriptor.MEMBER_STATE,
             hasLeft ? MemberEntry.STATE_LEFT : !member.isPresent && !isExpected ? MemberEntry.STATE_FAILED :
-                isSilent ? MemberEntry.STATE_SILENT : MemberEntry.STATE_ALIVE);
+                isSuspect ? MemberEntry.STATE_SUSPECT : MemberEntry.STATE_ALIVE);
         memberRows.set(member.row, CounterDescriptor.MEMBER_LAST_SEEN,
-            member.lastSeenNs == 0 ? 0 : clock.nowMs() - silentNs / CycleClock.MS_NS);
+            member.lastSeenNs == 0 ? 0 : clock.nowMs() - sinceLastSeenNs / CycleClock.MS_NS);
         memberRows.set(member.row, CounterDescriptor.MEMBER_UNREACHABLE_MEMBERS, member.unreachableCount);
         memberRows.end(member.row);
     }

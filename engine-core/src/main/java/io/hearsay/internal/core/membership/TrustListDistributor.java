@@ -112,7 +112,7 @@ public final class TrustListDistributor
         // Remove the peers that are no longer on the trust list. Also remove the peers that are marked as having left,
         // because a now untrusted member could have forged their leave notifications. Removal clears the mark, so a
         // peer that is still running can reconnect.
-        peers.removeIf(id -> keys.isAdmitted(id) ? topology.isGone(id) : keyExchange.onRemoved(id));
+        peers.removeIf(id -> keys.isAdmitted(id) ? topology.isAbsent(id) : keyExchange.onRemoved(id));
         members.onTrustChanged();
         keyExchange.rotateKey();
         if (!keys.isAdmitted(localNode.id()))

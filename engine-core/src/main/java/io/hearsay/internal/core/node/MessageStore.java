@@ -225,7 +225,7 @@ public final class MessageStore implements EvictionHandler
      * first message would make a new node wait for all later messages, including messages that were evicted long ago.
      */
     @Override
-    public boolean isKept(final int offset)
+    public boolean isRetained(final int offset)
     {
         final UnsafeBuffer buffer = log.buffer();
         if (!RecordDescriptor.is(buffer, offset, RecordDescriptor.LOCAL) ||

@@ -78,7 +78,7 @@ public final class Topology
     }
 
     /** Returns true if a node ID is not a valid destination because the node has left, was removed, or is unknown. */
-    public boolean isGone(final long id)
+    public boolean isAbsent(final long id)
     {
         final Peer peer = peers.find(id);
         return id != localNode.id() && (peer == null || peer.hasDeparted());

@@ -52,7 +52,7 @@ public final class Prober
             else
             {
                 keyExchange.offer(address);
-                if (keyExchange.mayRespondFromElsewhere(address))
+                if (keyExchange.mayRespondFromOtherAddress(address))
                 {
                     // Send a probe along with the invitation to exchange keys. A multi-homed peer may respond from a
                     // different address. Its ACK identifies the probe, and so shows which address this node used to

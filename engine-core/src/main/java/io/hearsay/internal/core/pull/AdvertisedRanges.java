@@ -24,13 +24,13 @@ public final class AdvertisedRanges
     private final EngineCounters counters;
     private final PeerTable peers;
     private AdvertisedRange free;
-    private int uncreatedCount;
+    private int unallocatedCount;
 
     public AdvertisedRanges(final EngineCounters counters, final PeerTable peers, final int capacity)
     {
         this.counters = counters;
         this.peers = peers;
-        uncreatedCount = capacity;
+        unallocatedCount = capacity;
     }
 
     public static int capacity(final int maxOrigins)
@@ -242,7 +242,7 @@ public final class AdvertisedRanges
 
     private boolean hasCapacity()
     {
-        return free != null || uncreatedCount > 0;
+        return free != null || unallocatedCount > 0;
     }
 
     private void insertAfter(
@@ -252,7 +252,7 @@ public final class AdvertisedRanges
         if (free == null)
         {
             free = new AdvertisedRange();
-            uncreatedCount--;
+            unallocatedCount--;
         }
 
         final AdvertisedRange range = free;

@@ -54,7 +54,7 @@ final class JournalResponder implements MessageJournal.ReadHandler
     private final Read[] reads = new Read[MAX_READS];
     private long firstToken;
     private long nextToken;
-    private long endedToken = NONE;
+    private long completedToken = NONE;
     /**
      * The time at which a journal read last returned data or completed, used to detect a stalled journal. It is also
      * updated while socket back pressure prevents polling the journal, so that this wait does not count as a stall.
@@ -166,7 +166,7 @@ final class JournalResponder implements MessageJournal.ReadHandler
     /** Sends the messages that the journal has read, and returns the number of datagrams sent. */
     int onCycle(final int maxPackets)
     {
-        if (endedToken == nextToken - 1)
+        if (completedToken == nextToken - 1)
         {
             return 0;
         }
@@ -271,7 +271,7 @@ final class JournalResponder implements MessageJournal.ReadHandler
     public void onEnd(final long token)
     {
         onProgress();
-        endedToken = Math.max(endedToken, token);
+        completedToken = Math.max(completedToken, token);
         final Read read = find(token);
         if (read == null)
         {

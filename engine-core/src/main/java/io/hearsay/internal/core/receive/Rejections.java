@@ -99,8 +99,8 @@ public final class Rejections
 
     private long key(final int address, final int cause)
     {
-        final long place = peers.isDiscovered(address) ? address + 1 : 0;
-        return place << CAUSE_BITS | cause;
+        final long addressKey = peers.isDiscovered(address) ? address + 1 : 0;
+        return addressKey << CAUSE_BITS | cause;
     }
 
     private void report(final int address, final String reason)

@@ -41,7 +41,7 @@ public final class CongestionWindow
     private long inFlight;
     private long periodStartNs;
     private long periodNs;
-    private long quickestNs = NONE;
+    private long periodMinRttNs = NONE;
     private int completedCount;
     private int expiredCount;
     private boolean hadBackPressure;
@@ -109,7 +109,7 @@ public final class CongestionWindow
         if (!isExpired)
         {
             completedCount++;
-            quickestNs = Math.min(quickestNs, elapsedNs);
+            periodMinRttNs = Math.min(periodMinRttNs, elapsedNs);
             if (isInRecovery && isAfterLoss)
             {
                 isInRecovery = false;
@@ -143,14 +143,14 @@ public final class CongestionWindow
         final long ceiling = Math.min(maximum, Math.max(minimum, pullBudget));
         limit = Math.min(limit, ceiling);
         final boolean hasFeedback = completedCount > 0 || hadBackPressure;
-        final long shortestNs = rttNs == 0 ? DEFAULT_RTT_NS : rttNs;
-        final long roundNs = Math.max(periodNs, shortestNs);
+        final long minRttNs = rttNs == 0 ? DEFAULT_RTT_NS : rttNs;
+        final long roundNs = Math.max(periodNs, minRttNs);
         if (!hasFeedback || nowNs - periodStartNs < roundNs)
         {
             return;
         }
 
-        final long queueNs = quickestNs == NONE ? 0 : quickestNs - shortestNs;
+        final long queueNs = periodMinRttNs == NONE ? 0 : periodMinRttNs - minRttNs;
         if (hadBackPressure)
         {
             lowerTo(limit / 2);
@@ -175,8 +175,8 @@ public final class CongestionWindow
         periodStartNs = nowNs;
         // Wait one RTT plus the queueing delay before adjusting the congestion window again. An adjustment takes that
         // long to have a measurable effect.
-        periodNs = quickestNs == NONE ? periodNs : quickestNs;
-        quickestNs = NONE;
+        periodNs = periodMinRttNs == NONE ? periodNs : periodMinRttNs;
+        periodMinRttNs = NONE;
         completedCount = 0;
         expiredCount = 0;
         hadBackPressure = false;

@@ -329,7 +329,7 @@ public final class RetransmitBuffer
         final Origin stream = pending.stream;
         final boolean isAwaited = pending == broadcast ?
             peers.candidateCount() > 0 || peers.isAwaitingFirstPeer() :
-            stream.publisher() == localNode.id() && !topology.isGone(stream.wireId());
+            stream.publisher() == localNode.id() && !topology.isAbsent(stream.wireId());
         int work = 0;
         for (int record = pending.recordFrom(pending.from); record != NONE && work < MAX_VISITED;)
         {

@@ -47,8 +47,10 @@ public final class TablePublisher implements ClientPort
     private long to;
     private int written;
 
-    /** The ring buffer that passes table entries to the engine for publication. It is allocated on first use. */
-    private ManyToOneRingBuffer ring;
+    /** The ring buffer that passes table entries to the engine for publication. */
+    private final ManyToOneRingBuffer ring = new ManyToOneRingBuffer(
+        new UnsafeBuffer(ByteBuffer.allocateDirect(RING_LENGTH + RingBufferDescriptor.TRAILER_LENGTH)));
+    private boolean isAttachRequested;
     private boolean isClosed;
 
     /**
@@ -108,10 +110,9 @@ public final class TablePublisher implements ClientPort
 
     private boolean isAttached()
     {
-        if (ring == null)
+        if (!isAttachRequested)
         {
-            ring = new ManyToOneRingBuffer(
-                new UnsafeBuffer(ByteBuffer.allocateDirect(RING_LENGTH + RingBufferDescriptor.TRAILER_LENGTH)));
+            isAttachRequested = true;
             isClosed = !clients.test(this);
         }
         return !isClosed;
@@ -137,7 +138,7 @@ public final class TablePublisher implements ClientPort
         final Transfer transfer = transfers[next];
         to = transfer.peerId;
         written = 0;
-        if (isClosed || topology.isGone(to) || transfer.advance(table, writer))
+        if (isClosed || topology.isAbsent(to) || transfer.advance(table, writer))
         {
             Arrays.fill(transfer.requested, 0);
             transfer.hasRequest = false;

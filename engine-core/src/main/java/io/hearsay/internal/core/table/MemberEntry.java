@@ -45,7 +45,7 @@ public record MemberEntry(Map<String, String> attributes, byte[] metadata)
     public static final int STATE_ALIVE = 1;
 
     /** Member state: this node has received no packet from the member recently, but has not declared it failed. */
-    public static final int STATE_SILENT = 2;
+    public static final int STATE_SUSPECT = 2;
 
     /** Member state: the member left gracefully. */
     public static final int STATE_LEFT = 3;

@@ -457,7 +457,7 @@ public final class TableStore implements EvictionHandler
     }
 
     @Override
-    public boolean isKept(final int offset)
+    public boolean isRetained(final int offset)
     {
         return !RecordDescriptor.is(memory, offset, TableDescriptor.REPLACED) &&
             !Versions.isExpired(memory, TableDescriptor.entry(offset), nowUs);

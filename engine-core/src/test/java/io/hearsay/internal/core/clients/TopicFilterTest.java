@@ -22,7 +22,7 @@ class TopicFilterTest
             for (int topic = -25; topic < 25; topic++)
             {
                 final int wanted = topic;
-                assertEquals(Arrays.stream(topics).anyMatch((one) -> one == wanted), filter.isWanted(topic));
+                assertEquals(Arrays.stream(topics).anyMatch((one) -> one == wanted), filter.isSubscribed(topic));
             }
         });
     }
@@ -31,7 +31,7 @@ class TopicFilterTest
     void shouldMatchAllTopicsForNullList()
     {
         final TopicFilter filter = new TopicFilter(null);
-        assertTrue(filter.isWanted(0) && filter.isWanted(Integer.MIN_VALUE) && filter.isWanted(-1));
+        assertTrue(filter.isSubscribed(0) && filter.isSubscribed(Integer.MIN_VALUE) && filter.isSubscribed(-1));
         assertFalse(filter.isEmpty());
     }
 
@@ -40,7 +40,7 @@ class TopicFilterTest
     {
         final TopicFilter filter = new TopicFilter(new int[0]);
         assertTrue(filter.isEmpty());
-        assertFalse(filter.isWanted(0));
+        assertFalse(filter.isSubscribed(0));
     }
 
     @Test
@@ -50,7 +50,7 @@ class TopicFilterTest
         final TopicFilter filter = new TopicFilter(topics);
         topics[0] = 4;
 
-        assertTrue(filter.isWanted(3));
-        assertFalse(filter.isWanted(4));
+        assertTrue(filter.isSubscribed(3));
+        assertFalse(filter.isSubscribed(4));
     }
 }

@@ -78,7 +78,10 @@ class SettingsTest
         final String noTime = assertThrows(
             IllegalArgumentException.class,
             () -> new Settings().load(Map.of("hearsay.ackTimeout", "300")::get)).getMessage();
-        assertTrue(noTime.startsWith("hearsay.ackTimeout=300 is invalid: expected 1ms to 1m. "), noTime);
+        assertEquals(
+            "hearsay.ackTimeout=300 is invalid: expected an integer with a unit (ns, us, ms, s, m or h). " +
+            "The range is 1ms to 1m. " + EngineOption.ACK_TIMEOUT.explanation(),
+            noTime);
     }
 
     @Test
@@ -110,7 +113,9 @@ class SettingsTest
     void shouldRejectDatagramLengthBelowMinimum()
     {
         final Settings settings = new Settings().set(EngineOption.MAX_DATAGRAM_LENGTH, 1_151);
-        assertThrows(IllegalArgumentException.class, settings::conclude);
+
+        final String message = assertThrows(IllegalArgumentException.class, settings::conclude).getMessage();
+        assertTrue(message.contains("expected 0, or 1152 to 8k."), message);
         settings.set(EngineOption.MAX_DATAGRAM_LENGTH, 1_152).conclude();
         assertEquals(1_152, settings.getInt(EngineOption.MAX_DATAGRAM_LENGTH));
     }

@@ -62,7 +62,7 @@ class UnitTest
         final NumberFormatException exception =
             assertThrows(NumberFormatException.class, () -> Unit.TIME.parse("soon"));
         assertEquals(
-            "Invalid time value: soon. Expected an integer with a unit where applicable, such as 3, 64k or 300ms.",
+            "Invalid time value: soon. Expected an integer with a unit (ns, us, ms, s, m or h).",
             exception.getMessage());
     }
 }

@@ -157,7 +157,7 @@ final class MessageLogModel implements EvictionHandler
     }
 
     @Override
-    public boolean isKept(final int offset)
+    public boolean isRetained(final int offset)
     {
         return false;
     }

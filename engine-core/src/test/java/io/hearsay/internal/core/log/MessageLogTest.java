@@ -22,7 +22,7 @@ class MessageLogTest
     private final MessageLog log = new MessageLog(MessageLog.MIN_CAPACITY, new EvictionHandler()
     {
         @Override
-        public boolean isKept(final int offset)
+        public boolean isRetained(final int offset)
         {
             return log.buffer().getInt(offset + RecordDescriptor.ORIGIN_INDEX_OFFSET) == KEPT_ORIGIN;
         }

@@ -77,14 +77,7 @@ public final class Handshakes implements SenderKeys
         trustLists = new TrustListUpdates(identity, list, worker);
         this.random = random;
         this.worker = worker;
-        final byte[] publicKey = identity.publicKey();
-        number = list.numberOf(publicKey);
-        if (number < 0)
-        {
-            throw new IllegalArgumentException(
-                "The trust list does not admit this node. Run 'hearsay trust add NAME " + TrustList.format(publicKey) +
-                "' on the host that has the operator key, and copy the updated list to this node.");
-        }
+        number = list.requireLocalMember(identity.publicKey());
     }
 
     @Override

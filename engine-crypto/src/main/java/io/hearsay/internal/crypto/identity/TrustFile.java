@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.text.ParseException;
 
+import io.hearsay.internal.crypto.keys.KeyFile;
 import io.hearsay.internal.crypto.keys.PathCheck;
 
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
@@ -68,8 +69,7 @@ public final class TrustFile
     /** Atomically creates or replaces the trust list file. */
     public static void write(final Path file, final TrustList list) throws IOException
     {
-        final Path tempFile = Files.createTempFile(
-            file.toAbsolutePath().getParent(), ".hearsay-trust", null, PathCheck.ownerOnly(file, "rw-r--r--"));
+        final Path tempFile = KeyFile.createTempFile(file, ".hearsay-trust", "rw-r--r--");
         try
         {
             try (FileChannel channel = FileChannel.open(tempFile, StandardOpenOption.WRITE))

@@ -315,6 +315,27 @@ public final class TrustList
         return number >= 0 && number < members.size() ? members.get(number) : null;
     }
 
+    /** Returns the member number for this node's public key, or throws if the key is unlisted or revoked. */
+    int requireLocalMember(final byte[] publicKey)
+    {
+        for (final Member member : members)
+        {
+            if (Arrays.equals(member.publicKey, publicKey))
+            {
+                require(
+                    !member.isRemoved,
+                    "This node was removed from the trust list, and its key cannot be reused. Create a new identity " +
+                    "with 'hearsay keygen --identity NEW-FILE', add its public key with 'hearsay trust add', and " +
+                    "start the node with the new identity and the updated list.");
+                return member.number;
+            }
+        }
+
+        throw new IllegalArgumentException(
+            "The trust list does not admit this node. Run 'hearsay trust add NAME " + format(publicKey) +
+            "' on the host that has the operator key, and copy the updated list to this node.");
+    }
+
     /** Returns the number of the active member with the given public key, or -1 if there is none. */
     public int numberOf(final byte[] publicKey)
     {

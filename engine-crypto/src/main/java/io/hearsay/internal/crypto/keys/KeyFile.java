@@ -1,17 +1,19 @@
 package io.hearsay.internal.crypto.keys;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-import static java.nio.file.StandardOpenOption.WRITE;
-
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Arrays;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.file.StandardOpenOption.WRITE;
 
 /**
  * Reads and generates key files. A key file contains a 32-byte secret as 64 hexadecimal digits and a newline, and only
@@ -64,8 +66,7 @@ public final class KeyFile
         final byte[] key = new byte[ClusterKey.LENGTH];
         new SecureRandom().nextBytes(key);
         final byte[] text = format(key);
-        final Path tempFile = Files.createTempFile(
-            file.toAbsolutePath().getParent(), ".hearsay-key", null, PathCheck.ownerOnly(file, "rw-------"));
+        final Path tempFile = createTempFile(file, ".hearsay-key", "rw-------");
         try
         {
             write(tempFile, text);
@@ -77,6 +78,24 @@ public final class KeyFile
             Arrays.fill(text, (byte)0);
             Arrays.fill(key, (byte)0);
         }
+    }
+
+    /** Creates a temporary file next to the given file. A failure reports the directory, not the temporary name. */
+    public static Path createTempFile(final Path file, final String prefix, final String permissions) throws IOException
+    {
+        final Path directory = file.toAbsolutePath().getParent();
+        if (!Files.isDirectory(directory))
+        {
+            throw new NoSuchFileException(
+                directory.toString(), null, "No such directory. Create it or choose another path.");
+        }
+        if (!Files.isWritable(directory))
+        {
+            throw new AccessDeniedException(
+                directory.toString(), null, "The directory is not writable. Choose another path.");
+        }
+
+        return Files.createTempFile(directory, prefix, null, PathCheck.ownerOnly(file, permissions));
     }
 
     private static void publish(final Path tempFile, final Path file, final byte[] text) throws IOException

@@ -1,6 +1,7 @@
 package io.hearsay.internal.crypto.protection;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
@@ -136,10 +137,16 @@ final class SuiteRing implements AutoCloseable
             .map(entry -> hasKey(keyId) ? entry.algorithm().label() : "key " + ClusterKey.format(entry.keyId()))
             .distinct().collect(Collectors.joining(", "));
         return hasKey(keyId) ?
-            "the sender uses algorithm number " + algorithm + ", but this node accepts only " + accepted +
+            "the sender uses algorithm " + label(algorithm) + ", but this node accepts only " + accepted +
                 ". Compare hearsay.algorithm and hearsay.acceptedAlgorithms on both nodes." :
             "the sender uses key " + ClusterKey.format(keyId) + ", but this node accepts only " + accepted +
                 ". Compare the cluster names and the output of 'hearsay keys id FILE' on both nodes.";
+    }
+
+    private static String label(final int number)
+    {
+        return Arrays.stream(Algorithm.values()).filter(algorithm -> algorithm.number() == number)
+            .map(Algorithm::label).findFirst().orElse(number + " (unknown to this release)");
     }
 
     void addKey(final ClusterKey key)

@@ -34,6 +34,15 @@ class TrustListTest
         .add("ny-1", publicKey(10), operator).add("ny-2", publicKey(11), operator).remove("ny-1", operator);
 
     @Test
+    void shouldRequireNewIdentityForRevokedNode()
+    {
+        assertEquals(1, list.requireLocalMember(publicKey(11)));
+        final String message =
+            assertThrows(IllegalArgumentException.class, () -> list.requireLocalMember(publicKey(10))).getMessage();
+        assertTrue(message.contains("was removed") && message.contains("keygen --identity"), message);
+    }
+
+    @Test
     void shouldMatchGoldenFormat() throws ParseException
     {
         assertEquals(GOLDEN, new String(list.bytes(), US_ASCII));

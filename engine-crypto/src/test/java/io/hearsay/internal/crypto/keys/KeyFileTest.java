@@ -39,6 +39,15 @@ class KeyFileTest
     }
 
     @Test
+    void shouldReportMissingDirectory()
+    {
+        final Path missing = directory.resolve("missing");
+        assertEquals(
+            missing.toString(),
+            assertThrows(NoSuchFileException.class, () -> KeyFile.generate(missing.resolve("key"))).getFile());
+    }
+
+    @Test
     void shouldReadGeneratedKey() throws IOException
     {
         KeyFile.generate(file);

@@ -110,6 +110,16 @@ class SuiteProtectionTest
     }
 
     @Test
+    void shouldReportNameOfMismatchedAlgorithm()
+    {
+        launch(Algorithm.AES_256_OCB);
+        final TestPacket packet = packet(1, 1);
+        packet.buffer.putByte(TestPacket.OFFSET + PacketFlyweight.ALGORITHM_OFFSET, Algorithm.AES_256_GCM.number());
+        final String text = receiver.explain(UNKNOWN_KEY, packet.buffer, TestPacket.OFFSET);
+        assertTrue(text.contains("uses algorithm AES-256-GCM, but this node accepts only AES-256-OCB"), text);
+    }
+
+    @Test
     void shouldRejectStalePacketsAfterReplayIntroducedSender()
     {
         launch(Algorithm.AES_256_OCB);

@@ -10,6 +10,7 @@ import io.hearsay.ClientContext;
 import io.hearsay.GossipClient;
 import io.hearsay.OfferResult;
 import io.hearsay.SharedTable;
+import io.hearsay.internal.core.table.TableLimits;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
@@ -65,7 +66,7 @@ final class TableCommand implements Runnable
         @Parameters(paramLabel = "KEY") final String key,
         @Parameters(paramLabel = "VALUE") final String value) throws IOException
     {
-        return withTable(name, (client, table) -> report(client, table.put(key, value)));
+        return withTable(name, (client, table) -> report(client, key, value, table.put(key, value)));
     }
 
     @Command(name = "remove", mixinStandardHelpOptions = true, description = "Remove a key on all nodes.")
@@ -73,7 +74,7 @@ final class TableCommand implements Runnable
         @Parameters(paramLabel = "TABLE", description = "Table name.") final String name,
         @Parameters(paramLabel = "KEY") final String key) throws IOException
     {
-        return withTable(name, (client, table) -> report(client, table.remove(key)));
+        return withTable(name, (client, table) -> report(client, key, "", table.remove(key)));
     }
 
     @Command(
@@ -198,8 +199,13 @@ final class TableCommand implements Runnable
     }
 
     /** Waits for a write to be confirmed and returns the exit code. */
-    private int report(final GossipClient client, final long result)
+    private int report(final GossipClient client, final String key, final String value, final long result)
     {
+        if (result == GossipClient.TOO_LONG)
+        {
+            Terminal.report(spec.commandLine().getErr(), TableLimits.explain(key, value));
+            return 1;
+        }
         if (result >= 0 && client.awaitConfirmed(result, RECEIPT_TIMEOUT_NS))
         {
             return 0;

@@ -17,6 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -87,6 +89,20 @@ class SmallHeapTest
 
         final String output = new String(node.getInputStream().readAllBytes(), UTF_8);
         assertTrue(output.contains("hearsay.logLength=128m") && output.contains("-XX:MaxDirectMemorySize"), output);
+        assertEquals(1, node.waitFor());
+        assertTrue(Files.notExists(engine()), "The engine directory was not removed");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"32k", "16420k", "16500k"})
+    void shouldReportDirectMemoryExhaustionDuringLaunch(final String limit) throws IOException, InterruptedException
+    {
+        final Path key = directory.resolve("key");
+        KeyFile.generate(key);
+        final Process node = startNode("--key-file", key, "-XX:MaxDirectMemorySize=" + limit);
+
+        final String output = node.inputReader(UTF_8).readLine();
+        assertTrue(output.contains("-XX:MaxDirectMemorySize") && !output.contains("OutOfMemoryError"), output);
         assertEquals(1, node.waitFor());
         assertTrue(Files.notExists(engine()), "The engine directory was not removed");
     }

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.hearsay.ChildJvm;
 import io.hearsay.ClientContext;
 import io.hearsay.GossipClient;
 import io.hearsay.GossipEngine;
@@ -32,6 +33,22 @@ class TableCommandTest
     final HearsayProcesses processes = new HearsayProcesses();
 
     private final StringWriter out = new StringWriter();
+
+    @Test
+    void shouldReportEntryThatIsTooLongForTheTable() throws IOException, InterruptedException
+    {
+        try (GossipEngine engine =
+            GossipEngine.launch(TestEngines.context(parent.resolve("a")).option("hearsay.tableLength", "64k")))
+        {
+            final List<String> command = ChildJvm.command(
+                HearsayCommand.class, "table", "put", "t", "k", "v".repeat(2_048), "--dir",
+                engine.directory().toString());
+            final Process put = processes.start(command, (builder) -> builder.redirectErrorStream(true));
+            assertEquals(1, put.waitFor());
+            final String output = new String(put.getInputStream().readAllBytes(), UTF_8);
+            assertTrue(output.contains("2049 bytes") && output.contains("1/32 of hearsay.tableLength"), output);
+        }
+    }
 
     @Test
     void shouldPutGetListAndRemove()
