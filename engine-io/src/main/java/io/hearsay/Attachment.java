@@ -11,7 +11,7 @@ import org.agrona.DirectBuffer;
  */
 final class Attachment
 {
-    /** Replaces a lost connection to the engine. This field is null if reattachment is disabled. */
+    /** The helper that reconnects to the engine after the connection is lost, or null if reconnecting is disabled. */
     private final Reconnector reconnector;
     private final Connector connector;
     private final boolean isPublishOnly;
@@ -38,8 +38,8 @@ final class Attachment
      */
     private volatile long lastStaleRequestId;
     /**
-     * The connection for which possible message loss was last reported to the application. Messages can be lost when
-     * the client reattaches, and this field limits the reports to one per connection.
+     * The connection for which the application was last warned that reattaching may have lost messages. This field
+     * prevents a second warning for the same connection.
      */
     private ClientConnection gapReportedFor;
 
@@ -112,7 +112,10 @@ final class Attachment
         }
     }
 
-    /** Offers a point-to-point message that consists of the header followed by the payload. */
+    /**
+     * Tries to queue a point-to-point message for the engine to send. The message consists of {@code header} followed
+     * by the payload in {@code buffer}.
+     */
     long offerTo(
         final long nodeId,
         final DirectBuffer header,
@@ -230,7 +233,10 @@ final class Attachment
         return isManualKeepAlive ? maintainIfDue() : 0;
     }
 
-    /** Runs one heartbeat duty cycle for a client that does not use the shared heartbeat thread. */
+    /**
+     * Sends a client's heartbeat and performs its other periodic work once. Used for a client that is not served by the
+     * shared heartbeat thread.
+     */
     int doWork()
     {
         return isClosed ? Host.TERMINATED : maintainIfDue();

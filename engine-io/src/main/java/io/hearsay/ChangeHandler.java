@@ -9,7 +9,7 @@ import org.agrona.DirectBuffer;
 @FunctionalInterface
 public interface ChangeHandler
 {
-    /** The value length that indicates a removed key. */
+    /** The special value that {@link #onChange} receives as <code>valueLength</code> when a key has been removed. */
     int REMOVED = -1;
 
     /**

@@ -22,10 +22,11 @@ import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
 import org.agrona.concurrent.ringbuffer.RecordDescriptor;
 
 /**
- * A client's connection to one incarnation of an engine through memory-mapped files.
+ * A client's connection to an engine through memory-mapped files. The connection does not survive an engine restart.
  * <p>
- * Any thread may offer or close. One thread at a time may poll, and one thread at a time may send heartbeats. After a
- * close, the files are unmapped as soon as all calls in progress have returned.
+ * Any thread may offer messages or close the connection. One thread at a time may poll, and one thread at a time may
+ * send heartbeats. After the connection is closed, the files are unmapped as soon as all calls in progress have
+ * returned.
  */
 final class ClientConnection
 {
@@ -230,9 +231,9 @@ final class ClientConnection
     }
 
     /**
-     * Returns the stream position at the end of a claimed message, given the message's index in the ring buffer.
-     * Indexes repeat each time the ring wraps, so this method selects the most recent position with that index. That
-     * position is correct because the ring cannot wrap past an uncommitted message.
+     * Converts a claimed message's ring buffer index to the stream position at which the message ends. Many positions
+     * map to the same index, because the ring wraps around. The most recent of these positions is the correct one,
+     * because the ring cannot reuse a message's space before the message is committed.
      */
     long positionAfter(final int index, final int length)
     {
@@ -242,7 +243,10 @@ final class ClientConnection
         return firstPosition + tail - (tail - end & publication.capacity() - 1);
     }
 
-    /** Makes this connection's message positions start above every position of the lost connection. */
+    /**
+     * Initializes this connection as the replacement for a lost connection. Publishing a message returns a position to
+     * the application, and this method ensures that those positions keep increasing across the two connections.
+     */
     void continueFrom(final ClientConnection previous)
     {
         engineGeneration = previous.engineGeneration + (nodeId == previous.nodeId ? 0 : 1);
@@ -252,15 +256,18 @@ final class ClientConnection
     }
 
     /**
-     * Returns the number of times that the client had switched engines when it opened this connection. A client's
-     * successive connections to the same engine return the same number.
+     * Returns the generation number of this connection's engine. The number increases each time the client reconnects
+     * and finds an engine with a different node ID.
      */
     int engineGeneration()
     {
         return engineGeneration;
     }
 
-    /** Returns the position up to which every live node has acknowledged the client's messages. */
+    /**
+     * Returns the position in the client's outgoing message stream up to which every live node has acknowledged all
+     * messages.
+     */
     long confirmedPosition()
     {
         final long confirmed = readField(ClientFile::confirmed, 0);
@@ -268,8 +275,8 @@ final class ClientConnection
     }
 
     /**
-     * Returns the stream position after the last message whose delivery could not be confirmed. All messages that the
-     * client published through earlier connections count as unconfirmed.
+     * Returns the stream position just after this client's last message whose delivery could not be confirmed. If the
+     * client has reconnected to the engine, all messages from before the reconnection count as unconfirmed.
      */
     long unconfirmedPosition()
     {
@@ -288,9 +295,9 @@ final class ClientConnection
     }
 
     /**
-     * Commits or aborts a claimed message. Returns false if the engine has disconnected this client, or has skipped the
-     * message because the client's heartbeat timed out. In rare cases, the message is published although this method
-     * returns false.
+     * Commits or aborts a message for which this client has claimed ring buffer space. Returns false if the engine has
+     * disconnected the client, or has skipped the message because the client's heartbeat timed out. In rare cases, the
+     * engine publishes a committed message even though this method returns false.
      */
     private boolean release(final int index, final boolean isPublished)
     {
@@ -308,7 +315,8 @@ final class ClientConnection
         }
         catch (final IllegalStateException ignore)
         {
-            // The engine considered this client dead, and has already skipped the uncommitted message.
+            // This exception means that the engine presumed this client dead and skipped the client's uncommitted
+            // message in the ring buffer.
             return false;
         }
     }
@@ -318,7 +326,10 @@ final class ClientConnection
         claim.wrap(this, publication.buffer(), index, PublicationDescriptor.PAYLOAD_OFFSET, length);
     }
 
-    /** Commits a claimed message and releases the claim's reference to the shared memory. */
+    /**
+     * Commits a message that was written into reserved ring buffer space. Then releases the reference that kept the
+     * ring buffer mapped during the write.
+     */
     boolean commit(final int index, final long claimant)
     {
         final boolean isPublished = release(index, true);
@@ -333,8 +344,8 @@ final class ClientConnection
     }
 
     /**
-     * Delivers messages until the limit is reached or the handler stops the poll. Only the polling thread may call this
-     * method.
+     * Delivers messages until the message limit is reached or the handler asks to stop. Only the client's polling
+     * thread may call this method.
      */
     int poll(final ControlledMessageHandler handler, final int limit)
     {
@@ -376,7 +387,10 @@ final class ClientConnection
         }
     }
 
-    /** Sends a heartbeat and checks the engine's heartbeat. Only one thread at a time may call this method. */
+    /**
+     * Updates this client's heartbeat timestamp in shared memory, and checks whether the engine is still alive. Only
+     * one thread at a time may call this method.
+     */
     void heartbeat(final long nowNs)
     {
         if (!enter())
@@ -448,8 +462,8 @@ final class ClientConnection
     }
 
     /**
-     * Returns true if all messages and gaps have been read. Unread membership events are ignored, because the next
-     * connection starts with a membership snapshot.
+     * Returns true if the client has read all messages and loss reports from this connection. Unread membership events
+     * do not count, because the client receives the full member list when it reconnects.
      */
     boolean isDrained()
     {

@@ -16,7 +16,9 @@ import org.agrona.concurrent.AgentInvoker;
  */
 public final class ClientContext
 {
-    /** Two slots in the topic filter are reserved for requests and responses. */
+    /**
+     * The number of entries in a client's topic filter that are reserved for the internal request and response topics.
+     */
     private static final int RESERVED_TOPICS = 2;
 
     /** The maximum number of topics that can be passed to {@link #topics(int...)}. */
@@ -35,7 +37,10 @@ public final class ClientContext
      * that is still running has disconnected it.
      */
     boolean followsEngineRestarts = true;
-    /** The earlier messages to deliver first, or null to deliver only new messages. */
+    /**
+     * The selection of past messages that the client receives before new messages, or null if it receives only new
+     * messages.
+     */
     History history;
     int[] topics;
     private int publicationRingLength;
@@ -81,20 +86,25 @@ public final class ClientContext
     }
 
     /**
-     * Starts delivery with messages that the engine accepted before this client attached. These messages are marked by
-     * {@link MessageHeader#isHistory()}.
+     * Makes the client receive history first: messages that the engine accepted before this client attached. These
+     * messages are marked by {@link MessageHeader#isHistory()}.
      * <p>
-     * If the history comes from the journal, <code>poll</code> reads the journal files directly, and then switches to
-     * live messages without a gap or duplicate. Such a client receives all messages in the order in which the engine
-     * accepted them, which can differ from publication order. Messages published by earlier incarnations of the engine
-     * count as local.
+     * If the history comes from the on-disk journal, <code>poll</code> reads the journal files directly. It then
+     * switches to live messages without skipping or repeating a message. All messages arrive in the order in which the
+     * engine accepted them, which can differ from publication order. Messages that the engine published before a
+     * restart still count as locally published.
      * <p>
-     * If {@link #reattach} is also enabled, the client keeps reading the journal and receives each message once across
-     * engine restarts. A restarted engine fetches the messages that are missing from its journal from its peers. The
-     * engine deletes old journal files without waiting for the client, and the client receives a gap for any deleted
-     * messages that it had not read. Reattachment fails if the new engine has a different journal or no journal.
+     * If journal history is combined with {@link #reattach}, the client keeps reading the journal instead of switching
+     * to live messages:
+     * <ul>
+     * <li>The client receives each message once, even across engine restarts. A restarted engine asks its peers for the
+     * messages that it missed.</li>
+     * <li>The engine deletes old journal files without waiting for the client. If unread messages are deleted, the
+     * client is notified of the loss.</li>
+     * <li>Reattachment fails if the restarted engine has a different journal or no journal.</li>
+     * </ul>
      *
-     * @param source the source and starting point of the earlier messages.
+     * @param source the source and starting point of the history.
      * @return this context.
      */
     public ClientContext history(final History source)
@@ -118,8 +128,8 @@ public final class ClientContext
     }
 
     /**
-     * Restricts delivery to the given topics. Gaps are still reported for all topics, because the topic of a lost
-     * message is unknown.
+     * Restricts delivery to the given topics. The client is still notified of all lost messages, because the topic of a
+     * lost message is unknown.
      *
      * @param topicsToDeliver the topic numbers. Duplicates are ignored.
      * @return this context.
@@ -140,9 +150,9 @@ public final class ClientContext
     }
 
     /**
-     * Disables the delivery of messages and gaps. The application does not need to call <code>poll</code>, which always
-     * returns 0. The client uses the smallest possible delivery ring, and cannot send point-to-point messages or
-     * requests.
+     * Makes the client publish-only: it receives neither messages nor loss notifications. The client can broadcast, but
+     * cannot send point-to-point messages or requests. The application does not need to call <code>poll</code>, which
+     * always returns 0. The client's ring buffer for incoming messages has the minimum size.
      *
      * @return this context.
      */
@@ -153,21 +163,26 @@ public final class ClientContext
     }
 
     /**
-     * Sets whether the client reattaches automatically after losing its connection. Offers return
-     * {@link GossipClient#NOT_CONNECTED} until the client has reattached.
+     * Sets whether the client automatically reattaches to an engine after losing its connection. Until the client has
+     * reattached, attempts to publish return {@link GossipClient#NOT_CONNECTED}.
      * <p>
-     * If the engine crashes or closes, the client attaches to the next engine in the same directory. Messages that the
-     * old engine had not sent are lost. Messages that the old engine had already queued for the client are polled
-     * first. If the new connection is lost too, the next reattachment may be delayed until the application has polled
-     * those messages.
+     * If the engine crashes or closes, the client attaches to the next engine that starts in the same directory.
+     * Outgoing messages that the old engine had not sent are lost. Incoming messages that the old engine had queued for
+     * the client are delivered first. Until the application has polled those messages, a second reattachment may be
+     * delayed.
      * <p>
-     * The {@link #history} option also applies to the new engine. Without history, the client misses messages that
-     * arrive while it is detached. In-memory history can repeat messages from other nodes. Journal history avoids both
-     * problems.
+     * The {@link #history} option determines which past messages the client receives from a new engine:
+     * <ul>
+     * <li>With no history, the client misses messages that arrived while it was detached.</li>
+     * <li>With in-memory history, the client may receive messages from other nodes twice.</li>
+     * <li>With journal history, messages are neither missed nor repeated.</li>
+     * </ul>
      * <p>
-     * A client that was disconnected for slow polling, a heartbeat timeout or corrupt memory reattaches to the same
-     * engine without repeating its history. After any reattachment, pending requests fail, and a client that does not
-     * read a journal receives a {@link GapCause#DISCONNECTED} gap.
+     * A running engine can also disconnect the client, because of slow polling, a heartbeat timeout or corrupt memory.
+     * The client then reattaches to the same engine, and past messages are not delivered again.
+     * <p>
+     * After any reattachment, pending requests fail. Unless the client reads the journal, it is also notified of
+     * possible message loss with {@link GapCause#DISCONNECTED}.
      *
      * @param reattaches true to reattach. The default is false.
      * @return this context.
@@ -192,11 +207,12 @@ public final class ClientContext
     }
 
     /**
-     * Sets the handler for failed attempts to reattach to the engine. The handler runs on the thread that sends
-     * heartbeats. Consecutive identical failures are reported only once.
+     * Sets the handler for errors related to reattaching to the engine. Each failed attempt to reattach is reported on
+     * the thread that sends heartbeats. Consecutive identical failures are reported only once.
      * <p>
-     * A client may miss messages when the engine disconnects it. If no gap handler is set, <code>poll</code> reports
-     * the disconnection to this error handler after the client has reattached.
+     * If the client has no {@link GapHandler}, this error handler also receives warnings of possible message loss. A
+     * client may miss messages when the engine disconnects it, so <code>poll</code> reports the disconnection once the
+     * client has reattached.
      *
      * @param handler the error handler. By default, errors go to the {@link System.Logger} named "io.hearsay".
      * @return this context.
@@ -280,9 +296,9 @@ public final class ClientContext
     }
 
     /**
-     * Sets the handler for membership events. The handler first receives the current members and then each change. A
-     * member's events are ordered relative to that member's messages. After the client reattaches, the handler receives
-     * only the membership changes that it missed.
+     * Sets the handler for membership events. The handler first receives the current members and then each change.
+     * Events about a member are delivered in order with that member's messages. If the client loses its engine
+     * connection and reattaches, the handler receives only the changes that it missed while disconnected.
      *
      * @param handler the handler, which is called from <code>poll</code>.
      * @return this context.

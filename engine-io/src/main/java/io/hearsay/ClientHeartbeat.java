@@ -6,8 +6,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The daemon thread that sends heartbeats and performs reattachment for all clients in this process. The thread
- * continues after any error.
+ * The daemon thread that serves all clients in this process. It sends their heartbeats and reconnects them to their
+ * engines. An error never terminates the thread.
  */
 final class ClientHeartbeat implements Runnable
 {

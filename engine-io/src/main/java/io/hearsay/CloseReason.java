@@ -9,29 +9,39 @@ import io.hearsay.internal.core.spi.ClientPort;
  */
 public enum CloseReason
 {
-    /** The engine has not closed the client. */
+    /** The value reported as the close reason when the engine has not closed the client. */
     NONE(0, "the engine has not closed this client"),
 
-    /** The client polled too slowly. Reconnect, and either poll faster or use {@link ClientContext#observer}. */
+    /**
+     * The engine closed the client because the client polled too slowly. Reconnect, and either poll faster or use
+     * {@link ClientContext#observer}.
+     */
     TOO_SLOW(ClientPort.CLOSED_TOO_SLOW, "the engine closed this client because it polled too slowly"),
 
-    /** The memory that the client shares with the engine was corrupt. */
+    /** The engine closed the client because their shared memory was corrupt. */
     CORRUPT(ClientPort.CLOSED_CORRUPT, "the engine closed this client because its shared memory was corrupt"),
 
-    /** The engine was closed. Connect again after it restarts, or enable {@link ClientContext#reattach}. */
+    /**
+     * Indicates that the client was closed because its engine shut down. Connect a new client after the engine
+     * restarts, or enable {@link ClientContext#reattach} to reconnect automatically.
+     */
     ENGINE_CLOSED(ClientPort.CLOSED_BY_ENGINE, "the engine was closed"),
 
-    /** The application closed the client. */
+    /** Close reason: the application itself closed the client. */
     CLIENT_CLOSED(ClientPort.CLOSED_BY_CLIENT, "this client was closed"),
 
     /**
-     * The client sent no heartbeat for <code>hearsay.clientLivenessTimeout</code>, for example because its process was
-     * paused. Connect again.
+     * Indicates that the engine closed the client because no heartbeat arrived for the duration of
+     * <code>hearsay.clientLivenessTimeout</code>. One possible cause is a pause of the client's process. To recover,
+     * connect a new client.
      */
     HEARTBEAT_TIMEOUT(
         ClientPort.CLOSED_TIMED_OUT, "the engine closed this client because its heartbeat timed out"),
 
-    /** A newer engine reported a reason that this client version does not recognize. */
+    /**
+     * The fallback value for a close reason that this client does not recognize, because the engine runs a newer
+     * version.
+     */
     UNKNOWN(-1, "the engine closed this client for a reason that this version does not recognize");
 
     private static final CloseReason[] VALUES = values();

@@ -29,7 +29,10 @@ import io.hearsay.internal.keys.NodeCredentials;
  */
 final class ClusterSecret
 {
-    /** The node accepts packets protected with any of these keys, and sends with the first key. */
+    /**
+     * The files that contain the cluster keys. This node encrypts outgoing packets with the first key, and accepts
+     * incoming packets encrypted with any of the keys.
+     */
     List<Path> keyFiles = List.of();
     Path passphraseFile;
     char[] passphrase;

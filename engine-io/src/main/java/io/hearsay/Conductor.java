@@ -13,9 +13,9 @@ import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
- * Assembles a {@link Hearsay} node and runs its background work: polling, timeouts, delivery confirmations, heartbeats,
- * reattachment, stall detection and shutdown. Application code cannot block this work, because the conductor thread
- * never runs a callback and never takes a lock that is held during a callback.
+ * Assembles a {@link Hearsay} node and runs its background work, such as polling, timeouts, heartbeats and shutdown.
+ * Application code cannot block this work, because the background thread never runs a callback and never takes a lock
+ * that is held during a callback.
  */
 final class Conductor
 {
@@ -33,8 +33,11 @@ final class Conductor
     private static final long CALLBACK_GRACE_NS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * The factor by which the callback queue may exceed its normal capacity while a request or delivery confirmation is
-     * pending. The same enlarged capacity also limits the callbacks that are buffered for blocked listeners.
+     * The multiplier that derives two larger limits from the normal capacity of the callback queue:
+     * <ul>
+     * <li>The capacity of the queue while the application awaits a response or a delivery confirmation.</li>
+     * <li>The space for callbacks that are set aside because their listeners are blocked.</li>
+     * </ul>
      */
     private static final int BACKLOG_FACTOR = 8;
 
@@ -106,7 +109,7 @@ final class Conductor
         monitor = new HealthMonitor(engine.counters, client, dispatcher, errors, host.nanoTime());
     }
 
-    /** Starts the duty cycle, and waits until the node lists itself as a member. */
+    /** Starts this conductor's work loop, and waits until the local node appears in its own member list. */
     void start()
     {
         try
@@ -142,8 +145,8 @@ final class Conductor
     {
         operations.stopAccepting();
         isCloseRequested = true;
-        // If a callback calls close(), waiting for all callback threads to end would deadlock. In that case, wait only
-        // until all futures are complete.
+        // A callback thread that calls close() cannot wait for all threads to end, because it would wait for itself. It
+        // waits only until the node's pending futures are complete.
         final BooleanSupplier isDone =
             workers.isCurrentThread() ? () -> areFuturesDone : () -> isTerminated && !thread.isAlive();
         await(isDone, 2 * closeTimeoutNs);
@@ -210,8 +213,8 @@ final class Conductor
         int work = 0;
         try
         {
-            // If no more messages can be queued, poll with a limit of 0. Such a poll delivers no messages, but still
-            // fails the requests that have timed out.
+            // If the callback queue is full, poll the client with a message limit of 0. The poll is still needed,
+            // because it also detects requests that have timed out.
             final int limit = fatalError == null && hasQueueCapacity() ? POLL_LIMIT : 0;
             work += client.poll(subscriptions, limit);
             work += responders.sendFailures();
@@ -246,9 +249,11 @@ final class Conductor
     }
 
     /**
-     * Returns true if the callback queue can accept more messages. The queue's limit is higher while futures are
-     * pending, because a callback may be blocked waiting for the response to a request. That response cannot be read
-     * until all messages that arrived before it have been queued.
+     * Returns true if the callback queue can accept more messages.
+     * <p>
+     * The queue's limit is raised while the application awaits a response or a delivery confirmation. A response can be
+     * read only after all earlier messages have been queued. With a full queue, a callback that blocks waiting for a
+     * response could therefore not receive it.
      */
     private boolean hasQueueCapacity()
     {
@@ -298,7 +303,8 @@ final class Conductor
         }
         catch (final OutOfMemoryError ignore)
         {
-            // There is not enough memory to notify the error handler, but the node is still reported as unhealthy.
+            // There is not enough memory to pass the failure to the error handler. The failure has already been
+            // recorded, so health checks still report the node as unhealthy.
         }
     }
 

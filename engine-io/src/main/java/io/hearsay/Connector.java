@@ -50,7 +50,8 @@ final class Connector
     }
 
     /**
-     * Attaches to the running engine and waits for its response, unless the connect timeout is 0.
+     * Sends an attach command to the running engine and waits for the response. If the connect timeout is 0, returns
+     * without waiting.
      *
      * @throws IllegalStateException if the engine is not running, does not respond or rejects the client.
      */
@@ -116,9 +117,9 @@ final class Connector
     }
 
     /**
-     * Returns true once the engine has deleted the shared-memory file of a connection that it closed. Until then, the
-     * engine may still be publishing messages from that file, so reconnecting earlier could reorder the client's
-     * messages.
+     * Returns true once the engine has deleted the shared-memory file of this client's closed connection. While the
+     * file exists, the engine may still be publishing the messages in it. If the client reconnected during that time,
+     * its new messages could overtake the old messages.
      */
     private boolean isReleased(final ClientConnection old)
     {
@@ -140,8 +141,8 @@ final class Connector
 
     private boolean isAlive(final EngineFile engine)
     {
-        // A connecting client has had no time to observe whether the engine's heartbeat timestamp advances. Check the
-        // age of the timestamp against the system clock instead.
+        // Decide whether the engine is alive by comparing its last heartbeat timestamp with the system clock. This
+        // client is only just connecting, so it has not yet been able to watch the timestamp advance.
         final long activityMs = engine.activityMs();
         final long timeoutNs =
             Math.max(ClientConnection.MIN_ENGINE_TIMEOUT_NS, engine.info().livenessTimeoutNs());

@@ -15,11 +15,14 @@ public interface ControlledMessageHandler
      */
     enum Action
     {
-        /** Consumes the message and continues the poll. */
+        /** The action that marks the current message as consumed and lets the poll continue with the next message. */
         CONTINUE,
-        /** Consumes the message and stops the poll. */
+        /** The action that consumes the current message and then ends the poll. */
         BREAK,
-        /** Stops the poll without consuming the message, so that the next poll delivers it again. */
+        /**
+         * The handler result that stops the poll without consuming the current message. The next poll delivers the
+         * message again.
+         */
         ABORT
     }
 

@@ -34,8 +34,8 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
     private final Requests requests;
     final MessageAssembler assembler;
     /**
-     * The member list that is updated from membership records. This field is null when reading the journal, which
-     * contains no membership records.
+     * The member list to which this reader applies membership events. The field is null if this reader replays the
+     * journal, because the journal contains no membership events.
      */
     private final MemberDirectory members;
     final MessageHeader header = new MessageHeader();
@@ -116,7 +116,10 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
         return isCorrupt;
     }
 
-    /** Delivers messages until the limit is reached or the handler stops. Returns the number of messages consumed. */
+    /**
+     * Delivers messages until the message limit is reached or the handler asks to stop. Returns the number of messages
+     * consumed.
+     */
     int poll(final ControlledMessageHandler messageHandler, final int limit)
     {
         if (isPolling)
@@ -332,8 +335,8 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
         catch (final Throwable ex)
         {
             thrown = ex;
-            // The membership handler threw, possibly before receiving all events of this record. Leave the record in
-            // the ring, so that the next poll delivers only the remaining events.
+            // One record can produce several membership events, and the handler may have thrown before receiving all of
+            // them. Leave the record in the ring buffer, so that the next poll delivers the remaining events.
             return Action.ABORT;
         }
     }

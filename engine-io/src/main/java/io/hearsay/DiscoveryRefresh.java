@@ -109,7 +109,7 @@ final class DiscoveryRefresh implements AutoCloseable
         }
     }
 
-    /** Reports address lookups that are taking too long to the error handler. */
+    /** Notifies the error handler of address lookups that are taking too long. */
     void reportStalledLookups()
     {
         pollers.forEach(SourcePoller::reportIfStalled);

@@ -24,15 +24,15 @@ final class Dispatcher
     static final long STALL_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * Delivery is reported as lagging once a callback has stayed in the queue for this many calls to
-     * {@link #checkProgress}.
+     * The threshold for reporting that callbacks are lagging. It is the time that a callback has waited in the queue,
+     * measured in calls to {@link #checkProgress}.
      */
     private static final int LAG_CHECKS = 100;
 
     /**
-     * The divisor that determines each blocked listener's guaranteed queue space. Blocked listeners share
-     * <code>backlogCapacity</code> bytes for queued callbacks. Even when that space is full, each listener may use 1/64
-     * of that amount.
+     * The divisor for the queue space that is guaranteed to each blocked listener. All blocked listeners share
+     * <code>backlogCapacity</code> bytes for their waiting callbacks. Each listener may always use
+     * <code>backlogCapacity / 64</code> bytes, even if the shared space is full.
      */
     private static final int GUARANTEED_BACKLOG_DIVISOR = 64;
 
@@ -125,7 +125,10 @@ final class Dispatcher
         return new Listener(description);
     }
 
-    /** Returns the estimated size of the queue in bytes, excluding the backlogs of stalled listeners. */
+    /**
+     * Returns the estimated size in bytes of the queued callbacks, excluding callbacks that are waiting for a blocked
+     * listener.
+     */
     long queuedLength()
     {
         return queuedLength;
@@ -168,7 +171,7 @@ final class Dispatcher
         flush();
     }
 
-    /** Discards all queued calls. Each thread ends when its current callback returns. */
+    /** Discards all queued callbacks. Each worker thread ends when its current callback returns. */
     synchronized void close()
     {
         isClosed = true;
@@ -279,8 +282,8 @@ final class Dispatcher
             }
             catch (final Throwable ignore)
             {
-                // Reporting the callback's exception failed, for example because the heap is exhausted. Ignore this
-                // second failure so that the remaining callbacks still run.
+                // A callback threw an exception, and the attempt to report it also failed, for example because the heap
+                // is exhausted. Ignore the reporting failure so that the remaining callbacks still run.
             }
         }
         Thread.interrupted();

@@ -50,7 +50,10 @@ final class EngineInputs
     private static final long SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final int SPINS = 10;
     private static final int YIELDS = 5;
-    /** The maximum number of publishers that the journal tracks. A higher limit could use hundreds of megabytes. */
+    /**
+     * The maximum number of publishers that the journal tracks. Tracking more publishers could take hundreds of
+     * megabytes.
+     */
     private static final int MAX_JOURNAL_ORIGINS = 1 << 18;
 
     final Host host = Host.CURRENT.get();
@@ -78,7 +81,10 @@ final class EngineInputs
     UnaryOperator<PacketTransport> transportDecorator = UnaryOperator.identity();
     Long seed;
     boolean isExternalAgent;
-    /** Whether messages carry an authenticator from their publisher. This option requires a node identity. */
+    /**
+     * The option that makes each publisher attach MACs to its messages, so that receivers can verify who published
+     * them. This option requires a node identity (a per-node key pair).
+     */
     boolean hasOriginAuthentication;
 
     private final Map<EngineProperty, String> texts = new EnumMap<>(EngineProperty.class);

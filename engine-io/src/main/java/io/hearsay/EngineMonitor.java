@@ -62,7 +62,7 @@ final class EngineMonitor
             }
             catch (final OutOfMemoryError ignore)
             {
-                // The heap may be exhausted only temporarily, so retry the checks after the next interval.
+                // The heap may be exhausted only temporarily, so keep the monitoring loop running.
             }
         }
     }

@@ -13,9 +13,9 @@ import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
- * Runs an engine on a dedicated thread. The thread reports exceptions and continues. After an {@link Error}, the
- * protocol state may be inconsistent, so the thread closes the engine and terminates. Clients are notified of the close
- * immediately.
+ * Runs an engine on a dedicated thread. If the engine throws an exception, the thread reports it and continues. If the
+ * engine throws an {@link Error}, the protocol state may be inconsistent, so the thread closes the engine and
+ * terminates. Clients are immediately notified that the engine has closed.
  */
 final class EngineThread implements AutoCloseable
 {

@@ -69,7 +69,8 @@ final class ErrorQueue implements ErrorHandler
         }
         else if (!isClosed)
         {
-            // Report synchronously, so that a simulation records the error before the test finishes.
+            // Call the error handler directly instead of queuing the error, so that a simulated test sees the error
+            // before it finishes.
             callbackErrorHandler.onError(error);
         }
     }

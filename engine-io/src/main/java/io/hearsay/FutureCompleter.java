@@ -9,20 +9,21 @@ import java.util.concurrent.TimeUnit;
 import io.hearsay.internal.host.Host;
 
 /**
- * Completes futures on worker threads, because completing a future runs the callbacks that the application attached to
- * it, and those callbacks may block.
+ * Completes futures on worker threads. Completing a future runs the application callbacks that are attached to it, and
+ * those callbacks may block.
  * <p>
- * Normally one thread completes all futures in order. If slow or blocked callbacks occupy every thread, the number of
- * threads doubles at each periodic check until the waiting futures can be completed. The extra threads end when no
- * futures are waiting. This class is thread-safe.
+ * Normally one thread completes all futures in order. A periodic check doubles the number of threads whenever futures
+ * are waiting and every thread is stuck in a callback. The extra threads end when no futures are waiting. This class is
+ * thread-safe.
  */
 final class FutureCompleter
 {
     private static final long CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
     /**
-     * The thread limit that applies while the callbacks of futures are slow but still making progress. More threads
-     * would only compete for CPUs or locks. The pool exceeds this limit only if every thread is blocked.
+     * The soft limit on the number of threads that run the callbacks of futures. While callbacks keep finishing, more
+     * threads would only compete for CPUs or locks. The thread pool grows beyond this limit only if every thread is
+     * blocked.
      */
     private static final int MAX_THREADS_FOR_SLOW_STAGES = 64;
 
@@ -31,8 +32,8 @@ final class FutureCompleter
     private final List<CompletionWorker> pool = new ArrayList<>();
     private CompletionWorker idle;
     /**
-     * The number of futures that were queued at the last periodic check of the worker pool and are still waiting for a
-     * worker thread.
+     * The number of overdue futures. A future is overdue if it has been waiting for a worker thread since before the
+     * last periodic check of the thread pool.
      */
     private int overdueCount;
     private boolean hasProgressed;
@@ -66,8 +67,8 @@ final class FutureCompleter
     private final class CompletionWorker extends Workers.Worker
     {
         /**
-         * The future that this worker is completing and the result to complete it with. Null while the worker is idle.
-         * Guarded by the FutureCompleter's lock.
+         * The worker's current task, which completes one future, or null while the worker is idle. Guarded by the
+         * FutureCompleter's lock.
          */
         private Completion<?> running;
         private boolean isRetired;
@@ -132,7 +133,10 @@ final class FutureCompleter
         }
     }
 
-    /** Returns true if every future has its result, although dependent stages may still be running. */
+    /**
+     * Returns true if all futures submitted for completion are done. Callbacks attached to those futures may still be
+     * running.
+     */
     synchronized boolean areAllDone()
     {
         return queue.isEmpty() &&

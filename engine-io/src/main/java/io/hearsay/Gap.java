@@ -29,8 +29,8 @@ public final class Gap
     }
 
     /**
-     * Returns an upper bound for the number of lost messages. The actual number can be lower, because each lost
-     * fragment or table update may also be counted.
+     * Returns an upper bound for the number of lost application messages. The bound can be too high, because it may
+     * count each fragment of a large message separately and may include updates to replicated tables.
      *
      * @return the upper bound, or 0 if it is unknown.
      */
@@ -49,7 +49,10 @@ public final class Gap
         return cause;
     }
 
-    /** Combines this gap and another gap into one notification, which keeps the cause of this gap. */
+    /**
+     * Returns one notification that covers the lost messages of both this gap and {@code other}. The returned
+     * notification has this gap's cause.
+     */
     Gap merge(final Gap other)
     {
         return new Gap(

@@ -8,62 +8,73 @@ import io.hearsay.internal.core.rings.DeliveryDescriptor;
  */
 public enum GapCause
 {
-    /** The engine requested the missing messages, but no peer could supply them. */
+    /** Indicates that messages were lost because no peer could supply them when the engine requested them. */
     LOST(DeliveryDescriptor.GAP_CAUSE_LOST, "no peer could supply the messages"),
 
     /**
-     * A client that requires in-order delivery was waiting for missing messages, and later messages filled the engine's
-     * in-memory log. The missing messages were skipped so that delivery could continue. Unordered clients may still
-     * receive them.
+     * Gap cause: the engine stopped waiting for missing messages because later messages had filled its in-memory log.
+     * This cause applies only to clients that require in-order delivery. Other clients may still receive the missing
+     * messages.
      */
     ORDER(DeliveryDescriptor.GAP_CAUSE_ORDER, "the messages were skipped because later messages filled the log"),
 
     /**
-     * Messages were not journaled because the disk was full. In {@link GapHandler#onGap}, <code>origin</code> is 0 and
-     * <code>last</code> is the number of missing messages.
+     * The gap cause for messages that are missing from the journal because the disk was full. In
+     * {@link GapHandler#onGap}, <code>origin</code> is 0 and <code>last</code> is the number of missing messages.
      */
     JOURNAL_FULL(DeliveryDescriptor.GAP_CAUSE_JOURNAL_FULL, "messages were not journaled because the disk was full"),
 
     /**
-     * The requested range has been deleted from the journal. The gap handler receives 0 as the origin, and journal
+     * The gap cause for messages that were deleted from the journal before the client read them. In
+     * {@link GapHandler#onGap}, <code>origin</code> is 0, and <code>first</code> and <code>last</code> are journal
      * positions instead of sequence numbers.
      */
     JOURNAL_REMOVED(DeliveryDescriptor.GAP_CAUSE_JOURNAL_REMOVED, "this part of the journal has been deleted"),
 
     /**
-     * The requested range of the journal is corrupt. The gap handler receives 0 as the origin, and journal positions
-     * instead of sequence numbers.
+     * Indicates that messages could not be replayed because part of the journal is corrupt. In
+     * {@link GapHandler#onGap}, <code>origin</code> is 0, and <code>first</code> and <code>last</code> are the journal
+     * positions of the corrupt part instead of sequence numbers.
      */
     JOURNAL_CORRUPT(DeliveryDescriptor.GAP_CAUSE_JOURNAL_CORRUPT, "this part of the journal is corrupt"),
 
     /**
-     * An {@linkplain ClientContext#observer observer} client missed messages because it polled too slowly. In
-     * {@link GapHandler#onGap}, <code>origin</code> is 0 and <code>last</code> is the total number of missed messages.
+     * Gap cause: an {@linkplain ClientContext#observer observer} client missed messages because it polled too slowly.
+     * For this cause, {@link GapHandler#onGap} receives 0 as <code>origin</code> and the total number of missed
+     * messages as <code>last</code>.
      */
     SLOW_CONSUMER(DeliveryDescriptor.GAP_CAUSE_SLOW_CONSUMER, "messages arrived faster than this observer read them"),
 
     /**
-     * Point-to-point messages from this client were not acknowledged. In {@link GapHandler#onGap}, <code>origin</code>
-     * is the ID of the destination node and <code>last</code> is the number of messages.
+     * The cause reported when a destination node did not acknowledge point-to-point messages that this client sent. For
+     * this cause, two parameters of {@link GapHandler#onGap} have special meanings: <code>origin</code> is the ID of
+     * the destination node, and <code>last</code> is the number of unacknowledged messages.
      */
     UNDELIVERABLE(DeliveryDescriptor.GAP_CAUSE_UNDELIVERABLE, "the destination node did not acknowledge the messages"),
 
     /**
-     * This client dropped a fragmented message because of a memory limit or inconsistent fragments. The gap handler
-     * receives the sequence range of the fragments that arrived.
+     * Gap cause: this client could not reassemble a fragmented message, because it reached a memory limit or the
+     * fragments were inconsistent. The {@link GapHandler} receives the sequence number range of the fragments that
+     * arrived.
      */
     INCOMPLETE(DeliveryDescriptor.GAP_CAUSE_INCOMPLETE, "a fragmented message could not be reassembled"),
 
     /**
-     * The client has reattached and may have missed messages from any publisher. In {@link GapHandler#onGap},
-     * <code>origin</code>, <code>first</code> and <code>last</code> are 0.
+     * The gap cause that is reported after the client has reattached to an engine. While disconnected, the client may
+     * have missed messages from any publisher. The <code>origin</code>, <code>first</code> and <code>last</code>
+     * arguments of {@link GapHandler#onGap} are all 0.
      */
     DISCONNECTED(-2, "the client was disconnected from the engine"),
 
-    /** A {@link Hearsay} listener missed messages because it was blocked and its backlog was full. */
+    /**
+     * Gap cause: a {@link Hearsay} listener missed messages because its queue filled up while the listener was blocked.
+     */
     LISTENER_OVERFLOW(-3, "the backlog of a blocked listener was full"),
 
-    /** A newer engine reported a cause that this client version does not recognize. */
+    /**
+     * The fallback value for a cause of message loss that this client does not recognize, because the engine is a newer
+     * version.
+     */
     UNKNOWN(-1, "the messages were lost for a reason that this version does not recognize");
 
     private static final GapCause[] VALUES = values();

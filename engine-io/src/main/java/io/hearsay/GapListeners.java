@@ -10,8 +10,10 @@ import java.util.function.Consumer;
 import org.agrona.ErrorHandler;
 
 /**
- * Notifies gap listeners of each gap, and reports a summary per cause to the error handler at most once per second. Any
- * thread may add listeners. Only the {@link Conductor} thread may call the other methods.
+ * Reports gaps (ranges of lost messages) to the application. Listeners are notified of every gap. The error handler
+ * receives a summary for each cause of loss, at most once per second.
+ * <p>
+ * Any thread may add listeners. Only the {@link Conductor} thread may call the other methods.
  */
 final class GapListeners implements GapHandler
 {
@@ -65,8 +67,8 @@ final class GapListeners implements GapHandler
     @Override
     public void onGap(final long origin, final long first, final long last, final GapCause cause)
     {
-        // Do not pass UNDELIVERABLE to gap listeners. That cause means that an outgoing request or response was lost,
-        // which the requester sees as a failed request.
+        // Do not notify listeners of UNDELIVERABLE gaps, which concern outgoing requests and responses. The requester
+        // already learns of such a loss when its request fails.
         if (cause != GapCause.UNDELIVERABLE)
         {
             onGap(new Gap(origin, origin == 0 ? 0 : Math.max(0, last - first + 1), cause));

@@ -11,44 +11,59 @@ import io.hearsay.internal.shm.JvmFlags;
 import org.agrona.DirectBuffer;
 
 /**
- * Publishes and receives messages through shared memory. The engine can run in the same process or in another process
- * on the same machine.
+ * A client that publishes and receives messages through a Hearsay engine, with which it communicates over shared
+ * memory. The engine can run in the same process or in another process on the same machine.
  * <p>
- * Any number of threads may offer and claim concurrently, and any thread may close the client. Only one thread at a
- * time may poll. Offering, claiming and polling ordinary messages does not block, allocate or read a clock, except in
- * methods with a timeout. Reassembling fragmented messages reads the clock, and allocates until the buffer pool has
- * reached its working size.
+ * To publish a message, either offer a payload, or claim buffer space and write the payload into it. A successful offer
+ * returns the end position of the message in this client's stream, which is always positive. A failed offer returns a
+ * negative code that {@link OfferResult} describes. An offer that races with the engine's shutdown may report a failure
+ * although the message was published.
  * <p>
- * One daemon thread sends heartbeats for all clients in the process. With {@link ClientContext#manualKeepAlive},
- * blocking methods send heartbeats while they wait, so they must run on the thread that calls {@link #keepAlive()}. A
- * method that is waiting for buffer space, confirmation or members returns when its thread is interrupted, and
- * preserves the interrupt flag.
+ * Any number of threads may publish concurrently, and any thread may close the client. Only one thread at a time may
+ * poll for messages.
  * <p>
- * A successful offer returns the position after the message in this client's stream, which is always positive. A failed
- * offer returns a negative code that {@link OfferResult} describes. An offer that races with the engine's shutdown may
- * report a failure although the message was published.
+ * Publishing and polling do not block, allocate or read a clock, with two exceptions:
+ * <ul>
+ * <li>Methods with a timeout may wait. An interrupt ends a wait for buffer space, delivery confirmation or cluster
+ * members, and the interrupt flag stays set.</li>
+ * <li>Reassembling fragmented messages reads the clock, and allocates until enough buffers are pooled.</li>
+ * </ul>
  * <p>
- * A client uses two shared-memory ring buffers, and reassembles fragments in a bounded share of the heap. After a
- * reattachment, it also retains the previous two ring buffers until their messages have been polled.
+ * By default, one daemon thread sends heartbeats to the engine for all clients in the process. With
+ * {@link ClientContext#manualKeepAlive}, the application sends them by calling {@link #keepAlive()}. Blocking methods
+ * then also send heartbeats while they wait, so they must run on the thread that calls {@link #keepAlive()}.
+ * <p>
+ * A client uses two shared-memory ring buffers, and a bounded share of the heap for reassembly. After reconnecting to
+ * the engine, it also keeps the two old ring buffers until their messages have been polled.
  */
 public final class GossipClient implements AutoCloseable
 {
-    /** The offer failed because the client is not connected to an engine. Aeron uses the same value. */
+    /**
+     * The result code for a message that could not be published because the client is not connected to an engine. Aeron
+     * uses the same code for a disconnected publication.
+     */
     public static final long NOT_CONNECTED = ResultCodes.NOT_CONNECTED;
 
-    /** The offer failed because of back pressure and can be retried. Aeron uses the same value. */
+    /**
+     * Result code: the message was not accepted because of back pressure, and may be offered again. The value equals
+     * Aeron's {@code Publication.BACK_PRESSURED}.
+     */
     public static final long BACK_PRESSURED = ResultCodes.BACK_PRESSURED;
 
     /** The offer failed because the client is closed. This result code equals Aeron's {@code Publication.CLOSED}. */
     public static final long CLOSED = ResultCodes.CLOSED;
 
-    /** A best-effort message was dropped because the publication ring is full. */
+    /**
+     * The result code for a best-effort message that was dropped because the client's outgoing ring buffer was full.
+     */
     public static final long DROPPED = ResultCodes.DROPPED;
 
-    /** The offer failed because the message, table key or table value exceeds its maximum length. */
+    /**
+     * The result code for a message, table key or table value that was rejected because it exceeds its maximum length.
+     */
     public static final long TOO_LONG = ResultCodes.TOO_LONG;
 
-    /** A call to {@link SharedTable#put} failed because the table is full. */
+    /** The result code that {@link SharedTable#put} returns when the table is full. */
     public static final long TABLE_FULL = ResultCodes.TABLE_FULL;
 
     /** The maximum payload length for {@link #tryClaim}, in bytes. Use {@link #offer} for larger payloads. */
@@ -60,7 +75,10 @@ public final class GossipClient implements AutoCloseable
      */
     public static final int RELIABLE = PublicationDescriptor.RELIABLE;
 
-    /** The delivery mode in which a message is dropped and counted instead of causing back pressure. */
+    /**
+     * The delivery mode that never applies back pressure to the publisher. If there is no capacity for a message, the
+     * message is dropped and a drop counter is incremented.
+     */
     public static final int BEST_EFFORT = PublicationDescriptor.BEST_EFFORT;
 
     final Attachment attachment;
@@ -130,7 +148,8 @@ public final class GossipClient implements AutoCloseable
      * @param buffer the buffer that contains the payload.
      * @param offset the offset of the payload in the buffer, in bytes.
      * @param length the payload length in bytes, at most {@link #maxMessageLength()}.
-     * @return the position after the message, or a negative {@linkplain OfferResult result code}.
+     * @return the end position of the message in this client's outgoing stream, or a negative {@linkplain OfferResult
+     *     result code} on failure.
      * @throws IndexOutOfBoundsException if the payload extends outside the buffer.
      */
     public long offer(final DirectBuffer buffer, final int offset, final int length)
@@ -160,8 +179,9 @@ public final class GossipClient implements AutoCloseable
      * @param offset the offset of the payload in the buffer, in bytes.
      * @param length the payload length in bytes, at most {@link #maxMessageLength()}.
      * @param topic the topic number.
-     * @param flags {@link #RELIABLE} or {@link #BEST_EFFORT}.
-     * @return the position after the message, or a negative {@linkplain OfferResult result code}.
+     * @param flags the delivery mode: {@link #RELIABLE} or {@link #BEST_EFFORT}.
+     * @return the end position of the message in this client's outgoing stream, or a negative {@linkplain OfferResult
+     *     result code} on failure.
      * @throws IndexOutOfBoundsException if the payload extends outside the buffer.
      */
     public long offer(final DirectBuffer buffer, final int offset, final int length, final int topic, final int flags)
@@ -170,7 +190,7 @@ public final class GossipClient implements AutoCloseable
     }
 
     /**
-     * Publishes a message, retrying during back pressure and while the client is not connected.
+     * Publishes a message. If there is back pressure or the client is not connected, retries until the timeout expires.
      *
      * @param buffer the buffer that contains the payload.
      * @param offset the offset of the payload in the buffer, in bytes.
@@ -178,8 +198,9 @@ public final class GossipClient implements AutoCloseable
      * @param topic the topic number.
      * @param flags {@link #RELIABLE} or {@link #BEST_EFFORT}.
      * @param timeoutNs the maximum time to wait, in nanoseconds.
-     * @return the position after the message, or a negative {@linkplain OfferResult result code}. After a timeout or
-     *     interrupt, the code is {@link #BACK_PRESSURED} or {@link #NOT_CONNECTED}.
+     * @return the position at which the message ends in this client's outgoing stream, or a negative
+     *     {@linkplain OfferResult result code}. After a timeout or interrupt, the code is {@link #BACK_PRESSURED} or
+     *     {@link #NOT_CONNECTED}.
      * @throws IndexOutOfBoundsException if the payload extends outside the buffer.
      */
     public long offer(
@@ -271,10 +292,13 @@ public final class GossipClient implements AutoCloseable
     }
 
     /**
-     * Returns the stream position up to which this client's reliable messages have been acknowledged. Messages at or
-     * below {@link #unconfirmedPosition()} are an exception: their delivery is uncertain. To check without blocking
-     * whether a message is confirmed, evaluate {@code confirmedPosition() >= position && unconfirmedPosition() <
-     * position} in that order.
+     * Returns the stream position up to which delivery of this client's reliable messages has finished. A message up to
+     * this position has been acknowledged, provided that its position is above {@link #unconfirmedPosition()}. Delivery
+     * of messages at or below the unconfirmed position is uncertain.
+     * <p>
+     * To check without blocking whether the message at {@code position} is confirmed, evaluate
+     * {@code confirmedPosition() >= position && unconfirmedPosition() < position}. The two calls must be made in that
+     * order.
      *
      * @return the confirmed position, which is meaningful only while the client is open.
      * @see #awaitConfirmed
@@ -286,11 +310,11 @@ public final class GossipClient implements AutoCloseable
 
     /**
      * Returns the stream position after this client's latest message whose delivery could not be confirmed. Any message
-     * up to this position may have missed a node.
+     * up to this position may have failed to reach some nodes.
      * <p>
-     * Confirmation fails if this node has peers but could reach none of them, or if a peer did not acknowledge the
-     * message within <code>hearsay.deliveryTimeout</code>. After the client reattaches, all messages offered earlier
-     * count as unconfirmed.
+     * Confirmation fails if this node has peers but could reach none of them. It also fails if a peer did not
+     * acknowledge the message within <code>hearsay.deliveryTimeout</code>. After the client reattaches to the engine,
+     * all messages offered earlier count as unconfirmed.
      *
      * @return the unconfirmed position, or 0 if no confirmation has failed.
      */
@@ -303,7 +327,8 @@ public final class GossipClient implements AutoCloseable
      * Opens a key-value table that is replicated to every node.
      *
      * @param name the table name, which identifies the table on all nodes.
-     * @return a new view with an independent read position, for use by one thread at a time.
+     * @return a new view of the table, for use by one thread at a time. Each view separately tracks which table changes
+     *     it has read.
      * @throws IllegalArgumentException if the name is not 1 to 255 bytes long in UTF-8.
      */
     public SharedTable table(final String name)
@@ -415,13 +440,13 @@ public final class GossipClient implements AutoCloseable
     }
 
     /**
-     * Fails a request, so that the requester receives {@link ResponseHandler.Outcome#FAILED}.
+     * Responds to a request with a failure, so that the requester receives {@link ResponseHandler.Outcome#FAILED}.
      *
      * @param request the header that the request handler received, or a {@linkplain MessageHeader#copy() copy} of that
      *     header.
      * @param reason the explanation for the requester, which is truncated to 300 characters.
-     * @return a positive value if the message was accepted, or a negative {@linkplain OfferResult result code}. The
-     *     value cannot be used with {@link #awaitConfirmed}.
+     * @return a positive value if the response was queued for sending, or a negative {@linkplain OfferResult result
+     *     code}. The value cannot be used with {@link #awaitConfirmed}.
      * @throws IllegalArgumentException if the header does not belong to a request.
      */
     public long failRequest(final MessageHeader request, final String reason)
@@ -445,14 +470,16 @@ public final class GossipClient implements AutoCloseable
     }
 
     /**
-     * Delivers available messages without blocking, and runs the gap, member, request and response handlers. After a
-     * reattachment, messages from the previous connection are delivered first. An exception from a handler propagates
-     * to the caller, and the next poll continues with the next message.
+     * Delivers available messages without blocking. Also runs the client's handlers for message loss, membership
+     * changes, requests and responses.
+     * <p>
+     * If the client has reattached to the engine, messages left over from the previous connection are delivered first.
+     * An exception from a handler propagates to the caller, and the next poll continues with the next message.
      *
      * @param handler the message handler.
      * @param limit the maximum number of messages to deliver.
-     * @return the number of messages delivered, which is 0 after {@link #close()} and for a publish-only client.
-     * @throws IllegalStateException if another poll is in progress or the delivery ring is corrupt.
+     * @return the number of messages delivered. Always 0 after {@link #close()} or if the client is publish-only.
+     * @throws IllegalStateException if another poll is in progress or the ring buffer for incoming messages is corrupt.
      * @throws java.io.UncheckedIOException if a journal that is being replayed cannot be read.
      */
     public int poll(final MessageHandler handler, final int limit)
@@ -517,10 +544,13 @@ public final class GossipClient implements AutoCloseable
     }
 
     /**
-     * Sends a heartbeat if one is due, checks the engine's heartbeat, and reattaches if necessary and enabled. Call
-     * this method several times per <code>hearsay.clientLivenessTimeout</code>, from one thread at a time. When no
-     * heartbeat is due, the call only reads the clock, so it is cheap enough for a busy loop. The call never waits for
-     * the engine, but performs file I/O when reattaching.
+     * Keeps this client connected to its engine. The method sends a heartbeat if one is due, and checks that the engine
+     * is alive. If the connection is lost and reattachment is enabled, the method also tries to reattach.
+     * <p>
+     * Call this method several times per <code>hearsay.clientLivenessTimeout</code>, from one thread at a time.
+     * <p>
+     * When no heartbeat is due, the method only reads the clock, so it is cheap enough for a busy loop. It never waits
+     * for the engine, but performs file I/O when reattaching.
      *
      * @return 1 if a heartbeat was due, otherwise 0.
      * @throws IllegalStateException if {@link ClientContext#manualKeepAlive} is not enabled.
@@ -591,8 +621,8 @@ public final class GossipClient implements AutoCloseable
     /**
      * Returns the reason why the engine closed this client.
      *
-     * @return the reason, or {@link CloseReason#NONE} if the engine has not closed the client or the client will
-     *     reattach.
+     * @return the reason, or {@link CloseReason#NONE} if the engine has not closed the client. A client that is going
+     *     to reattach also returns <code>NONE</code>.
      */
     public CloseReason closeReason()
     {
@@ -621,9 +651,10 @@ public final class GossipClient implements AutoCloseable
     }
 
     /**
-     * Detaches from the engine, which still publishes all accepted messages. Calls in progress on other threads finish
-     * normally, and an open claim stays valid until it is committed or aborted. Any thread may call this method, and
-     * repeated calls have no effect.
+     * Detaches this client from the engine. The engine still publishes all messages that the client has successfully
+     * offered. Calls in progress on other threads finish normally. Buffer space that was claimed for a message stays
+     * valid until the message is committed or aborted. Any thread may call this method, and repeated calls have no
+     * effect.
      */
     @Override
     public void close()

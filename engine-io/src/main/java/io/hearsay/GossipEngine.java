@@ -148,8 +148,8 @@ public final class GossipEngine implements AutoCloseable
     }
 
     /**
-     * Returns the ID of this incarnation of the node. The engine selects a new ID if another node uses the same ID or
-     * the system clock jumps by more than a second.
+     * Returns this node's current ID. The ID changes if another node uses the same ID, or if the system clock jumps by
+     * more than a second.
      *
      * @return the node ID, which receivers see as {@link MessageHeader#origin()}.
      */
@@ -278,14 +278,15 @@ public final class GossipEngine implements AutoCloseable
     }
 
     /**
-     * Leaves the cluster gracefully. The engine stops accepting offers, and waits up to
-     * <code>hearsay.closeTimeout</code> for peers to acknowledge the accepted messages. Messages that remain
+     * Leaves the cluster gracefully. The engine stops accepting new messages from clients, and waits up to
+     * <code>hearsay.closeTimeout</code> for peers to acknowledge the earlier messages. Messages that remain
      * unacknowledged are added to the <code>close-abandoned</code> counter and reported to the error handler. Repeated
      * calls have no further effect.
      * <p>
-     * If the engine has a dedicated thread, this method blocks until the engine has terminated, unless it is called on
-     * that thread. With an external agent, this method returns immediately, and the shutdown happens in later duty
-     * cycles or when the agent is closed.
+     * If the engine has a dedicated thread, a call from any other thread blocks until the engine has terminated.
+     * <p>
+     * If the application runs the engine's agent itself, this method returns immediately. The shutdown then happens in
+     * the agent's later duty cycles, or when the agent is closed.
      */
     @Override
     public void close()
@@ -428,8 +429,8 @@ public final class GossipEngine implements AutoCloseable
         }
 
         /**
-         * Sets the passphrase from which the cluster key is derived. The context copies the array and erases the copy
-         * during the launch.
+         * Sets the passphrase from which the cluster key is derived. This context copies the array, and erases its copy
+         * when the engine is launched.
          *
          * @param passphrase the passphrase, which must be the same on all nodes.
          * @return this context.
@@ -453,10 +454,11 @@ public final class GossipEngine implements AutoCloseable
         }
 
         /**
-         * Sets the cluster key, or several keys during a key rotation. The node accepts all of the keys and sends with
-         * the first key.
+         * Sets the cluster key, or several keys during a key rotation. The node accepts packets encrypted with any of
+         * the keys, and encrypts its own packets with the first key.
          *
-         * @param files key files created by <code>hearsay keygen</code>, which must be accessible only to their owner.
+         * @param files key files created by <code>hearsay keygen</code>. Each file must be accessible only to its
+         *     owner.
          * @return this context.
          */
         public Context keyFile(final Path... files)
@@ -597,7 +599,8 @@ public final class GossipEngine implements AutoCloseable
          * Sets the handler that receives each error after it has been written to the engine's error log. By default,
          * each distinct error is logged once to the {@link System.Logger} named "io.hearsay".
          *
-         * @param handler a thread-safe handler. It must not block unless the node is started with {@link Hearsay#join}.
+         * @param handler a thread-safe handler. It is allowed to block only if the engine is started through
+         *     {@link Hearsay#join}.
          * @return this context.
          */
         public Context errorHandler(final ErrorHandler handler)

@@ -11,15 +11,15 @@ import io.hearsay.internal.status.HealthLine;
 import org.agrona.ErrorHandler;
 
 /**
- * Determines whether a node is healthy. Each new delivery problem is reported to the error handler, and the number of
- * problems is published in an engine counter for external tools. The {@link Conductor} thread updates the monitor, and
- * any thread may query it.
+ * Monitors a node's health. Each new problem in delivering messages to the application is reported to the error
+ * handler. External tools can read the number of problems from an engine counter. The {@link Conductor} thread updates
+ * the monitor, and any thread may query it.
  */
 final class HealthMonitor
 {
     private static final long ENGINE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(3);
 
-    /** How long the node stays unhealthy after the replicated table last rejected an entry. */
+    /** How long the health check keeps reporting a problem after the replicated table last rejected an entry. */
     private static final long TABLE_RECOVERY_NS = TimeUnit.SECONDS.toNanos(10);
 
     private final CounterReader counters;

@@ -129,8 +129,8 @@ public final class Hearsay implements AutoCloseable
     public CompletionStage<String> request(
         final String node, final String topic, final String text, final Duration timeout)
     {
-        // Read the member list before checking whether the node is closing. In the opposite order, a concurrent close
-        // could empty the list after the check, and the destination would be reported as unknown.
+        // Read the member list before checking isClosing(), because closing the node empties the list. If the list were
+        // read second, a concurrent close could be misreported as an unknown destination.
         final List<Member> members = members();
         if (members.isEmpty() || conductor.isClosing())
         {
@@ -166,9 +166,9 @@ public final class Hearsay implements AutoCloseable
     }
 
     /**
-     * Lists the members, including this node and members that departed within the last hour.
+     * Lists the cluster members, including this node and members that departed within the last hour.
      *
-     * @return a snapshot, which is empty once this node is closed.
+     * @return a snapshot of the member list, or an empty list if this node is closed.
      */
     public List<Member> members()
     {
@@ -233,11 +233,13 @@ public final class Hearsay implements AutoCloseable
     }
 
     /**
-     * Leaves the cluster once the published messages are acknowledged, or after <code>hearsay.closeTimeout</code>.
-     * Every future is complete when this method returns, and later operations fail. Queued callbacks have about a
-     * second to finish. After that, callbacks that have not started are discarded, and running callbacks are
-     * interrupted. If a callback ignores the interrupt, its thread stays alive until the callback returns. Repeated
-     * calls have no effect.
+     * Leaves the cluster and closes this node. First waits up to <code>hearsay.closeTimeout</code> for peers to
+     * acknowledge the messages that this node published. When this method returns, all futures from this node are
+     * complete, and further operations fail. Repeated calls have no effect.
+     * <p>
+     * While closing, the node waits about one second for queued application callbacks to finish. It then discards the
+     * callbacks that have not started, and interrupts the running callbacks. If a callback ignores the interrupt, its
+     * thread stays alive until the callback returns.
      */
     @Override
     public void close()
@@ -245,7 +247,9 @@ public final class Hearsay implements AutoCloseable
         conductor.close();
     }
 
-    /** A replicated table with text keys and values, see {@link SharedTable}. Thread-safe. */
+    /**
+     * A thread-safe replicated table whose keys and values are strings. See {@link SharedTable} for how tables behave.
+     */
     public final class Table
     {
         private final SharedTable table;

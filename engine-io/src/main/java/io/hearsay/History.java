@@ -13,7 +13,10 @@ public final class History
 {
     private static final History IN_MEMORY = new History(null);
 
-    /** The starting point in the journal, or null for in-memory history. */
+    /**
+     * The function that moves a journal reader to the first message to replay. Null if messages are replayed from
+     * memory instead of the journal.
+     */
     private final Start start;
 
     private interface Start
@@ -27,9 +30,9 @@ public final class History
     }
 
     /**
-     * Selects the messages that the engine still retains in memory.
+     * Selects the past messages that the engine still has in memory, for delivery to a newly attached client.
      *
-     * @return the history selection.
+     * @return a value to pass to {@link ClientContext#history}.
      */
     public static History inMemory()
     {
@@ -47,11 +50,12 @@ public final class History
     }
 
     /**
-     * Selects the messages in the engine's journal, starting at a position. Messages that have already been deleted are
-     * reported as a gap. Connecting fails if the position is beyond the end of the journal.
+     * Returns a history option that makes a client replay the engine's journal from the given position. Messages that
+     * have already been deleted from the journal are reported to the client as a gap. The client fails to connect if
+     * the position is beyond the end of the journal.
      *
      * @param position a position from {@link GossipClient#replayedPosition()} or <code>hearsay journal list</code>.
-     * @return the history selection.
+     * @return the history option.
      * @throws IllegalArgumentException if the position is negative.
      */
     public static History inJournalFrom(final long position)
@@ -65,10 +69,11 @@ public final class History
     }
 
     /**
-     * Selects the messages in the engine's journal, starting with the first message accepted at or after a given time.
+     * Selects the messages to replay from the engine's journal, starting with the first message that the engine
+     * accepted at or after the given time.
      *
      * @param timeMs the time in milliseconds since the epoch.
-     * @return the history selection.
+     * @return the selection of messages to replay.
      */
     public static History inJournalSince(final long timeMs)
     {

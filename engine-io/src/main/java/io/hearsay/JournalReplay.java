@@ -22,24 +22,31 @@ import org.agrona.concurrent.ringbuffer.OneToOneRingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 
 /**
- * Replays the journal to a client. Records are copied into a private ring in the delivery ring format, so that
- * {@link DeliveryWalker} can decode them.
+ * Replays the messages in the journal to a client. Records are copied into a private ring buffer in the same format as
+ * live messages, so that {@link DeliveryWalker} can decode them.
  * <p>
- * On reaching the end of the journal, the replay requests live delivery. The engine responds with the journal position
- * at which live delivery starts, and the replay continues up to that position. A client with reattachment enabled never
- * switches to live delivery, and keeps reading the journal across connections. Only the polling thread may use this
- * class, except where noted.
+ * At the end of the journal, this class asks the engine to start delivering live messages. The engine responds with the
+ * journal position at which live delivery starts, and the replay continues up to that position.
+ * <p>
+ * A client that is configured to reconnect automatically never switches to live delivery. It keeps reading from the
+ * journal, even after reconnecting.
+ * <p>
+ * Only the client's polling thread may use this class, except where noted.
  */
 final class JournalReplay implements JournalHandler, AutoCloseable
 {
     private static final int RING_LENGTH = 1024 * 1024;
     private static final int RECORDS_PER_READ = 32;
-    /** Limits the work per poll when no journal record matches the client's topics. */
+    /**
+     * The maximum number of journal reads per poll. This limit keeps a poll short even if no record matches the
+     * client's topics.
+     */
     private static final int MAX_READS_PER_POLL = 64;
     private static final long UNDECIDED = -1;
     /**
-     * The capacity of the arrays that store the journal position of each buffered record. It allows for the records of
-     * one journal read plus any gap notifications. If the arrays fill up, further records share the last array entry.
+     * The maximum number of buffered records whose journal positions are tracked individually. The limit covers the
+     * records returned by one read from the journal, plus an equal number of loss notifications. Records beyond the
+     * limit share the last tracking slot.
      */
     private static final int MAX_WRITTEN = 2 * RECORDS_PER_READ;
 
@@ -52,11 +59,14 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     private final int[] topics;
     private final boolean deliversLocal;
     final boolean isTailing;
-    /** The end position of the journal when the client connected. Earlier messages are marked as history. */
+    /**
+     * The end position of the journal when the client connected. Messages before this position are delivered with the
+     * history flag, which distinguishes them from new messages.
+     */
     private final long historyEnd;
     /**
-     * The end position in the ring buffer of each buffered record. The same index in {@link #positions} holds the
-     * record's position in the journal.
+     * The ring buffer position at which each record copied from the journal ends. The parallel array {@link #positions}
+     * holds the corresponding journal positions.
      */
     private final long[] ringEnds = new long[MAX_WRITTEN];
     private final long[] positions = new long[MAX_WRITTEN];
@@ -147,8 +157,9 @@ final class JournalReplay implements JournalHandler, AutoCloseable
             }
         }
 
-        // An empty read means that the replay has caught up. No messages can be missed at the switch to live delivery,
-        // because the engine first writes all earlier messages to the journal.
+        // If the poll returns no records, the replay has reached the end of the journal and can switch to live
+        // delivery. The switch loses no messages, because the engine writes all earlier messages to the journal before
+        // it starts live delivery.
         if (poll() == 0 || isLiveRequested && reader.position() >= livePosition)
         {
             isFinished = isLiveRequested;
@@ -162,8 +173,8 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     }
 
     /**
-     * Reads newly appended journal records. Scanning for a new segment file is slow and allocates, so an idle client
-     * scans only once per heartbeat.
+     * Reads newly appended journal records. While no records are arriving, the directory is checked for a new segment
+     * file only once per client heartbeat, because the check is slow and allocates memory.
      */
     private boolean tail()
     {
@@ -239,8 +250,8 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     }
 
     /**
-     * Returns true if this journal position is at or after the start of live delivery. The replay skips such records,
-     * because the client receives them directly from the engine.
+     * Returns true if the client receives the record at the given journal position directly from the engine. The
+     * journal replay must skip that record to avoid delivering it twice.
      */
     private boolean isDeliveredLive(final long position)
     {
@@ -261,7 +272,8 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     {
         if (!ring.write(typeId, buffer, offset, length))
         {
-            // This should be unreachable, because the replay buffer can hold all records that one journal read returns.
+            // The replay buffer should never be full, because it can hold all records returned by one read from the
+            // journal.
             throw new IllegalStateException(
                 "The journal replay buffer is too small for " + RECORDS_PER_READ +
                 " records. This is a bug in Hearsay.");
@@ -279,8 +291,8 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     }
 
     /**
-     * Increments the reference count so that another connection can share this replay. That connection must call
-     * {@link #close()} later. Any thread may call this method.
+     * Increments the reference count of this journal replay, so that another client connection can share it. That
+     * connection must call {@link #close()} later. Any thread may call this method.
      */
     synchronized JournalReplay retain() throws IOException
     {

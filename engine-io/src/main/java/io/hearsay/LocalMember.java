@@ -21,9 +21,10 @@ final class LocalMember
     private DiscoveryRefresh.Result discovered;
 
     /**
-     * Creates the local member's state.
+     * Creates the state that describes this node as a cluster member.
      *
-     * @param entry the initial member entry, without an address. If its name is empty, the address serves as the name.
+     * @param entry the initial description of this node. The node's address is filled in later, and also serves as the
+     *     node's name if the entry has no name.
      */
     LocalMember(
         final MemberEntry entry,
@@ -64,8 +65,8 @@ final class LocalMember
     }
 
     /**
-     * Selects the advertised address again if it is currently a loopback address, because a network interface may have
-     * come up in the meantime.
+     * Selects the address to advertise to peers again, if the current choice is a loopback address. A network interface
+     * may have come up since that choice was made.
      */
     synchronized void recheckLoopbackAddress()
     {

@@ -37,21 +37,21 @@ public record Member(
     /** The state of a member according to the local failure detector. */
     public enum State
     {
-        /** The local node has recently received a packet from the member. */
+        /** The state of a member from which the local node has recently received a packet. */
         ALIVE,
 
         /**
-         * The local node has never received a packet from the member, or has received none for half of
-         * <code>hearsay.peerTimeout</code>. A suspect member still belongs to the cluster.
+         * The state of a member from which the local node has received no packet for half of
+         * <code>hearsay.peerTimeout</code>, or no packet at all. A suspect member still belongs to the cluster.
          */
         SUSPECT,
 
-        /** The member has left the cluster gracefully. */
+        /** The state of a member that has left the cluster gracefully. */
         LEFT,
 
         /**
-         * The member was unreachable for <code>hearsay.peerTimeout</code>, or has been replaced by a restarted instance
-         * with a new node ID.
+         * The state of a member that has been unreachable for <code>hearsay.peerTimeout</code>, or that has been
+         * replaced by a restarted instance with a new node ID.
          */
         FAILED
     }
@@ -59,16 +59,25 @@ public record Member(
     /** The kind of membership change that is reported to a {@link MemberHandler}. */
     public enum Event
     {
-        /** The member has joined, or was already present when the client attached. */
+        /**
+         * The event reported when a member joins the cluster. A newly attached client also receives this event for each
+         * member that is already present.
+         */
         JOINED,
 
-        /** The member's metadata or address changed, or its attributes arrived after the join event. */
+        /**
+         * Membership event: a member's details have been updated. Either its metadata or address changed, or this node
+         * received the member's attributes only after reporting that the member joined.
+         */
         UPDATED,
 
-        /** The member has left the cluster gracefully. */
+        /** The event reported when a member leaves the cluster gracefully. */
         LEFT,
 
-        /** The member has become unreachable. If it becomes reachable again, another join event follows. */
+        /**
+         * The event reported when a member becomes unreachable. If the member becomes reachable again, a
+         * {@link #JOINED} event follows.
+         */
         FAILED
     }
 

@@ -32,8 +32,8 @@ final class MemberDirectory
     private final LongFunction<List<Member>> source;
     private final Long2ObjectHashMap<Member> memberById = new Long2ObjectHashMap<>();
     /**
-     * The members that are known only as publishers of replayed journal messages, oldest first. No live membership
-     * event has reported these members yet, so their state is taken from the engine's member list.
+     * The publishers of replayed journal messages for which this client has not yet received a membership event, in
+     * insertion order. Their details are looked up in the engine's member list.
      */
     private final Map<Long, Member> replayed = new LinkedHashMap<>();
 
@@ -55,8 +55,8 @@ final class MemberDirectory
     }
 
     /**
-     * Adds the publisher of a replayed message if it is not known yet, and passes a JOINED event to the membership
-     * handler. The call can be retried if the handler throws.
+     * Ensures that the member list contains the publisher of a message replayed from the journal. If the publisher has
+     * to be added, the membership handler receives a JOINED event. The call can be retried if the handler throws.
      */
     void onReplayed(final long nodeId)
     {

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Delivers membership events to a node's listeners. A listener misses events while its backlog of queued calls is full.
- * Afterwards, the listener receives the events needed to catch up with the current membership. This class is
+ * Delivers membership events to a node's listeners. A listener misses events while its queue is full. Once the queue
+ * has space again, the listener receives the events needed to catch up with the current membership. This class is
  * thread-safe.
  */
 final class MemberListeners implements MemberHandler
@@ -47,9 +47,8 @@ final class MemberListeners implements MemberHandler
         for (final Registration registration : registrations)
         {
             registration.isStale |= registration.listener.isBacklogFull();
-            // Always notify a listener that a member has departed, even if the listener's event queue is full. The
-            // queue stays bounded, because it receives at most one departure for each member that was previously
-            // reported to the listener.
+            // Report a member's departure even if the listener's event queue is full. The queue still cannot grow
+            // without limit, because at most one departure is added for each member that the listener knows.
             if (!registration.isStale || !member.isPresent())
             {
                 registration.view.onMember(event, member);
@@ -57,7 +56,7 @@ final class MemberListeners implements MemberHandler
         }
     }
 
-    /** Sends the current membership to listeners that are new or have skipped events. */
+    /** Sends a join event for each current member to the listeners that were just added or have missed events. */
     synchronized void reconcile()
     {
         for (final Registration registration : registrations)

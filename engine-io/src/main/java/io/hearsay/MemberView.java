@@ -7,9 +7,9 @@ import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
 
 /**
- * Tracks which members have been reported to a membership handler as present. When the full member list is delivered
- * again, for example after a reattachment, this class suppresses duplicate JOINED events and reports missed departures.
- * This class is not thread-safe.
+ * Tracks which members have been reported to a membership handler as present. A client can receive the full member list
+ * again, for example after it reconnects to the engine. This class then suppresses duplicate JOINED events and reports
+ * any departures that the client missed. Not thread-safe.
  */
 final class MemberView implements MemberHandler
 {
@@ -45,8 +45,9 @@ final class MemberView implements MemberHandler
      * Reports the members that departed while the client was disconnected from the engine. The call can be retried if
      * the membership handler throws.
      *
-     * @param isAnnounced tests whether the new connection's snapshot contained a node ID.
-     * @param source      looks up a member in the engine, to distinguish LEFT from FAILED.
+     * @param isAnnounced tests whether a node ID is in the member list that the engine sent when the client
+     *     reconnected.
+     * @param source looks up a member in the engine, to determine whether the member left gracefully or failed.
      */
     void removeDeparted(final LongPredicate isAnnounced, final LongFunction<List<Member>> source)
     {

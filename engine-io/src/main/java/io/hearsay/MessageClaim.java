@@ -41,9 +41,10 @@ public final class MessageClaim
     }
 
     /**
-     * Publishes the claimed message.
+     * Publishes the message that was written into the claimed buffer space.
      *
-     * @return true on success, or false if the engine has disconnected the client and may not publish the message.
+     * @return true on success, or false if the engine has disconnected the client. After a result of false, it is
+     *     unknown whether the message will be published.
      * @throws IllegalStateException if no claim is open.
      */
     public boolean commit()
@@ -53,9 +54,9 @@ public final class MessageClaim
     }
 
     /**
-     * Releases the claimed space without publishing a message.
+     * Releases the buffer space that was claimed for a message, without publishing the message.
      *
-     * @throws IllegalStateException if no claim is open.
+     * @throws IllegalStateException if no space is currently claimed.
      */
     public void abort()
     {

@@ -19,11 +19,13 @@ public final class MessageHeader
     boolean isLocal;
     /** The request ID, which is unique per requesting client, or {@link #NO_REQUEST} for an ordinary message. */
     long requestId;
-    /** The remaining timeout of the request at the time it was sent. */
+    /**
+     * The number of milliseconds that the requester was still willing to wait for a response when it sent the request.
+     */
     long requestTimeoutMs;
     /**
-     * The member list in which the message's publisher is looked up. This field is null in a header created by
-     * {@link #copy()} or by a test.
+     * The member list that is used to look up the message's publisher. The field is null if this message header was
+     * created by {@link #copy()} or by a test.
      */
     MemberDirectory members;
     /** The member that published the message. This field is set only in a header created by {@link #copy()}. */
@@ -69,8 +71,9 @@ public final class MessageHeader
     }
 
     /**
-     * Returns the message's sequence number within its publisher's stream. The numbers increase but are not contiguous,
-     * because fragments and table updates also use them. Point-to-point messages use a separate, higher range.
+     * Returns the message's sequence number within its publisher's stream. Sequence numbers increase, but the
+     * application may see jumps, because message fragments and table updates also consume numbers. Point-to-point
+     * messages are numbered separately, in a higher range than broadcasts.
      *
      * @return the sequence number.
      */
@@ -112,7 +115,8 @@ public final class MessageHeader
     }
 
     /**
-     * Returns whether the message belongs to the requested {@linkplain ClientContext#history history}.
+     * Returns whether this message is part of the {@linkplain ClientContext#history history}, the earlier messages that
+     * the client asked to receive when it attached.
      *
      * @return true if the engine accepted the message before this client attached.
      */
@@ -122,8 +126,8 @@ public final class MessageHeader
     }
 
     /**
-     * Returns whether the message was published locally. In a journal replay, this includes messages from earlier
-     * incarnations of the engine.
+     * Returns whether the message was published through this client's engine. In a journal replay, this includes
+     * messages that the engine published before it was restarted.
      *
      * @return true if a client of the same engine published the message.
      */

@@ -5,8 +5,11 @@ import io.hearsay.internal.shm.ClientFile;
 import org.agrona.CloseHelper;
 
 /**
- * Reads the messages of one client connection, first from the journal if the client requested a replay, and then from
- * the delivery ring. Only the polling thread may read, and that thread must keep the shared memory mapped.
+ * Reads the incoming messages of one client connection. If the client requested a replay, stored messages are first
+ * read from the journal. Live messages are then read from the ring buffer that the engine fills.
+ * <p>
+ * Only the client's polling thread may read. That thread must keep the connection's shared memory mapped while it
+ * reads.
  */
 final class MessageReader implements AutoCloseable
 {
@@ -16,7 +19,7 @@ final class MessageReader implements AutoCloseable
     private final ClientFile file;
     private final DeliveryWalker deliveryWalker;
     private final ReassemblyBudget reassemblyBudget = new ReassemblyBudget();
-    /** The journal replay, or null if the client does not read the journal. */
+    /** The reader that replays messages from the journal, or null if the client does not read the journal. */
     private final JournalReplay replay;
     private DeliveryWalker walker;
 

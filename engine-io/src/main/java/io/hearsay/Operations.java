@@ -14,8 +14,9 @@ import io.hearsay.internal.host.Host;
 import org.agrona.DirectBuffer;
 
 /**
- * Starts a node's publications, table writes and requests, and tracks their futures. Any thread may start operations.
- * The {@link Conductor} thread determines their results.
+ * Starts a node's asynchronous operations (publishing messages, writing table entries and sending requests) and tracks
+ * their futures. Any thread may start an operation. The {@link Conductor} thread detects whether each operation has
+ * succeeded or failed.
  */
 final class Operations
 {
@@ -23,8 +24,8 @@ final class Operations
     private static final long OFFER_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * The time allowed for a message to wait until the engine reads it from the publication ring. This allowance is
-     * part of the overall timeout for confirming the message's delivery.
+     * The time added to a message's delivery confirmation timeout to allow for local queueing. A message waits in the
+     * client's outgoing ring buffer until the engine reads it.
      */
     private static final long QUEUEING_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
 
@@ -60,7 +61,10 @@ final class Operations
             settings.get(EngineOption.DELIVERY_TIMEOUT) + settings.get(EngineOption.GAP_TIMEOUT) + QUEUEING_TIMEOUT_NS;
     }
 
-    /** Offers a message or table write, and returns a future that completes when delivery is confirmed. */
+    /**
+     * Submits a message or table write to the engine. Returns a future that completes when the engine confirms delivery
+     * to the other nodes.
+     */
     CompletableFuture<Void> publish(final LongSupplier action)
     {
         return publish(action, () -> rejection(GossipClient.TOO_LONG));
@@ -156,9 +160,9 @@ final class Operations
             return 0;
         }
 
-        // The order of these two reads matters. When delivery of a message fails, both positions advance past the
-        // message, and only the unconfirmed position shows the failure. If that position were read first, a failure
-        // between the reads would look like a success.
+        // Read the confirmed position before the unconfirmed position. A successful delivery advances only the
+        // confirmed position, but a failed delivery advances both. With the reads reversed, a delivery that failed
+        // between the two reads would look successful.
         final long confirmed = client.confirmedPosition();
         final long unconfirmed = client.unconfirmedPosition();
         int work = 0;
@@ -238,9 +242,9 @@ final class Operations
     {
         while (isAccepting)
         {
-            // Check the connection first, because an offer that fails with a disconnection cannot be retried. Its
-            // message may already have been published, and a retry would duplicate it. Only an offer that fails with
-            // back pressure is safe to retry.
+            // Offer the message only while the client is connected. If an offer itself reports a disconnection, the
+            // message may already have been published, so a retry could duplicate it. An offer is therefore retried
+            // only after back pressure.
             final boolean isConnected = client.isConnected();
             final long result = isConnected ? action.getAsLong() : GossipClient.NOT_CONNECTED;
             if (isConnected && result != GossipClient.BACK_PRESSURED || !wait.pause(startNs, timeoutNs))

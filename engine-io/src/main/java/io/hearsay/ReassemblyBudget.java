@@ -7,13 +7,15 @@ import io.hearsay.internal.core.rings.MessageAssembler;
 /**
  * Limits the heap memory that one client uses to reassemble fragmented messages. Each client reassembles a separate
  * copy of a message, so many clients together could exhaust the heap. All clients in a process therefore reserve memory
- * from one shared budget. Only the polling thread uses an instance, which is closed after the last poll.
+ * from one shared budget.
+ * <p>
+ * Only the client's polling thread may use this object. Close it after the client's last poll.
  */
 final class ReassemblyBudget implements AutoCloseable
 {
     /**
-     * Each client may use this many bytes outside the process-wide reassembly budget, so that it can always receive a
-     * message of the default maximum length.
+     * The number of bytes that each client may always use to reassemble fragmented messages. This amount fits a message
+     * of the default maximum length. It does not count toward the memory limit that all clients in the process share.
      */
     static final int GUARANTEED_LENGTH = 5 * 512 * 1024;
 

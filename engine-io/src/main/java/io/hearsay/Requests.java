@@ -16,16 +16,17 @@ import org.agrona.concurrent.UnsafeBuffer;
 import static java.nio.ByteOrder.BIG_ENDIAN;
 
 /**
- * Implements requests and responses for one client, as point-to-point messages on two reserved topics. The engine
- * treats them as ordinary messages. Any thread may send requests and responses, and handlers run on the polling thread.
- * Field lengths are in bytes:
+ * Implements requests and responses for one client. Both are sent as ordinary point-to-point messages on two reserved
+ * topics. Any thread may send requests and responses. Handlers run on the polling thread.
+ * <p>
+ * The messages have these formats, with field lengths in bytes:
  * <pre>
  *  request:   id (8)  topic (4)  timeout in ms (4, unsigned)  payload      big-endian
  *  response:  id (8)  status (1)  payload
  * </pre>
  * A request is delivered to every client of the destination engine, so one client may decline it while another
- * responds. Each response that declines a request contains the number of request handlers on that engine. The requester
- * fails the request only after that many clients have declined.
+ * responds. A request therefore counts as declined only when all clients with a request handler have declined it. To
+ * let the requester detect this, each declining response states how many clients have a handler.
  */
 final class Requests
 {
@@ -51,15 +52,15 @@ final class Requests
     private final Host host;
     private final Map<Long, PendingRequest> pending = new ConcurrentHashMap<>();
     /**
-     * The most recently assigned request ID. Every client of an engine receives the responses for all of that engine's
-     * clients. Each client therefore starts at a random ID, so that it does not accept a response intended for another
-     * client.
+     * The most recently assigned request ID. Each client starts counting at a random value, because the engine delivers
+     * every response to all of its clients. If two clients used the same request IDs, they would accept each other's
+     * responses.
      */
     private final AtomicLong lastId;
     private Sender sender;
     private LongSupplier handlerCount;
 
-    /** Offers a point-to-point message that consists of a header and a body. */
+    /** A function that tries to send a message, made of a header and a body, to one node. */
     @FunctionalInterface
     interface Sender
     {
@@ -254,7 +255,10 @@ final class Requests
         completeMatching(ResponseHandler.Outcome.UNDELIVERABLE, (request) -> request.destinationId == destinationId);
     }
 
-    /** Fails the pending requests up to an ID, because their responses may have been lost in a disconnection. */
+    /**
+     * Fails the pending requests with IDs up to and including {@code lastAffectedId}. Their responses may have been
+     * lost when the client was disconnected from the engine.
+     */
     void onDisconnected(final long lastAffectedId)
     {
         completeMatching(ResponseHandler.Outcome.DISCONNECTED, (request) -> request.id - lastAffectedId <= 0);

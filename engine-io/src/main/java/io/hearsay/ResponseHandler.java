@@ -12,17 +12,34 @@ public interface ResponseHandler
     /** The result of a request. */
     enum Outcome
     {
-        /** The destination node responded, and the payload contains the response. */
+        /**
+         * The outcome of a successful request. The payload passed to the handler contains the destination node's
+         * response.
+         */
         OK,
-        /** No response arrived within the timeout. The destination node may have processed the request. */
+        /**
+         * The request timed out before a response arrived. The destination node may still have processed the request.
+         */
         TIMED_OUT,
-        /** The destination node has left, has failed or is unreachable. It may have processed the request. */
+        /**
+         * The outcome of a request whose destination node has left, has failed or is unreachable. That node may still
+         * have processed the request.
+         */
         UNDELIVERABLE,
-        /** No client of the other node serves the topic. The request was not processed. */
+        /**
+         * Request outcome: the request was not processed, because no client on the destination node handles requests
+         * for its topic.
+         */
         NO_RESPONDER,
-        /** The responder failed. The payload is the reason in UTF-8. */
+        /**
+         * The outcome of a request whose handler failed on the destination node. The response payload contains the
+         * reason in UTF-8.
+         */
         FAILED,
-        /** This client was disconnected from its engine. The other node may have processed the request. */
+        /**
+         * The request failed because this client was disconnected from its engine. The destination node may still have
+         * processed the request.
+         */
         DISCONNECTED
     }
 

@@ -36,7 +36,7 @@ final class ResponseReceiver
         return found;
     }
 
-    /** Returns the number of times that the engine has overwritten unread responses. */
+    /** Returns the number of times that the engine overwrote command responses before this receiver had read them. */
     long missedCount()
     {
         return receiver.lappedCount();

@@ -1,8 +1,8 @@
 package io.hearsay;
 
 /**
- * The negative result codes of an offer. {@link GossipClient} exposes these codes to applications, and
- * {@link OfferResult} describes them.
+ * Defines the negative result codes that are returned when a client fails to publish a message. {@link GossipClient}
+ * exposes these codes to applications, and {@link OfferResult} describes them.
  */
 final class ResultCodes
 {

@@ -31,7 +31,10 @@ public final class SharedTable
     /** The maximum key length in bytes. */
     public static final int MAX_KEY_LENGTH = EntryFlyweight.MAX_KEY_LENGTH;
 
-    /** The maximum value length in bytes. The limit is lower if <code>hearsay.tableLength</code> is less than 4 MiB. */
+    /**
+     * The maximum length of a table value in bytes. A lower limit applies if the table's capacity,
+     * <code>hearsay.tableLength</code>, is less than 4 MiB.
+     */
     public static final int MAX_VALUE_LENGTH = EntryFlyweight.MAX_VALUE_LENGTH;
 
     private final Attachment attachment;

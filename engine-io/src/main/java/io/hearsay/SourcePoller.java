@@ -21,10 +21,10 @@ import org.agrona.ErrorHandler;
  */
 final class SourcePoller
 {
-    /** Maximum delay before a failed lookup is retried. */
+    /** The maximum delay before a failed lookup of peer addresses is retried. */
     static final long RETRY_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
 
-    /** The time after which an unfinished address lookup is reported as stalled. */
+    /** How long an address lookup may run before it is reported as stalled. */
     static final long STALL_THRESHOLD_NS = TimeUnit.SECONDS.toNanos(5);
 
     private final AddressSource source;
@@ -44,7 +44,10 @@ final class SourcePoller
     private boolean hasLookupFailed;
     private long nextLookupNs;
 
-    /** The known addresses, and whether the latest lookup succeeded without errors. */
+    /**
+     * The result of polling a discovery source: the addresses found, and whether the latest lookup completed without
+     * errors.
+     */
     record State(List<String> addresses, boolean isComplete)
     {
     }

@@ -128,8 +128,9 @@ final class Subscriptions implements MessageHandler
             }
             else if (subscriber.droppedCount++ == 0)
             {
-                // This is the first message dropped for the blocked listener. Report a gap now, because the listener
-                // may never recover. If it does recover, a second gap reports the number of dropped messages.
+                // The listener's backlog is full, and this is the first message to be dropped. Report the loss now,
+                // because the listener may stay blocked forever. If the listener resumes, a second report gives the
+                // number of dropped messages.
                 overflowed.add(subscriber);
                 gaps.onGap(new Gap(0, 0, GapCause.LISTENER_OVERFLOW));
             }

@@ -5,7 +5,10 @@ import java.util.concurrent.ConcurrentHashMap;
 
 import io.hearsay.internal.core.ids.TopicNumber;
 
-/** Maps topic names to numbers, and detects hash collisions across the cluster through a shared table. Thread-safe. */
+/**
+ * Hashes topic names to topic numbers. Uses a replicated table to detect when two names anywhere in the cluster have
+ * the same number. Thread-safe.
+ */
 final class TopicNames
 {
     static final String TABLE_NAME = "topics";

@@ -27,9 +27,9 @@ final class UseCount
     private static final VarHandle LONGS = MethodHandles.arrayElementVarHandle(long[].class);
 
     /**
-     * The per-thread reference counters. Each thread's slot holds three values: the ID of the owning thread (0 if
-     * unused), the owner's reference count, and a correction to that count. The correction is decremented when another
-     * thread releases one of the owner's references.
+     * The per-thread reference counts. Each thread owns a slot of three values. The first is the thread's ID, or 0 if
+     * the slot is unused. The second is the reference count that the thread itself updates. The third is decremented
+     * whenever another thread releases a reference on the owner's behalf.
      */
     private final long[] slots = new long[(SLOTS + 1) * SLOT_LENGTH];
     private final AtomicInteger shared = new AtomicInteger();
@@ -43,7 +43,10 @@ final class UseCount
         this.free = free;
     }
 
-    /** Acquires a reference. Returns false after a close, in which case the caller must not call {@link #exit()}. */
+    /**
+     * Increments the reference count, so that the guarded resource is not freed while in use. Returns false if this
+     * object is already closed, in which case the caller must not call {@link #exit()}.
+     */
     boolean enter()
     {
         final long id = Thread.currentThread().getId();
@@ -68,13 +71,19 @@ final class UseCount
         return false;
     }
 
-    /** Releases a reference that the calling thread acquired. */
+    /**
+     * Decrements the reference count that keeps the memory from being freed. Must be called by the thread that acquired
+     * the reference.
+     */
     void exit()
     {
         exit(Thread.currentThread().getId());
     }
 
-    /** Releases a reference that the given thread acquired. Any thread may call this method. */
+    /**
+     * Releases a reference to the shared memory on behalf of the thread that acquired the reference. Any thread may
+     * call this method.
+     */
     void exit(final long enteringThreadId)
     {
         final int slot = slot(enteringThreadId);
@@ -144,10 +153,10 @@ final class UseCount
 
         for (int i = 0; i < SLOTS; i++)
         {
-            // Sum the slot's two counters to get the number of references still held. The first counter is updated by
-            // the thread that owns the slot. The second is decremented when another thread releases a reference. The
-            // two reads need not be atomic: after close(), the counters only decrease, so a stale value can only make
-            // the sum too high.
+            // Each thread's reference count is the sum of two counters. The thread itself updates the first counter.
+            // Other threads decrement the second counter when they release a reference on its behalf. Reading the
+            // counters one after the other is safe: after close() they only decrease, so a stale value cannot cause the
+            // memory to be freed too early.
             if ((long)LONGS.getVolatile(slots, slot(i) + 1) + (long)LONGS.getVolatile(slots, slot(i) + 2) != 0)
             {
                 return;

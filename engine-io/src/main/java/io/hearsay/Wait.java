@@ -14,14 +14,20 @@ import org.agrona.concurrent.AgentInvoker;
  */
 record Wait(Host host, AgentInvoker engineInvoker)
 {
-    /** A sentinel value that stops a wait because the engine or client is closed. */
+    /**
+     * The sentinel value that the supplier passed to {@link #await} returns if the engine or client is closed. This
+     * value ends the wait.
+     */
     static final long CLOSED = -1;
 
     private static final long SPIN_NS = TimeUnit.MICROSECONDS.toNanos(20);
     private static final long MAX_PARK_NS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final int PARKS_PER_WAIT = 8;
 
-    /** Waits until the supplied value reaches the target. Returns false on timeout, interrupt or {@link #CLOSED}. */
+    /**
+     * Waits until the supplier returns at least the target value. Returns false if the wait times out, the thread is
+     * interrupted, or the supplier returns {@link #CLOSED}.
+     */
     boolean await(final long target, final long timeoutNs, final LongSupplier value)
     {
         final long startNs = host.nanoTime();

@@ -18,13 +18,16 @@ final class Workers
      */
     abstract static class Worker
     {
-        /** Maximum number of tasks per duty cycle. */
+        /** The maximum number of tasks that a worker runs in one call to {@link #doWork()}. */
         static final int TASK_LIMIT = 256;
 
         private volatile Thread thread;
         private volatile boolean needsSignal;
 
-        /** Returns the amount of work done, or {@link Host#TERMINATED}. Must not throw. */
+        /**
+         * Runs one iteration of this worker's loop. Returns the amount of work done, or {@link Host#TERMINATED} to end
+         * the loop. Must not throw.
+         */
         abstract int doWork();
 
         /** Wakes the worker's thread if necessary, so that {@link #doWork()} runs at least once after this call. */
@@ -48,8 +51,9 @@ final class Workers
                 }
                 else
                 {
-                    // When idle, request a wake-up signal and then check for work once more before parking. Work that
-                    // was added just before the request triggered no signal and would otherwise be missed.
+                    // If there was no work, set needsSignal so that other threads wake this thread when they add work.
+                    // The loop then checks for work once more before parking, because work added just before the flag
+                    // was set causes no wake-up.
                     needsSignal = work == 0;
                 }
             }

@@ -100,7 +100,7 @@ public final class AeronBridge implements Agent, AutoCloseable
     }
 
     /**
-     * Maintains the connections and forwards pending messages in both directions.
+     * Maintains the bridge's connections to Hearsay and Aeron, and forwards pending messages between the two systems.
      *
      * @return the amount of work done, or 0 if the bridge is idle or closed.
      */
@@ -204,7 +204,7 @@ public final class AeronBridge implements Agent, AutoCloseable
         return registrations.isConnected();
     }
 
-    /** Closes the bridge when its agent runner stops. */
+    /** Closes this bridge. Agrona's agent runner calls this method when it stops. */
     @Override
     public void onClose()
     {
@@ -212,8 +212,9 @@ public final class AeronBridge implements Agent, AutoCloseable
     }
 
     /**
-     * Disconnects from Aeron and the engine. Messages that either side has accepted are still delivered. If a duty
-     * cycle is in progress, resources are released when it finishes. Idempotent.
+     * Disconnects this bridge from Aeron and from the Hearsay engine. Messages that Aeron or the engine has already
+     * accepted from the bridge are still delivered. If the bridge is in a duty cycle, its resources are released when
+     * that cycle ends. Idempotent.
      */
     @Override
     public void close()
@@ -308,7 +309,8 @@ public final class AeronBridge implements Agent, AutoCloseable
         }
 
         /**
-         * Configures the Aeron client. The bridge replaces the client's error handler and runs the client conductor.
+         * Configures the bridge's Aeron client. The bridge replaces the error handler in each supplied Aeron context.
+         * The bridge also runs Aeron's client conductor itself.
          *
          * @param contexts supplies a new Aeron context for each connection attempt.
          * @return this context.
@@ -320,11 +322,12 @@ public final class AeronBridge implements Agent, AutoCloseable
         }
 
         /**
-         * Republishes a Hearsay topic on an Aeron stream. Topics that share a stream keep their delivery order.
+         * Republishes the messages of a Hearsay topic on an Aeron stream. If several topics share a stream, their
+         * messages are republished in the order in which Hearsay delivered them.
          *
          * @param topic the topic to republish.
-         * @param channel the Aeron channel URI. Consider {@code term-length=1m}, because a default IPC publication
-         *     takes 192 MiB.
+         * @param channel the Aeron channel URI. Consider adding {@code term-length=1m} to save memory, because an IPC
+         *     publication takes 192 MiB by default.
          * @param streamId the Aeron stream ID.
          * @return this context.
          * @throws IllegalArgumentException if the topic is already republished or the channel is invalid.
@@ -357,15 +360,15 @@ public final class AeronBridge implements Agent, AutoCloseable
         }
 
         /**
-         * Sets whether messages wait while their Aeron stream has no subscriber or the media driver is down. By
-         * default, these messages are dropped and counted.
+         * Sets whether the bridge waits when it cannot forward a message to Aeron, because the Aeron stream has no
+         * subscriber or the media driver is down. By default, the bridge drops and counts the message.
          * <p>
-         * Waiting stalls all topics of this bridge and eventually applies back pressure to the engine. Once back
-         * pressure starts, the bridge has {@code hearsay.clientLivenessTimeout} to read a quarter of the engine's
-         * message log. If it reads less, the engine disconnects it.
+         * A long wait can cause the Hearsay engine to disconnect the bridge. A waiting bridge reads no messages on any
+         * topic, so the engine's message log eventually fills and causes back pressure. From that moment, the bridge
+         * must read a quarter of the log within {@code hearsay.clientLivenessTimeout} to stay connected.
          * <p>
-         * Regardless of this setting, the bridge gives subscribers one {@linkplain #retryIntervalNs(long) retry
-         * interval} to reconnect after it reopens an Aeron publication.
+         * After reopening an Aeron publication, the bridge always gives subscribers one
+         * {@linkplain #retryIntervalNs(long) retry interval} to reconnect, regardless of this setting.
          *
          * @param awaitsSubscribers true to wait for a subscriber, false to drop the messages.
          * @return this context.
@@ -377,10 +380,10 @@ public final class AeronBridge implements Agent, AutoCloseable
         }
 
         /**
-         * Selects the nodes whose messages are republished. Use {@link Origins#LOCAL} if bridges on several nodes
-         * publish to the same stream.
+         * Selects the Hearsay nodes whose messages this bridge forwards to Aeron. If bridges on several nodes publish
+         * to the same Aeron stream, use {@link Origins#LOCAL} to avoid duplicates.
          *
-         * @param filter the origin filter; the default is {@link Origins#ALL}.
+         * @param filter the nodes whose messages are forwarded; the default is {@link Origins#ALL}.
          * @return this context.
          */
         public Context origins(final Origins filter)
@@ -390,10 +393,14 @@ public final class AeronBridge implements Agent, AutoCloseable
         }
 
         /**
-         * Sets the error handler; by default, errors are logged. Consecutive identical errors are reported once. Unless
-         * {@link #client(ClientContext)} is set, the handler also receives client errors, possibly on another thread.
+         * Sets the handler for bridge errors. By default, errors are logged. Consecutive identical errors are reported
+         * once.
+         * <p>
+         * The handler also receives the errors of the bridge's Hearsay client, unless that client is configured with
+         * {@link #client(ClientContext)}.
          *
-         * @param handler receives bridge errors on the agent thread.
+         * @param handler the handler. It receives bridge errors on the agent thread, but may receive client errors on
+         *     another thread.
          * @return this context.
          */
         public Context errorHandler(final ErrorHandler handler)

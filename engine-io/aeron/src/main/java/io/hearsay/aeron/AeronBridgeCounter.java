@@ -44,7 +44,9 @@ public enum AeronBridgeCounter
     /** The number of times that publishing a message to Hearsay was retried because of back pressure. */
     GOSSIP_BACK_PRESSURED("gossip back pressured", "Offers to Hearsay that were retried because of back pressure."),
 
-    /** The number of attempts to publish a message to Hearsay that were retried because the engine was unavailable. */
+    /**
+     * The number of times that the bridge had to retry publishing a message because the Hearsay engine was unavailable.
+     */
     GOSSIP_NOT_CONNECTED(
         "gossip not connected", "Offers to Hearsay that were retried because the engine was unavailable."),
 

@@ -10,7 +10,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 
 /**
- * Publishes the messages of one Aeron stream on a Hearsay topic. Under back pressure, messages remain in the stream.
+ * Forwards messages from one Aeron stream to a Hearsay topic. While Hearsay applies back pressure, the messages remain
+ * in the Aeron stream.
  */
 final class InboundStream implements Registration.Kind<Subscription>, ControlledFragmentHandler
 {

@@ -1,16 +1,16 @@
 package io.hearsay.aeron;
 
 /**
- * Encodes the reserved value of a republished Aeron message: a fixed marker and the origin's node ID. Bridges never
- * publish a marked message to a cluster, which prevents loops.
+ * Marks the messages that a bridge forwards from Hearsay to Aeron. Bridges never forward a marked message back to
+ * Hearsay, which prevents loops. The mark is stored in the 64-bit "reserved value" field of the Aeron header:
  * <pre>
  *  63            48 47                                             0
  * +----------------+------------------------------------------------+
- * |     0xFDEA     |        node ID of the origin, low 48 bits      |
+ * |     0xFDEA     |       node ID of the publisher, low 48 bits    |
  * +----------------+------------------------------------------------+
  * </pre>
- * The marker does not occur in Aeron's default value of 0, or in timestamps, small numbers or UTF-8 text. One in 65,536
- * random values matches the marker by accident.
+ * Other applications may also use this field. The prefix 0xFDEA does not occur in Aeron's default value of 0, or in
+ * timestamps, small numbers or UTF-8 text. A random value has the prefix with a probability of 1 in 65,536.
  */
 final class LoopMarker
 {

@@ -6,16 +6,17 @@ package io.hearsay.aeron;
 public enum Origins
 {
     /**
-     * Republishes messages from all nodes, including messages that this bridge published to the cluster. Use this value
-     * if only one bridge publishes to the Aeron stream.
+     * The setting with which the bridge forwards messages from all cluster nodes to Aeron. This includes messages that
+     * the bridge itself published to the cluster. Use this setting if only one bridge publishes to the Aeron stream.
      */
     ALL,
     /**
-     * Republishes only messages that were published through the local engine. This includes messages that this bridge
-     * published and messages from before an engine restart. Use this value if bridges on several nodes publish to one
-     * Aeron stream, so that each message appears only once.
+     * Makes the bridge forward a cluster message to Aeron only if the message was published through the local engine.
+     * This includes messages that the bridge itself published to the cluster, and messages from before an engine
+     * restart. Use this value if bridges on several nodes forward to the same Aeron stream, so that each message
+     * appears there only once.
      */
     LOCAL,
-    /** Messages from other nodes only. */
+    /** Makes the bridge republish to Aeron only the messages that other nodes published. */
     REMOTE
 }

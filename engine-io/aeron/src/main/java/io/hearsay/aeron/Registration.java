@@ -12,7 +12,10 @@ final class Registration<T extends AutoCloseable>
 {
     interface Kind<T>
     {
-        /** Starts an asynchronous registration with the media driver and returns its ID. */
+        /**
+         * Starts registering a publication or subscription with the Aeron media driver. Returns the registration ID
+         * without waiting for the driver.
+         */
         long add(Aeron aeron);
 
         /** Returns the registered publication or subscription, or null if the media driver has not responded yet. */
@@ -120,7 +123,10 @@ final class Registration<T extends AutoCloseable>
         drop();
     }
 
-    /** Discards the Aeron publication or subscription after it was closed or the media driver was lost. */
+    /**
+     * Clears the reference to the Aeron publication or subscription. Called when that resource has been closed or the
+     * connection to the media driver has been lost.
+     */
     void drop()
     {
         resource = null;

@@ -16,7 +16,8 @@ record StreamAddress(String channel, int streamId)
     }
 
     /**
-     * Returns true if both addresses refer to the same stream. Endpoints are compared as text, without DNS resolution.
+     * Returns true if this address and the given address refer to the same Aeron stream. The endpoints in the channel
+     * URIs are compared as text, without DNS resolution.
      */
     boolean isSameStream(final StreamAddress other)
     {

@@ -1,5 +1,5 @@
 /**
- * The examples from the user guides. The lines between the {@code begin} and {@code end} comments appear in a guide,
- * and the tests of this module run them and check that the guide is up to date.
+ * Contains the code examples of the user guides. Each example is the code between a {@code begin} comment and an
+ * {@code end} comment. This module's tests run the examples and check that the guides show the same code.
  */
 package io.hearsay.examples;

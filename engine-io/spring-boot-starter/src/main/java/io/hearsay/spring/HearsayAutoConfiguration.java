@@ -67,7 +67,8 @@ public final class HearsayAutoConfiguration
             final Map<String, Member.State> others = new TreeMap<>();
             members.stream().filter(member -> member.nodeId() != localId && member.state() != Member.State.LEFT)
                 .forEach(member -> others.merge(member.name(), member.state(), (one, other) ->
-                    // A restarted node can appear several times under one name. Report its healthiest state.
+                    // A node that has restarted can have several entries with the same name. Report the healthiest
+                    // state among those entries.
                     one.compareTo(other) < 0 ? one : other));
             final boolean isConnected = others.isEmpty() || others.containsValue(Member.State.ALIVE);
             return (isConnected && isSynced && problems.isEmpty() ? Health.up() : Health.down())

@@ -33,7 +33,7 @@ final class HearsayEndpoint
         {
             case "metrics" -> page.metrics();
             case "status" -> page.status().text();
-            default -> null; // Actuator turns null into a 404 response.
+            default -> null; // Spring Boot Actuator turns a null return value into an HTTP 404 response.
         };
     }
 }

@@ -82,7 +82,8 @@ final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
         }
 
         ReflectionUtils.makeAccessible(method);
-        // Register gap listeners before message listeners, so that no early message loss goes unreported.
+        // Register the listeners for lost messages first, so that they are already in place when message delivery
+        // starts.
         subscriptions.addFirst(() -> node.getObject().onGap(gap -> call(bean, method, gap)));
     }
 

@@ -72,8 +72,8 @@ final class HearsayOptions
     }
 
     /**
-     * Rejects unknown {@code hearsay.*} properties, except in environment variables. Unrelated variables can have the
-     * same prefix: for example, Kubernetes sets HEARSAY_PORT if a service is named "hearsay".
+     * Rejects unknown {@code hearsay.*} properties. Environment variables are not checked, because unrelated variables
+     * can have the same prefix. For example, Kubernetes sets HEARSAY_PORT if a service is named "hearsay".
      */
     private static void requireKnown(final ConfigurationPropertySource source)
     {

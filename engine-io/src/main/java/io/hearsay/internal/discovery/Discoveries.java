@@ -59,9 +59,10 @@ public final class Discoveries
     }
 
     /**
-     * Parses the address that this node is configured to advertise. The returned source resolves that address to IP
-     * addresses, or returns no addresses if the text is empty.
+     * Parses the address that this node is configured to advertise to its peers.
      *
+     * @return an {@link AddressSource} that resolves the address to IP addresses. If the text is empty, the source
+     *     provides no addresses.
      * @throws IllegalArgumentException if the text is neither <code>host:port</code> nor <code>[v6]:port</code>.
      */
     public static AddressSource parseAdvertised(final String text)

@@ -16,8 +16,10 @@ import org.agrona.concurrent.SystemNanoClock;
 
 /**
  * Discovers seed nodes through DNS, using either A and AAAA records with a fixed port, or SRV records (RFC 2782). SRV
- * priorities and weights are ignored. A failed lookup is reported and retried within five seconds. Until then, the
- * previous addresses remain in use. Lookups are synchronized and may block.
+ * priorities and weights are ignored. Lookups are synchronized and may block.
+ * <p>
+ * If a lookup fails, the error is reported and the previous addresses remain in use. The next attempt starts at most
+ * five seconds after the failure.
  */
 final class DnsDiscovery implements AddressSource
 {
@@ -65,7 +67,8 @@ final class DnsDiscovery implements AddressSource
     }
 
     /**
-     * Creates a source for the targets of a fully qualified SRV name such as <code>_hearsay._udp.example.com</code>.
+     * Creates a discovery source that finds peers by looking up DNS SRV records. The name must be fully qualified, such
+     * as <code>_hearsay._udp.example.com</code>.
      */
     static DnsDiscovery ofService(final String name)
     {

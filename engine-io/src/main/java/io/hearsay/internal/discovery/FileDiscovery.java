@@ -50,7 +50,7 @@ final class FileDiscovery implements AddressSource
         names = new HostNames(lookup);
     }
 
-    /** Creates a source for a discovery file, which does not have to exist yet. */
+    /** Creates a discovery source that reads peer addresses from a file. The file does not have to exist yet. */
     static FileDiscovery of(final Path path)
     {
         return new FileDiscovery(path, InetAddress::getAllByName);

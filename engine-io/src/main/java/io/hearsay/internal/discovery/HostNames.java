@@ -19,7 +19,7 @@ import org.agrona.ErrorHandler;
  */
 final class HostNames
 {
-    /** Appended to a host name to form the error message for an unknown host. */
+    /** The text that is appended to a host name to form the error message for an unknown host. */
     static final String NOT_FOUND = " was not found in DNS. Check the name. The lookup will be retried.";
 
     private final NameLookup lookup;

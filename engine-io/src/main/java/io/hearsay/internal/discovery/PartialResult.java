@@ -25,8 +25,8 @@ final class PartialResult extends IOException
     }
 
     /**
-     * Returns the addresses that the DNS lookup found. For the address family (IPv4 or IPv6) whose query failed, the
-     * returned array keeps the addresses from {@code before}.
+     * Completes the result of a DNS lookup that failed for one address family (IPv4 or IPv6). Returns the newly found
+     * addresses, plus the failed family's addresses from the earlier result {@code before}.
      */
     InetAddress[] mergeWith(final InetAddress[] before)
     {

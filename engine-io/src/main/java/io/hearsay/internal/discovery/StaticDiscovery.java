@@ -10,8 +10,9 @@ import java.util.function.Consumer;
 import org.agrona.ErrorHandler;
 
 /**
- * A fixed list of seed addresses. Each host name is expanded to all its addresses every 30 seconds, and keeps its
- * previous addresses if the lookup fails. Lookups are thread-safe, and block while names are resolved.
+ * Provides seed addresses from a fixed list of hosts. Every 30 seconds, each host name is resolved to all of its IP
+ * addresses. If a DNS lookup fails, the name's previous addresses are used. This class is thread-safe, and blocks the
+ * caller during DNS lookups.
  */
 final class StaticDiscovery implements AddressSource
 {
@@ -30,7 +31,10 @@ final class StaticDiscovery implements AddressSource
             Arrays.stream(this.rawAddresses).anyMatch(HostNames::hasHostName) ? NAMES_REFRESH_INTERVAL_NS : 0;
     }
 
-    /** Creates a source from <code>host:port</code> or <code>[v6]:port</code> strings, which may contain host names. */
+    /**
+     * Creates a discovery source for a fixed list of peer addresses. Each address has the form <code>host:port</code>
+     * or <code>[v6]:port</code>. The host may be a DNS name.
+     */
     static StaticDiscovery of(final String... rawAddresses)
     {
         return new StaticDiscovery(InetAddress::getAllByName, rawAddresses);

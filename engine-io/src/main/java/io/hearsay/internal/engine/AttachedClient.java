@@ -121,9 +121,10 @@ final class AttachedClient implements ClientPort
     public void onClosing(final int reason)
     {
         setClosed(isAbandoned ? ClientPort.CLOSED_TIMED_OUT : reason);
-        // The engine sets the closed state and then reads the client's remaining messages. The client commits a message
-        // and then reads the state. This fence ensures that either the client sees the closed state or the engine sees
-        // the message, so no message is lost unnoticed.
+        // This fence prevents a message from being lost unnoticed when the engine closes the connection. The engine
+        // marks the connection as closed and then reads the client's remaining messages. The client commits a message
+        // and then checks whether the connection is closed. With the fence, either the engine sees the message or the
+        // client sees that the connection is closed.
         VarHandle.fullFence();
     }
 

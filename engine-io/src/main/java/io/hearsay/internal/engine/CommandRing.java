@@ -17,8 +17,8 @@ import org.agrona.concurrent.ringbuffer.RingBuffer;
 final class CommandRing implements ControlledMessageHandler
 {
     /**
-     * Number of consecutive checks for which an unfinished command may block the command ring. After that, the process
-     * that was writing the command is presumed dead.
+     * The number of consecutive {@link #checkStuck()} calls for which a partially written command may block the ring
+     * buffer. At this limit, the writing process is presumed dead and its command is skipped.
      */
     static final int STUCK_CHECKS = 100;
 

@@ -30,8 +30,8 @@ public final class EngineAgent implements Agent
     private static final int COMMAND_LIMIT = 16;
     private static final long HEARTBEAT_INTERVAL_NS = 100_000_000L;
     /**
-     * Extra time that {@link #onClose()} waits beyond the configured close timeout. The protocol agent uses the same
-     * timeout for leaving the cluster, and the margin lets that agent finish first.
+     * The extra time that {@link #onClose()} waits beyond the configured close timeout. Leaving the cluster can take
+     * the entire timeout, so this margin lets the node finish leaving before the wait ends.
      */
     private static final long CLOSE_MARGIN_NS = 1_000_000_000L;
 
@@ -59,7 +59,9 @@ public final class EngineAgent implements Agent
     private volatile Thread thread;
     private volatile long nodeId;
 
-    /** Creates an agent that takes ownership of the resources and the keyring command handler. */
+    /**
+     * Creates the agent that runs an engine. The agent is responsible for closing {@code resources} and {@code keys}.
+     */
     public EngineAgent(
         final EngineResources resources, final GossipAgent agent, final KeyringCommands keys, final String roleName)
     {

@@ -8,13 +8,14 @@ import org.agrona.concurrent.NanoClock;
 /**
  * A cached, allocation-free clock that is updated at the start of each duty cycle.
  * <p>
- * The time in microseconds since the epoch is the monotonic time plus an offset. The offset is sampled by subtracting
- * the monotonic time from the system time. The system time is rounded down to whole milliseconds, so samples are too
- * small by up to 1 ms. Every second, the offset is therefore set to the largest of the last 100 samples.
+ * To get microsecond resolution, wall-clock time is computed as the monotonic time plus an offset. The offset is
+ * sampled by subtracting the monotonic time from the system time. The system time is rounded down to whole
+ * milliseconds, so the largest sample is the most accurate. Every second, the offset is set to the largest of the last
+ * 100 samples.
  * <p>
- * If the system clock jumps, the offset is corrected in the next cycle, so that the engine notices the jump
- * immediately. A jump can mean that a virtual machine was restored from a snapshot and is about to reuse encryption
- * nonces. Before that happens, the engine must get a new encryption key by changing its node ID.
+ * If the system clock jumps, the offset is corrected in the very next cycle. The engine must notice a jump quickly,
+ * because its virtual machine may have been restored from a snapshot and could then reuse encryption nonces. The engine
+ * protects itself by changing its node ID, from which its encryption key is derived.
  */
 public final class EngineClock implements NanoClock, EpochMicroClock
 {
@@ -71,8 +72,9 @@ public final class EngineClock implements NanoClock, EpochMicroClock
     }
 
     /**
-     * Measures the initial offset between the wall clock and the monotonic clock. A sample is most accurate just after
-     * the wall clock advances to the next millisecond, so this method takes many samples to catch that moment.
+     * Measures the initial offset between the wall clock and the monotonic clock. The wall clock advances in whole
+     * milliseconds, so it is most accurate just after it advances. This method reads both clocks many times to catch
+     * that moment.
      */
     private long firstOffsetUs()
     {

@@ -28,9 +28,7 @@ public interface Host extends NanoClock, EpochClock
     /** The real or simulated machine to use when the current thread creates an engine or a client. */
     ThreadLocal<Host> CURRENT = new CurrentHost();
 
-    /**
-     * The value that a background service's duty cycle returns, instead of a work count, once the service has stopped.
-     */
+    /** The sentinel value that a background service returns from its duty cycle to signal that it has stopped. */
     int TERMINATED = -1;
 
     /**

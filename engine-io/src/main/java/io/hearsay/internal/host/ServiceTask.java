@@ -5,8 +5,9 @@ import java.util.Objects;
 import org.agrona.ErrorHandler;
 
 /**
- * Wraps the main loop of a background thread to handle its failure. If the loop throws, the service is first marked as
- * failed, so that callers stop relying on the thread, and then the error is reported.
+ * Wraps the main loop of a background thread to handle its failure. If the loop throws, this wrapper first runs a
+ * callback that marks the thread as failed, so that other code stops relying on the thread. The wrapper then reports
+ * the error.
  */
 public final class ServiceTask implements Runnable
 {

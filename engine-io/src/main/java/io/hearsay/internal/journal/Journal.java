@@ -271,9 +271,9 @@ public final class Journal implements MessageJournal, AutoCloseable
     }
 
     /**
-     * Returns the number of ranges of missing messages that the journal has marked as received to limit its tracking
-     * state. The journal tracks at most {@link JournalContext#maxRanges} ranges of received messages. Beyond that
-     * limit, it joins two ranges by treating the messages between them as received. Thread-safe.
+     * Returns how many times the journal has merged two ranges of received sequence numbers to stay within
+     * {@link JournalContext#maxRanges}. After a merge, the journal treats the missing messages between the two ranges
+     * as received. Thread-safe.
      */
     public long closedHoleCount()
     {

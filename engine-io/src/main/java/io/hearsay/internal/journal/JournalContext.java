@@ -39,7 +39,10 @@ public final class JournalContext
     private Host host = Host.REAL;
     private boolean isManualMaintenance;
 
-    /** Creates a configuration for a dedicated journal directory, which is created on open if it does not exist. */
+    /**
+     * Creates a journal configuration. The given directory must be used only for this journal. If the directory does
+     * not exist, it is created when the journal is opened.
+     */
     public JournalContext(final Path directory)
     {
         this.directory = Objects.requireNonNull(directory);
@@ -143,8 +146,8 @@ public final class JournalContext
     }
 
     /**
-     * Sets the length of new segments in bytes. The length must be a power of two from 1 MiB to 256 MiB. The default is
-     * 64 MiB.
+     * Sets the length of new journal segment files in bytes. The length must be a power of two from 1 MiB to 256 MiB.
+     * The default is 64 MiB.
      */
     public JournalContext segmentLength(final int length)
     {
@@ -226,14 +229,14 @@ public final class JournalContext
         return this;
     }
 
-    /** Sets the wall clock that determines the age of segments. */
+    /** Sets the wall clock that is used to calculate the age of journal segments. */
     public JournalContext epochClock(final EpochClock clock)
     {
         epochClock = Objects.requireNonNull(clock);
         return this;
     }
 
-    /** Sets the monotonic clock for the sync and retry intervals. */
+    /** Sets the monotonic clock that the journal uses to schedule disk syncs and retries. */
     public JournalContext nanoClock(final NanoClock clock)
     {
         nanoClock = Objects.requireNonNull(clock);

@@ -18,8 +18,8 @@ public interface JournalHandler
     void onBatch(long position, boolean isLocal, long timeMs, DirectBuffer buffer, int offset, int length);
 
     /**
-     * Called for a gap record, which stands in for messages that were not written because the journal stayed full for
-     * too long. The count is the number of omitted messages.
+     * Called when the reader reaches a point at which {@code count} messages are missing from the journal. These
+     * messages were never written, because the journal stayed full for too long.
      */
     void onGap(long position, long count, long timeMs);
 

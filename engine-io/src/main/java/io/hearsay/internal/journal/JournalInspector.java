@@ -45,20 +45,23 @@ public final class JournalInspector
         }
     }
 
-    /** Summarizes the segments from their indexes. Only segments without a valid index are scanned. */
+    /**
+     * Returns a summary of each journal segment, taken from the segment's index file. If a segment has no valid index
+     * file, its records are scanned instead.
+     */
     public List<SegmentSummary> list() throws IOException
     {
         return summaries(false);
     }
 
-    /** Validates every record, and compares each segment with its index. */
+    /** Validates every record in the journal, and checks that each segment file matches its index. */
     public List<SegmentSummary> verify() throws IOException
     {
         final List<SegmentSummary> summaries = summaries(true);
         for (final Map.Entry<Long, Path> index : indexes.entrySet())
         {
-            // Also validate indexes whose segments have been removed. Recovery still reads such an index to find out
-            // which messages were received before the restart.
+            // Also validate index files whose journal segments have been removed. After a restart, the node still reads
+            // these files to determine which messages it has already received.
             if (!segments.containsKey(index.getKey()))
             {
                 readIndex(index.getKey());
@@ -90,7 +93,8 @@ public final class JournalInspector
                 final int end = isScanned ? scan(segment, found) : RecordCursor.END;
                 if (end == RecordCursor.REMOVED)
                 {
-                    continue; // The retention policy removed the segment during the scan.
+                    // Skip the segment, because the journal's retention policy deleted it while it was being read.
+                    continue;
                 }
                 if (isScanned && indexed != null)
                 {
@@ -100,7 +104,7 @@ public final class JournalInspector
             }
             catch (final NoSuchFileException ignore)
             {
-                // The retention policy removed the segment after the directory was listed.
+                // Skip this segment. The journal's retention policy deleted its file after the directory was listed.
             }
             catch (final InvalidFileException ex)
             {

@@ -9,12 +9,13 @@ import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 
 /**
- * Performs the journal's blocking work: it preallocates the next segment, scans appended records, syncs and indexes
- * segments, applies the retention policy, and serves read requests. While this work is blocked on I/O, appends can
- * continue until the preallocated segment is full.
+ * Performs the journal's blocking maintenance work: it preallocates the next segment, scans appended records, syncs and
+ * indexes segments, applies the retention policy, and serves read requests. While maintenance is blocked on I/O, the
+ * engine can keep appending until the preallocated segment is full.
  * <p>
- * A cycle that throws an {@link OutOfMemoryError} is retried once, so every step must be safe to repeat. The journal
- * fails permanently if the retry also runs out of memory, or if any other unexpected error occurs.
+ * If a round of maintenance throws an {@link OutOfMemoryError}, the round is retried once. Every maintenance task must
+ * therefore be safe to repeat. The journal fails permanently if the retry also runs out of memory, or if any other
+ * unexpected error occurs.
  */
 final class JournalMaintenance implements Agent
 {
@@ -234,8 +235,8 @@ final class JournalMaintenance implements Agent
     }
 
     /**
-     * Removes finished journal segments from the pending list, and schedules the writing of their indexes. A segment is
-     * finished when it is unmapped and needs no further disk sync.
+     * Stops tracking finished journal segments, and schedules the writing of their index files. A segment is finished
+     * when it is unmapped and needs no further disk sync.
      */
     private int complete()
     {

@@ -163,7 +163,7 @@ public final class JournalReader implements AutoCloseable
     }
 
     /**
-     * Returns true if the current segment has another committed record. Even if this method returns false,
+     * Returns true if the journal segment being read has another committed record. Even if this method returns false,
      * {@link #poll} may find records in a later segment.
      */
     public boolean hasNext()
@@ -172,8 +172,8 @@ public final class JournalReader implements AutoCloseable
     }
 
     /**
-     * Reads up to <code>limit</code> records. Returns the number read, or 0 at the end of the journal. Skipping a
-     * corrupt record or reaching the end of a segment also counts as one record.
+     * Reads up to <code>limit</code> records. Returns the amount of work done, or 0 at the end of the journal. Each
+     * record read, corrupt record skipped and segment finished counts as one unit of work.
      */
     public int poll(final JournalHandler handler, final int limit) throws IOException
     {
@@ -252,8 +252,9 @@ public final class JournalReader implements AutoCloseable
     }
 
     /**
-     * Returns true if a later segment contains records. After corruption or a crash, the writer can start a new segment
-     * without marking the end of the current segment.
+     * Returns true if the journal writer has written records to a segment after the segment being read. The reader
+     * cannot rely on an end-of-segment marker to detect this, because the marker may be absent after corruption or a
+     * crash.
      */
     private boolean hasWriterMovedOn() throws IOException
     {
@@ -308,9 +309,8 @@ public final class JournalReader implements AutoCloseable
                 {
                     if (found.firstPosition() + found.length() > position)
                     {
-                        // This segment has records, but an earlier segment may have been empty when this loop checked
-                        // it. Check the earlier segment again, so that records written to it since then are not
-                        // skipped.
+                        // If this loop passed over an empty segment, check that segment again before moving to a later
+                        // one. The writer may have filled it in the meantime, and its records must not be skipped.
                         final boolean isFilled =
                             blank != null && SegmentFile.read(blank.path(), blank.firstPosition()).hasRecords();
                         map(isFilled ? blank : found, handler);

@@ -60,8 +60,9 @@ final class JournalSync
         }
 
         final int count = force(pending, isEarly, nowNs);
-        // Restart the sync timer after every successful disk sync, including the early sync of a full segment. Any data
-        // that is still unsynced is in the new segment and was written recently, so it can wait for the timer.
+        // Restart the periodic sync timer after every successful disk sync, even if a full segment triggered the sync
+        // before the timer expired. In that case, only recent data in the next segment remains unsynced, and that data
+        // can wait for one more interval.
         nextNs = !isFailing && (count > 0 || !isEarly) ? nowNs + context.syncIntervalNs() : nextNs;
         return count;
     }
@@ -86,8 +87,9 @@ final class JournalSync
     }
 
     /**
-     * Returns true if a segment's disk sync should be postponed. A full segment waits until it can be unmapped, because
-     * an unmapped file is faster to sync. The segment being written waits until the sync interval has elapsed.
+     * Returns true if syncing a journal segment to disk should be postponed. For a full segment, the sync is postponed
+     * until the file can be unmapped, because an unmapped file syncs faster. For the segment being written, the sync is
+     * postponed until the sync interval has elapsed.
      */
     private boolean shouldDefer(final StoredSegment segment, final boolean isEarly)
     {
@@ -182,7 +184,7 @@ final class JournalSync
         }
     }
 
-    /** Syncs all pending segments at shutdown, unless the policy is {@link SyncPolicy#NONE}. */
+    /** Syncs all unsynced journal segments to disk at shutdown, unless the sync policy is {@link SyncPolicy#NONE}. */
     void syncAll(final List<StoredSegment> pending, final long nowNs)
     {
         nextNs = nowNs;

@@ -13,7 +13,7 @@ import io.hearsay.internal.core.spi.MessageJournal.RangeHandler;
  */
 final class OriginRanges
 {
-    /** Links in the circular LRU list of the owning {@link RangeTable}. */
+    /** The previous and next entries in the circular LRU list that {@link RangeTable} maintains. */
     private OriginRanges older = this;
     private OriginRanges newer = this;
 
@@ -80,8 +80,10 @@ final class OriginRanges
     }
 
     /**
-     * Adds a range of sequence numbers, which may overlap existing ranges. If the number of ranges then exceeds
-     * <code>maxCount</code>, merges the two lowest ranges and returns true.
+     * Adds a range of sequence numbers, which may overlap existing ranges. If there are then more than
+     * <code>maxCount</code> ranges, the two lowest ranges are merged.
+     *
+     * @return true if <code>maxCount</code> forced a merge.
      */
     boolean add(final long first, final long last, final int maxCount)
     {

@@ -10,12 +10,12 @@ import org.agrona.concurrent.ringbuffer.OneToOneRingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBuffer;
 
 /**
- * Serves requests to read a range of one origin's messages from the journal. Requests are processed one at a time, in
- * bounded steps on the maintenance thread. The segment indexes show how many of the requested messages each segment
- * contains, and a segment is scanned until that many have been found.
+ * Serves requests to read a range of one publisher's messages from the journal. The journal's maintenance thread
+ * processes one request at a time, in small steps. Each journal segment has an index that shows how many of the
+ * requested messages the segment contains. The scan of a segment stops once all of those messages are found.
  * <p>
  * A peer that is catching up requests consecutive ranges, which are usually stored one after another. Each scan
- * therefore starts where the previous scan for the same origin stopped.
+ * therefore starts where the previous scan for the same publisher stopped.
  */
 final class RangeScan
 {
@@ -30,8 +30,8 @@ final class RangeScan
     private final MessageHandler handler = this::onRequest;
     private final RecordCursor cursor = new RecordCursor();
     /**
-     * For each origin, the journal position after the last batch that a read request returned. The next request for
-     * that origin's messages starts scanning there.
+     * The journal position at which to start the next search for a publisher's messages, keyed by publisher ID. Each
+     * position is just after the last messages that were found for that publisher.
      */
     private final Long2LongHashMap hints = new Long2LongHashMap(NONE);
 
@@ -80,7 +80,10 @@ final class RangeScan
         isOpen = true;
     }
 
-    /** Continues the current read request. Returns the work count, which is 0 if the response ring is full. */
+    /**
+     * Continues scanning the journal for the requested messages. Returns the amount of work done, or 0 if the ring
+     * buffer that receives the messages is full.
+     */
     int step()
     {
         if (segment == null && !nextSegment())
@@ -260,8 +263,8 @@ final class RangeScan
     }
 
     /**
-     * Stops reading a segment that the retention policy has removed, and unmaps it. The read request in progress omits
-     * the messages that it has not yet read from that segment.
+     * Unmaps a journal segment that the retention policy has removed. If a scan of the segment is in progress, the
+     * segment's remaining messages are skipped.
      */
     void onRemoved(final StoredSegment stored)
     {

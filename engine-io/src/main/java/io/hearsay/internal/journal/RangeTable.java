@@ -18,8 +18,8 @@ import org.agrona.collections.Long2ObjectHashMap;
 final class RangeTable
 {
     /**
-     * Maximum number of sequence ranges across all origins. If <code>2 × maxOrigins</code> is larger, that value is
-     * used instead.
+     * The default limit on the total number of sequence number ranges in this table. The limit is raised if necessary
+     * to allow two ranges for each publisher that the table can track.
      */
     private static final int MAX_TOTAL = 128 * 1024;
 
@@ -85,7 +85,10 @@ final class RangeTable
         return new RangeTable(maxOrigins, maxRanges);
     }
 
-    /** Visits all ranges, starting with the least recently updated origin. */
+    /**
+     * Passes every publisher's sequence number ranges to the handler, starting with the publisher whose ranges were
+     * least recently updated.
+     */
     void forEach(final RangeHandler handler)
     {
         byAge().forEach(ranges -> ranges.forEach(handler));
@@ -104,7 +107,10 @@ final class RangeTable
         return byOrigin.get(SecretHash.mix(origin));
     }
 
-    /** Returns the ranges of all origins, starting with the least recently updated origin. */
+    /**
+     * Returns the sequence number ranges of every publisher. The publisher whose ranges were updated least recently
+     * comes first.
+     */
     List<OriginRanges> byAge()
     {
         final List<OriginRanges> all = new ArrayList<>(size());
@@ -121,7 +127,7 @@ final class RangeTable
         return byOrigin.size();
     }
 
-    /** Returns the total number of ranges across all origins. */
+    /** Returns the number of sequence number ranges in this table, summed over all publishers. */
     int total()
     {
         return total;

@@ -21,10 +21,16 @@ final class ReadRequests
      */
     static final int REQUEST = 1;
 
-    /** Message type that returns one batch of messages read from the journal, with the request's correlation token. */
+    /**
+     * The type code of a response to a journal read request. The response contains the request's correlation token and
+     * one batch of stored messages.
+     */
     static final int BATCH = 2;
 
-    /** Message type that marks the end of a journal read, and contains only the request's correlation token. */
+    /**
+     * The type of the message that marks the end of the results of a journal read. The message contains only the ID
+     * (token) of the read request.
+     */
     static final int END = 3;
 
     static final int TOKEN_OFFSET = 0;

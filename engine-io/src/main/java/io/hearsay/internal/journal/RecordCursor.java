@@ -13,25 +13,34 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class RecordCursor
 {
-    /** The cursor read a valid record, which contains either a batch of messages or a count of omitted messages. */
+    /**
+     * The code that {@link #next} returns after reading a valid record. The record contains either a batch of messages
+     * or the number of messages that could not be written to the journal.
+     */
     static final int RECORD = 0;
 
-    /** The cursor reached the end of a completed segment. */
+    /** The code that {@link #next} returns at the end of a completed journal segment. */
     static final int END = 1;
 
-    /** No record has been written at this offset yet. The cursor does not advance. */
+    /** Result code: no record has been written at the cursor's offset yet. The cursor does not advance. */
     static final int OPEN = 2;
 
-    /** The record is still being written, or its writer crashed. The cursor does not advance. */
+    /**
+     * The code that {@link #next} returns for an incomplete record, whose writer is still writing or has crashed. The
+     * cursor does not advance.
+     */
     static final int TORN = 3;
 
-    /** The cursor skipped a record with a checksum mismatch or an invalid body. */
+    /** The result code for a record with a checksum mismatch or an invalid body. The cursor skips the record. */
     static final int CORRUPT = 4;
 
-    /** The record length is invalid, so later records cannot be located. The cursor does not advance. */
+    /** Result code: a record has an invalid length, so later records cannot be located. The cursor does not advance. */
     static final int BROKEN = 5;
 
-    /** The file has been reused for another segment, so the data just read must be discarded. */
+    /**
+     * Result code: the file has been reused for another journal segment, so the caller must discard the data that it
+     * just read.
+     */
     static final int REMOVED = 6;
 
     /**
@@ -73,7 +82,10 @@ final class RecordCursor
             segment.getIntVolatile(nextOffset + RecordDescriptor.LENGTH_OFFSET) > 0;
     }
 
-    /** Drops the reference to the segment's mapping. The copy of the current record remains valid. */
+    /**
+     * Drops this object's reference to the memory-mapped journal segment. The current record remains readable, because
+     * it was copied out of the segment.
+     */
     void release()
     {
         segment = null;
@@ -97,7 +109,10 @@ final class RecordCursor
         return image.crc(length, segmentCrc) == record.getInt(RecordDescriptor.CRC_OFFSET) ? contents() : CORRUPT;
     }
 
-    /** Advances to the next record if its length field is valid, and returns a result code. */
+    /**
+     * Advances to the next journal record and checks its length field. Returns {@link #RECORD} if the length is valid,
+     * or a result code that explains why no record can be read.
+     */
     private int enter()
     {
         offset = nextOffset;
@@ -145,15 +160,15 @@ final class RecordCursor
     }
 
     /**
-     * Returns true if the segment was removed and its file is being reused for another segment. The writer overwrites
-     * the file header before any records. If the header is unchanged after a read, the data that was read is therefore
-     * valid.
+     * Returns true if the segment was removed and its file is being reused for another segment. This method detects
+     * reuse by checking the file header, which the writer changes before overwriting any record. A result of false
+     * therefore proves that the records read so far were not overwritten.
      */
     boolean isRemoved()
     {
         VarHandle.loadLoadFence();
-        // Reusing a segment file zeroes its header. Check the magic number to detect this, because comparing start
-        // positions would miss it for the segment that starts at position 0.
+        // The magic number check detects a header that was zeroed when the file was reused. Checking the header's start
+        // position is not enough, because 0 is a valid start position.
         return segment.getLong(SegmentDescriptor.MAGIC_OFFSET) != SegmentDescriptor.MAGIC ||
             segment.getInt(SegmentDescriptor.CRC_OFFSET) != segmentCrc ||
             segment.getLong(SegmentDescriptor.FIRST_OFFSET) != firstPosition;

@@ -24,13 +24,13 @@ import io.hearsay.internal.core.wire.PacketFlyweight;
  */
 final class RecordDescriptor
 {
-    /** Kind of record that contains a batch of messages. */
+    /** The record type code for a batch of messages. */
     static final byte BATCH = 1;
 
     /** The record kind that marks a gap in the journal. The record contains the number of omitted messages. */
     static final byte GAP = 2;
 
-    /** Kind of record that marks the end of a segment. */
+    /** The record type code that marks the end of a journal segment. */
     static final byte END = 3;
 
     /** Flag that marks messages as published by a client of the local engine. */
@@ -48,7 +48,10 @@ final class RecordDescriptor
     static final int MAX_BODY_LENGTH = PacketFlyweight.MAX_PACKET_LENGTH;
     static final int MAX_LENGTH = BODY_OFFSET + MAX_BODY_LENGTH;
 
-    /** Length of the smallest record. A segment with less free space than this ends without an END record. */
+    /**
+     * The length in bytes of the smallest journal record. If a segment has fewer bytes left, the END record that
+     * normally terminates the segment is omitted.
+     */
     static final int MIN_ALIGNED_LENGTH = 24;
 
     private RecordDescriptor()

@@ -22,7 +22,7 @@ final class Recovery
     private final SegmentScan scan;
     private final RangeTable history;
     private final boolean isForced;
-    /** The recovered segments in position order. The last segment may be open for appending. */
+    /** The journal segments found during recovery, oldest first. The last segment may be open for appending. */
     final ArrayDeque<StoredSegment> segments = new ArrayDeque<>();
     private final TreeMap<Long, Path> files;
     private final TreeMap<Long, Path> indexes;
@@ -41,7 +41,8 @@ final class Recovery
     }
 
     /**
-     * Recovers the journal, and fills the deduplication history with the sequence ranges accepted before the restart.
+     * Recovers the journal at startup. Also collects the sequence numbers of the messages journaled before the restart,
+     * so that this node can detect duplicates.
      */
     static Recovery run(final JournalContext context, final RangeTable history, final DamageReport damage)
         throws IOException
@@ -103,7 +104,7 @@ final class Recovery
             }
             catch (final InvalidFileException ignore)
             {
-                return; // The invalid segment is reported later, by recover().
+                return; // Ignore the invalid journal segment for now, because recover() reports it later.
             }
         }
     }
@@ -169,8 +170,8 @@ final class Recovery
         }
         catch (final IOException ex)
         {
-            // Avoid a duplicate report: readHistory() has already reported every invalid index that is newer than the
-            // newest valid index.
+            // Report the invalid index file only if readHistory() has not already reported it. That method reads the
+            // index files from newest to oldest, and reports each invalid file until it finds a valid one.
             if (!isAfterHistory)
             {
                 damage.onUnusable(index, ex);
@@ -202,8 +203,8 @@ final class Recovery
     }
 
     /**
-     * Writes a segment's index file as soon as the segment has been scanned. This moves the segment's sequence ranges
-     * from the heap to disk, so that recovery does not accumulate the ranges of all segments in memory.
+     * Writes a journal segment's index file as soon as recovery has scanned the segment. The index lists ranges of
+     * sequence numbers. Writing it immediately avoids keeping the ranges of all segments on the heap.
      */
     private void index(final StoredSegment segment)
     {
@@ -217,14 +218,14 @@ final class Recovery
         }
         catch (final IOException ignore)
         {
-            // Ignore the failure. The maintenance thread will retry writing the index, and reports an error if the
-            // retry fails.
+            // A failure to write the segment's index can be ignored here. The journal's maintenance thread retries the
+            // write, and reports an error if the retry fails.
         }
     }
 
     /**
-     * Returns true if the journal segment can be reopened for appending. This includes a segment that is too full to
-     * hold an end marker. Reopening a full segment is harmless, because the first append moves on to the next segment.
+     * Returns true if the journal segment can be reopened for appending. A segment with no space left for its end
+     * marker also qualifies, because the first append will simply switch to the next segment.
      */
     private boolean isOpen(final int end, final SegmentFile file)
     {
@@ -238,8 +239,8 @@ final class Recovery
         final SegmentMemory memory = file.map();
         if (isTorn)
         {
-            // Erase the partially written record. Its negative length marks it as incomplete and is cleared last, so
-            // that a crash during the erasure makes the next recovery erase the record again.
+            // Erase the partially written record, and clear its length field last. A negative length marks the record
+            // as incomplete, so if the process crashes while erasing, the next recovery erases the record again.
             final int length = -memory.buffer.getInt(endOffset + RecordDescriptor.LENGTH_OFFSET);
             memory.buffer.setMemory(
                 endOffset + RecordDescriptor.CRC_OFFSET,

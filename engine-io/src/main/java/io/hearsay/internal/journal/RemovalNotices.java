@@ -34,8 +34,9 @@ final class RemovalNotices
     }
 
     /**
-     * Queues a removal notice for each sequence range in a segment. Returns false if the queue is full, in which case
-     * the call must be repeated with the same segment. Called on the maintenance thread.
+     * Notifies the agent thread that a journal segment is being removed, by queuing one notice for each range of
+     * messages in the segment. Returns false if the queue is full, in which case the caller must retry with the same
+     * segment. Called on the journal's maintenance thread.
      */
     boolean offer(final StoredSegment removed) throws IOException
     {

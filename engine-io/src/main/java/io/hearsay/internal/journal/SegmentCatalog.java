@@ -53,8 +53,9 @@ final class SegmentCatalog
     }
 
     /**
-     * Returns the position up to which the journal is known to be on disk at startup. If any segments may still need a
-     * disk sync, returns the start of the oldest of them. If all segments are synced, returns {@code position}.
+     * Returns the position up to which the journal is known to be on disk at startup. This is the start of the oldest
+     * segment that may still need a disk sync. If no segment needs a sync, the {@code position} argument is returned
+     * unchanged.
      */
     long forcedPosition(final long position)
     {
@@ -83,7 +84,7 @@ final class SegmentCatalog
         totalLength = totalLength + segment.length;
     }
 
-    /** Removes the unused preallocated segment from the catalog. */
+    /** Removes the unused preallocated segment from the list of journal segments. */
     void removeLast()
     {
         final StoredSegment unused = segments.removeLast();
@@ -130,8 +131,9 @@ final class SegmentCatalog
     }
 
     /**
-     * Removes the oldest segment if that segment is too old or the journal is too large. The agent thread is notified
-     * first. Returns the removed segment, or null if none was removed.
+     * Removes the oldest journal segment if that segment is too old or the journal is too large. First notifies the
+     * agent thread, so that it stops requesting the segment's messages. Returns the removed segment, or null if none
+     * was removed.
      */
     StoredSegment applyRetention(final long nowMs)
     {
@@ -150,8 +152,9 @@ final class SegmentCatalog
         }
         catch (final IOException ex)
         {
-            // Remove the segment even though notifying the agent thread failed. That thread may still request messages
-            // from the segment, which is harmless: the journal returns only messages that still exist.
+            // Remove the journal segment even though the agent thread could not be notified of the removal. That thread
+            // may still request messages from the segment, which is harmless: the journal returns only messages that
+            // still exist.
             context.errorHandler().onError(ex);
         }
 

@@ -26,16 +26,16 @@ import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 /**
- * The index file of a completed journal segment. The file first lists the sequence ranges stored in the segment. It
- * then lists the deduplication history: the sequence ranges received so far, across all segments. JOURNAL.md specifies
- * the format.
+ * The index file of a completed journal segment. Its first section lists the sequence numbers of the messages in that
+ * segment, as ranges. Its second section lists the sequence numbers received so far across all segments, and is used to
+ * detect duplicates. JOURNAL.md specifies the format.
  * <p>
  * The file is written under a temporary name and renamed atomically. Only one block of the file is cached in memory.
  * Not thread-safe.
  */
 final class SegmentIndex
 {
-    /** The ASCII bytes of "HEARSAYI" as a big-endian long. */
+    /** The magic number that identifies an index file: the ASCII bytes of "HEARSAYI" as a big-endian long. */
     static final long MAGIC = 0x4845_4152_5341_5949L;
 
     static final int VERSION = 2;
@@ -51,7 +51,10 @@ final class SegmentIndex
     private static final int HISTORY_COUNT_OFFSET = STORED_COUNT_OFFSET + Integer.BYTES;
     private static final int HEADER_LENGTH = HISTORY_COUNT_OFFSET + Integer.BYTES;
 
-    /** An index header that declares more sequence ranges than this is rejected as corrupt. */
+    /**
+     * The maximum number of sequence number ranges in an index file. A file whose header declares more ranges is
+     * rejected as corrupt.
+     */
     private static final int MAX_COUNT = 4 * 1024 * 1024;
 
     private static final int BLOCK_COUNT = 512;
@@ -78,8 +81,11 @@ final class SegmentIndex
     }
 
     /**
-     * Writes the index of a completed segment, including the deduplication history. A failed write leaves any previous
-     * index unchanged. Unless the index is synced to disk, a power failure may corrupt it.
+     * Writes the index file of a completed journal segment. The file includes <code>history</code>, which lists the
+     * messages received so far and is used to detect duplicates after a restart.
+     * <p>
+     * If the write fails, any previous index file is unchanged. If <code>isForced</code> is false, the file is not
+     * synced to disk, so a power failure may corrupt it.
      */
     static SegmentIndex write(final StoredSegment segment, final RangeTable history, final boolean isForced)
         throws IOException
@@ -240,7 +246,10 @@ final class SegmentIndex
         }
     }
 
-    /** Returns the offset of a sequence range within its index block, and loads the block if it is not cached. */
+    /**
+     * Loads the block of the index file that contains index entry {@code i}, unless the block is already cached.
+     * Returns the entry's byte offset within the block.
+     */
     private int offset(final int i) throws IOException
     {
         if (i / BLOCK_COUNT != blockNumber)
@@ -254,7 +263,10 @@ final class SegmentIndex
         return i % BLOCK_COUNT * RangeFlyweight.LENGTH;
     }
 
-    /** Returns the number of sequence ranges in the segment. The ranges are sorted by origin ID. */
+    /**
+     * Returns how many ranges of sequence numbers this index lists for its journal segment. The ranges are sorted by
+     * publisher ID.
+     */
     int count()
     {
         return storedCount;
@@ -306,8 +318,8 @@ final class SegmentIndex
     }
 
     /**
-     * Returns the entry number of the first sequence range whose origin ID is at least the given ID, using a binary
-     * search within one block of the index file.
+     * Binary-searches one block of the index file. Returns the number of the first index entry whose origin ID is at
+     * least <code>origin</code>.
      */
     private int lowest(final int number, final long origin) throws IOException
     {
@@ -341,7 +353,10 @@ final class SegmentIndex
         forEach(0, storedCount, handler);
     }
 
-    /** Visits the sequence ranges of the deduplication history, starting with the least recently updated origin. */
+    /**
+     * Visits the ranges of received sequence numbers that this index stores for duplicate detection. The ranges are
+     * grouped by publisher, starting with the least recently updated publisher.
+     */
     void forEachInHistory(final RangeHandler handler) throws IOException
     {
         forEach(storedCount, storedCount + historyCount, handler);

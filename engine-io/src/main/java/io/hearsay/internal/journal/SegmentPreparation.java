@@ -26,8 +26,8 @@ final class SegmentPreparation implements AutoCloseable
 {
     private static final int BLOCK_LENGTH = 1024 * 1024;
     /**
-     * Maximum number of blocks of a new segment to write per maintenance cycle. The value must be high enough for the
-     * new segment to be ready before the current segment fills up.
+     * The maximum number of 1 MiB blocks of zeros written per maintenance cycle while the next journal segment is being
+     * preallocated. The value must be high enough for that segment to be ready before the current segment fills up.
      */
     private static final int MAX_STEP_BLOCKS = 8;
     private static final int PAGE_LENGTH = 4_096;
@@ -186,7 +186,7 @@ final class SegmentPreparation implements AutoCloseable
             }
             catch (final IOException ignore)
             {
-                // The temporary file will be deleted at the next startup.
+                // Ignore the failure, because leftover temporary files are deleted at the next startup.
             }
             channel = null;
             temporary = null;

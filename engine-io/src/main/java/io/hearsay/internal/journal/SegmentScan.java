@@ -16,12 +16,18 @@ final class SegmentScan
     }
 
     /**
-     * Scans a segment, and adds its sequence ranges to the deduplication history if a history is given.
+     * Validates the records of a journal segment. If {@code history} is not null, adds the records' sequence number
+     * ranges to it for duplicate detection. The possible results are:
+     * <ul>
+     * <li>{@link RecordCursor#END}: the segment is complete.</li>
+     * <li>{@link RecordCursor#OPEN}: only zeros follow the last record.</li>
+     * <li>{@link RecordCursor#TORN}: the last record is incomplete, and only zeros follow it.</li>
+     * <li>{@link RecordCursor#BROKEN}: corruption prevents reading the rest of the segment.</li>
+     * <li>{@link RecordCursor#REMOVED}: the file was reused for another segment, so the scanned data must be
+     * discarded.</li>
+     * </ul>
      *
-     * @return {@link RecordCursor#END} if the segment is complete, {@link RecordCursor#OPEN} if only zeros follow the
-     *     last record, {@link RecordCursor#TORN} if only zeros follow an uncommitted record,
-     *     {@link RecordCursor#BROKEN} if the remainder is corrupt, or {@link RecordCursor#REMOVED} if the file was
-     *     reused and the results must be discarded.
+     * @return the result code.
      */
     int scan(final SegmentMemory memory, final StoredSegment segment, final RangeTable history)
     {
@@ -94,7 +100,7 @@ final class SegmentScan
         };
     }
 
-    /** Returns the offset at which the most recent scan stopped. */
+    /** Returns the byte offset in the journal segment at which the most recent scan stopped. */
     int endOffset()
     {
         return cursor.offset();

@@ -24,13 +24,19 @@ public record SegmentSummary(
     /** Indicates whether a segment is readable and whether it can still receive records. */
     public enum State
     {
-        /** The segment is full, or was abandoned because of corruption. */
+        /**
+         * Segment state: no more records will be appended, because the segment is full or was abandoned after
+         * corruption.
+         */
         COMPLETE,
 
-        /** The segment is preallocated, is being written, or was being written when the engine stopped. */
+        /**
+         * The state of an unfinished journal segment. The segment is still unused, is being written, or was being
+         * written when the engine stopped.
+         */
         OPEN,
 
-        /** The segment header is invalid. */
+        /** The state of a segment that cannot be read because its header is invalid. */
         UNREADABLE
     }
 }

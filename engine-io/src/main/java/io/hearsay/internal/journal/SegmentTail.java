@@ -1,8 +1,8 @@
 package io.hearsay.internal.journal;
 
 /**
- * Scans the headers of newly appended journal records to collect their sequence numbers. The numbers are needed to
- * index the segment and to detect duplicate messages after a restart. Runs on the maintenance thread.
+ * Scans newly appended journal records to collect the sequence numbers of their messages. These sequence numbers are
+ * needed to index the journal segment and to detect duplicate messages after a restart. Runs on the maintenance thread.
  */
 final class SegmentTail
 {
@@ -60,8 +60,8 @@ final class SegmentTail
     }
 
     /**
-     * Returns true if an active segment's file has been truncated. The first detection marks the segment as lost and
-     * reports the error.
+     * Returns true if the file of a memory-mapped journal segment has been truncated. The first call that detects the
+     * truncation also marks the segment as lost and reports an error.
      */
     boolean isTruncated(final StoredSegment stored)
     {

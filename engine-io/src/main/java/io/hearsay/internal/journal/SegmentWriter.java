@@ -19,14 +19,20 @@ final class SegmentWriter
     private long position;
     private long backPressureCount;
 
-    /** Creates a writer that appends at the given position. The active segment is null if none exists yet. */
+    /**
+     * Creates a writer that appends at the given journal position. The {@code active} argument is the segment to append
+     * to, or null if no segment exists yet.
+     */
     SegmentWriter(final ActiveSegment active, final long position)
     {
         this.active = active;
         this.position = position;
     }
 
-    /** Supplies the preallocated next segment. Called on the maintenance thread. */
+    /**
+     * Gives the writer a preallocated journal segment to use when the current segment is full. Called on the
+     * maintenance thread.
+     */
     void offer(final ActiveSegment segment)
     {
         next.set(segment);
@@ -45,8 +51,8 @@ final class SegmentWriter
     }
 
     /**
-     * Removes and returns the unused preallocated segment, or null if there is none. Called on the maintenance thread
-     * after the agent has stopped.
+     * Takes the spare, preallocated journal segment from this writer, or returns null if there is none. The journal's
+     * maintenance thread calls this method after appending has stopped.
      */
     ActiveSegment takeBack()
     {
@@ -58,7 +64,7 @@ final class SegmentWriter
         return position;
     }
 
-    /** Returns the number of appends that failed because no segment had free space. */
+    /** Returns the number of journal appends that failed because no segment file had free space. */
     long backPressureCount()
     {
         return backPressureCount;
@@ -142,7 +148,8 @@ final class SegmentWriter
         next.set(null);
         if (segment.isLost())
         {
-            // The preallocated segment was truncated before its first use.
+            // The preallocated segment is unusable because its file was truncated. Mark it as full so that nothing is
+            // written to it.
             segment.markFull();
             active = null;
             return false;

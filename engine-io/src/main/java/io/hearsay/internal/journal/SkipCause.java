@@ -6,11 +6,11 @@ package io.hearsay.internal.journal;
 public enum SkipCause
 {
     /**
-     * The skipped journal positions have no readable segment. Either the retention policy removed the segment, or
-     * recovery found an unreadable segment and resumed writing at a later position.
+     * Indicates that a reader skipped part of the journal because no readable segment file covers that part. The file
+     * was either removed by the retention policy or found to be unreadable at startup.
      */
     REMOVED,
 
-    /** The skipped journal positions contain corrupt data instead of valid records. */
+    /** Indicates that the reader skipped a part of the journal because that part is corrupt. */
     CORRUPT
 }

@@ -22,20 +22,27 @@ final class SpareFile implements AutoCloseable
      */
     private static final String ATTRIBUTES = "unix:isRegularFile,size,nlink,permissions";
     /**
-     * The permissions that an old segment file must have to be reused, so that other users cannot read new messages.
+     * The owner-only permissions that an old segment file must have to be reused. With wider permissions, other users
+     * could read the messages that are later written to the file.
      */
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rw-------");
 
     private final int length;
     private Path path;
 
-    /** Creates an empty holder for one reusable segment file. Only a file of exactly {@code length} bytes is kept. */
+    /**
+     * Creates an initially empty holder that can keep one old journal segment file for reuse. The holder accepts only
+     * files of exactly {@code length} bytes.
+     */
     SpareFile(final int length)
     {
         this.length = length;
     }
 
-    /** Renames a removed segment's file to keep it for reuse. Returns false if the caller must delete it instead. */
+    /**
+     * Renames the file of a removed journal segment, so that a new segment can reuse the file. Returns false if the
+     * file was not kept, in which case the caller must delete it.
+     */
     boolean keep(final StoredSegment segment)
     {
         if (path != null || !segment.isReadable() || !isUsable(segment.path))
@@ -86,7 +93,8 @@ final class SpareFile implements AutoCloseable
             return taken;
         }
 
-        // The spare file is no longer safe to overwrite, for example because a backup has created a hard link to it.
+        // Delete the old segment file instead of reusing it. It is no longer safe to overwrite, for example because a
+        // backup has created a hard link to it.
         Files.deleteIfExists(taken);
         return null;
     }

@@ -6,10 +6,12 @@ import io.hearsay.internal.core.ids.SecretHash;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
- * Tracks the lowest sequence number that is still available in the journal for each origin (publishing node). This lets
- * the agent check without I/O whether a message can be read. When the table is full, the least recently updated origin
- * is evicted, and its messages are then reported as unavailable. This class is confined to the agent thread, and does
- * not allocate after startup.
+ * Tracks, for each publisher, the lowest sequence number that is still in the journal. The agent thread can thus check
+ * without I/O whether a message is available.
+ * <p>
+ * The number of tracked publishers is limited. At the limit, the least recently updated publisher is evicted, and its
+ * messages are then reported as unavailable. This class is confined to the agent thread, and does not allocate after
+ * startup.
  */
 final class StoredOrigins
 {
@@ -100,8 +102,8 @@ final class StoredOrigins
     }
 
     /**
-     * Returns the lowest sequence number of an origin that the journal can provide, or {@link Long#MAX_VALUE} if the
-     * journal can provide none of the origin's messages.
+     * Returns the sequence number of the given publisher's earliest message that is available from the journal, or
+     * {@link Long#MAX_VALUE} if there is none.
      */
     long storedFrom(final long origin)
     {

@@ -13,17 +13,26 @@ final class StoredSegment
     final Path path;
     final long firstPosition;
     final int length;
-    /** The sequence ranges in the segment, or null once they have been written to the index. */
+    /**
+     * The sequence number ranges of the messages in this journal segment, or null once the ranges have been written to
+     * the segment's index file.
+     */
     private RangeTable ranges;
     /** The segment's index, or null until the segment is complete and indexed. */
     private SegmentIndex index;
-    /** The writable mapping, or null once the segment is full and all its records have been scanned. */
+    /**
+     * The writable memory mapping of the segment file. It becomes null once the segment is full and all its records
+     * have been scanned to build the segment's index.
+     */
     private ActiveSegment active;
-    /** False if the segment header is invalid, in which case the contents are ignored. */
+    /** True if the segment's header is valid. The records of a segment with an invalid header are ignored. */
     private boolean isReadable = true;
     /** The journal position after the last scanned record. */
     private long endPosition;
-    /** The position up to which this unmapped segment still has to be synced to disk, or 0 if no sync is needed. */
+    /**
+     * The end position of the data that was still waiting to be flushed to disk when this segment was unmapped, or 0 if
+     * no flush is needed.
+     */
     private long unforcedEnd;
     /** The offset up to which the segment's records have been scanned. */
     private int scannedOffset = SegmentDescriptor.HEADER_LENGTH;
@@ -32,8 +41,8 @@ final class StoredSegment
     private long recordCount;
 
     /**
-     * Creates the metadata of an empty segment. The given table holds the segment's sequence ranges until the index
-     * file is written.
+     * Creates the metadata of an empty journal segment. Until the segment's index file is written, {@code ranges}
+     * tracks the sequence numbers of the messages in the segment.
      */
     StoredSegment(final Path path, final long firstPosition, final int length, final RangeTable ranges)
     {
@@ -135,8 +144,8 @@ final class StoredSegment
     }
 
     /**
-     * Updates the segment's statistics and sequence ranges with the cursor's current record. If <code>history</code> is
-     * not null, the record's sequence range is also added there.
+     * Adds the journal record at the cursor to this segment's statistics. If the record contains messages, their
+     * sequence numbers are recorded for this segment, and also in <code>history</code> if that argument is not null.
      */
     void onRecord(final RecordCursor cursor, final RangeTable history)
     {
@@ -161,7 +170,8 @@ final class StoredSegment
     }
 
     /**
-     * Returns how many of an origin's messages in the given inclusive sequence range are known to be in the segment.
+     * Counts a publisher's messages that are known to be in this journal segment, within the given inclusive range of
+     * sequence numbers.
      */
     long countWithin(final long origin, final long first, final long last) throws IOException
     {
@@ -192,8 +202,9 @@ final class StoredSegment
     }
 
     /**
-     * Unmaps a segment whose records have all been scanned. If <code>needsForce</code> is true, records that the file
-     * still has to be synced to disk.
+     * Unmaps this journal segment. The caller must have scanned all its records first.
+     *
+     * @param needsForce true if the segment's file still has to be synced to disk later.
      */
     void close(final boolean needsForce)
     {

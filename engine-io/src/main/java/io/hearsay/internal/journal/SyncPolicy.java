@@ -6,12 +6,18 @@ package io.hearsay.internal.journal;
  */
 public enum SyncPolicy
 {
-    /** Never syncs explicitly, and relies on the operating system's writeback. */
+    /**
+     * The policy under which the journal never forces data to disk. The operating system decides when to write the
+     * data.
+     */
     NONE,
 
     /** Syncs the journal to disk at a fixed interval. */
     INTERVAL,
 
-    /** Syncs continuously: the next sync starts as soon as the previous sync has completed and there is new data. */
+    /**
+     * The policy that syncs the journal to disk continuously. Each sync starts as soon as the previous sync has
+     * completed and there is new data.
+     */
     EACH_BATCH
 }

@@ -33,7 +33,10 @@ final class KeyLoader implements AutoCloseable
         this.reader = reader;
     }
 
-    /** Returns true from the start of loading keys until {@link #poll} has returned the keys or the failure. */
+    /**
+     * Returns true if keys are being loaded, or if loading has ended but {@link #poll} has not yet returned the
+     * outcome.
+     */
     boolean isBusy()
     {
         return isBusy;

@@ -48,8 +48,8 @@ public final class KeyringCommands implements AutoCloseable
     private Consumer<LoadedKeys> onLoaded;
 
     /**
-     * Creates the command handler, which does not take ownership of the keyring. The error handler receives errors that
-     * cannot be returned to a requester.
+     * Creates a handler for commands that manage the given keyring. The caller remains responsible for closing the
+     * keyring. Errors that cannot be returned to the sender of a command are passed to the error handler.
      */
     public KeyringCommands(
         final Keyring keyring, final InitialKeys initialKeys, final AtomicBuffer responses,
@@ -79,7 +79,10 @@ public final class KeyringCommands implements AutoCloseable
         return offered;
     }
 
-    /** Executes a keyring command. Its contents are untrusted, but the offset and length must be within the buffer. */
+    /**
+     * Executes a keyring command from a buffer. This method validates the command's contents, but the caller must
+     * ensure that the offset and length are within the buffer.
+     */
     public void onCommand(final DirectBuffer buffer, final int offset, final int length)
     {
         if (length < KeyringCommandDescriptor.TEXT_OFFSET)
@@ -105,7 +108,10 @@ public final class KeyringCommands implements AutoCloseable
         }
     }
 
-    /** Completes the pending command once its key files have been read. Called in every duty cycle. */
+    /**
+     * Completes a pending keyring command if the key files that it needs have finished loading in the background.
+     * Called in every duty cycle.
+     */
     public int doWork()
     {
         final LoadedKeys loaded = loader.isBusy() ? loader.poll() : null;
@@ -143,8 +149,7 @@ public final class KeyringCommands implements AutoCloseable
         }
         catch (final IndexOutOfBoundsException | IllegalArgumentException ex)
         {
-            // The shared-memory buffer for responses is corrupt, so the sender of the command will not receive a
-            // response.
+            // The response to the command cannot be sent, because the shared-memory response buffer is corrupt.
             errorHandler.onError(ex);
         }
     }
@@ -158,8 +163,8 @@ public final class KeyringCommands implements AutoCloseable
     }
 
     /**
-     * Executes a keyring operation. Returns true if the operation is complete, or false if its response must wait until
-     * key files have been read.
+     * Executes a command that lists or changes the engine's keys. Returns true if the command has finished, or false if
+     * it is still waiting for key files to be read.
      */
     private boolean execute(final long correlationId, final KeyringOperation operation, final String text)
     {

@@ -5,27 +5,30 @@ package io.hearsay.internal.keys;
  */
 public enum KeyringOperation
 {
-    /** Lists the keyring entries. Takes no argument. */
+    /** The operation that lists the keyring entries. It takes no argument. */
     LIST(1, false),
 
-    /** Reads a key file and adds its key to the keyring. The argument is the file's absolute path. */
+    /** The command that reads a key file and adds its key to the keyring. Its argument is the file's absolute path. */
     ADD_KEY_FILE(2, true),
 
-    /** Adds the key derived from a passphrase file. The argument is the file's absolute path. */
+    /**
+     * The command that derives a key from a passphrase file and adds the key to the keyring. Its argument is the file's
+     * absolute path.
+     */
     ADD_PASSPHRASE_FILE(3, true),
 
-    /** Rereads all key files and adds any new keys. Takes no argument. */
+    /** The command that rereads all key files and adds any new keys to the keyring. It takes no argument. */
     RELOAD(4, true),
 
     /** Selects the key for outgoing packets. The argument is the key ID. */
     USE_KEY(5, false),
 
-    /** Removes a key. The argument is the key ID. */
+    /** The command that removes an encryption key from the engine. Its argument is the key ID. */
     REMOVE_KEY(6, false),
 
     /**
-     * Adds a key that the application supplied in memory. Takes no argument: the engine uses the command's correlation
-     * ID to find the key in {@link OfferedKeys}.
+     * The operation that adds an encryption key supplied by the application in memory. The command has no argument.
+     * Instead, the engine looks up the key in {@link OfferedKeys} by the command's correlation ID.
      */
     ADD_OFFERED_KEY(7, false);
 

@@ -49,7 +49,7 @@ public record KeyringResponse(List<KeyringEntry> entries, String error)
     public static final int COUNT_OFFSET = CORRELATION_ID_OFFSET + Long.BYTES;
     public static final int BODY_OFFSET = COUNT_OFFSET + Long.BYTES;
 
-    /** Value of the entry count field that marks a rejected command. */
+    /** The sentinel value that a response contains in place of its entry count if the engine rejected the command. */
     public static final int REJECTED = -1;
     public static final int MAX_LENGTH = 4_096;
     static final int ENTRY_KEY_ID_OFFSET = 0;
@@ -61,7 +61,7 @@ public record KeyringResponse(List<KeyringEntry> entries, String error)
 
     private static final int MAX_REASON_LENGTH = 1_024;
 
-    /** Encodes a success response and returns its length in bytes. */
+    /** Encodes the response to a successful keyring command, and returns the encoded length in bytes. */
     static int encode(final MutableDirectBuffer buffer, final long correlationId, final List<KeyringEntry> entries)
     {
         buffer.putLong(CORRELATION_ID_OFFSET, correlationId);
@@ -92,7 +92,7 @@ public record KeyringResponse(List<KeyringEntry> entries, String error)
         return BODY_OFFSET + length;
     }
 
-    /** Decodes a response. Returns null if it is malformed. */
+    /** Decodes the response to a keyring command. Returns null if the response is malformed. */
     public static KeyringResponse decode(final DirectBuffer buffer, final int offset, final int length)
     {
         final int count = length < BODY_OFFSET || length > MAX_LENGTH ? 0 : buffer.getInt(offset + COUNT_OFFSET);

@@ -22,8 +22,9 @@ import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 
 /**
- * Owns this node's identity, its trust list file and the thread that computes handshakes. A newer trust list in the
- * file is adopted automatically, and a newer list received from a peer is written to the file.
+ * Owns this node's identity key pair, the file that lists the trusted members, and the thread that computes handshakes.
+ * When the file is updated with a newer list, this node starts using that list. When a peer sends a newer list, this
+ * node saves it to the file.
  */
 public final class NodeCredentials implements Handshakes.Worker
 {
@@ -78,7 +79,10 @@ public final class NodeCredentials implements Handshakes.Worker
         return handshakes;
     }
 
-    /** Creates the origin authenticator. Must be called only once, before the engine starts. */
+    /**
+     * Creates the authenticator that proves and verifies which node published a message. Must be called only once,
+     * before the engine starts.
+     */
     public OriginAuthenticator originAuthentication(final String clusterName)
     {
         authenticator = new MacVector(identity, list, clusterName);

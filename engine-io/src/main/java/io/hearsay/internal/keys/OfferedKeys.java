@@ -32,12 +32,16 @@ public final class OfferedKeys implements AutoCloseable
         keys.put(correlationId, key);
         if (isClosed)
         {
-            close(); // Close again, because a concurrent close may not have zeroed the key that was just added.
+            // A concurrent close() may have missed the key that was just added, so call close() again to zero the key.
+            close();
             throw new IllegalStateException("Cannot add the key: the engine is closed.");
         }
     }
 
-    /** Removes and returns the key stored for a keyring command, or null if none. The caller must close the key. */
+    /**
+     * Removes and returns the key that was submitted with the given correlation ID, or returns null if there is none.
+     * The caller must close the key.
+     */
     public ClusterKey take(final long correlationId)
     {
         return keys.remove(correlationId);

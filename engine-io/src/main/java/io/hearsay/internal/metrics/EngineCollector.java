@@ -13,8 +13,8 @@ import org.agrona.ErrorHandler;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * Collects the metrics of the engine in a directory. The engine file is reopened for each scrape, so a restarted engine
- * is detected immediately. This class is thread-safe.
+ * Collects metrics from the engine that uses a given directory. The engine's shared-memory file is reopened for each
+ * Prometheus scrape, so a restarted engine is detected immediately. This class is thread-safe.
  */
 final class EngineCollector implements MultiCollector
 {
@@ -24,8 +24,8 @@ final class EngineCollector implements MultiCollector
     private final AtomicReference<String> lastFailure = new AtomicReference<>();
 
     /**
-     * Creates a collector for a directory that may not contain an engine yet. Consecutive identical read failures are
-     * reported only once.
+     * Creates a collector that reads metrics from the engine's files in the given directory. The files do not have to
+     * exist yet. If reading fails repeatedly with the same error, the error handler is called only once.
      */
     EngineCollector(final Path directory, final EpochClock clock, final ErrorHandler errorHandler)
     {

@@ -48,7 +48,10 @@ final class EngineMetrics
     {
     }
 
-    /** Returns only <code>hearsay_up 0</code>, for a directory that contains no engine. */
+    /**
+     * Returns the metrics to export when no engine is found. The only metric is <code>hearsay_up</code>, with the value
+     * 0.
+     */
     static MetricSnapshots none()
     {
         return new MetricSnapshots(gauge(UP, 0));

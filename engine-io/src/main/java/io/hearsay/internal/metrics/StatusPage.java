@@ -91,7 +91,10 @@ public final class StatusPage implements HttpHandler
         }
     }
 
-    /** Returns the metrics in the Prometheus text format. Fails if the directory contains no engine. */
+    /**
+     * Returns the engine's metrics in the Prometheus text format. Throws an exception if the engine's files are not in
+     * the monitored directory.
+     */
     public String metrics() throws IOException
     {
         try (EngineStatus status = EngineStatus.open(directory))

@@ -62,8 +62,8 @@ public final class AddressLiteral
     }
 
     /**
-     * Returns true if the text before the colon is syntactically a host name. Text whose last dot-separated label is
-     * numeric, such as <code>10.0.0.256</code>, is rejected as a mistyped IP address.
+     * Returns true if the host part of a <code>host:port</code> string has the syntax of a host name. Returns false if
+     * the host's last dot-separated label is numeric, as in the mistyped IP address <code>10.0.0.256</code>.
      */
     public static boolean isName(final String text, final int colon)
     {

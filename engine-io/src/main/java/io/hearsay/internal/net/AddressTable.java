@@ -57,8 +57,8 @@ final class AddressTable
     /** Returns the handle of an address that was stored with {@link #retain}, or NULL_ADDRESS for any other address. */
     int find(final InetSocketAddress address)
     {
-        // Comparing references is enough to skip most repeated lookups, because the JDK reuses one address object for
-        // consecutive datagrams from the same sender.
+        // Reuse the previous lookup result if the address is the same object as last time. This is common, because the
+        // JDK reuses one address object for consecutive datagrams from the same sender.
         if (address != lastFound)
         {
             final int handle = (int)retained.get(key(address));
@@ -74,15 +74,15 @@ final class AddressTable
         return retained.size();
     }
 
-    /** Returns one more than the highest handle that has ever been assigned. */
+    /** Returns the exclusive upper bound of all address handles assigned so far. */
     int end()
     {
         return end;
     }
 
     /**
-     * Returns the length needed for an array that is indexed by address handle. Only assigning a handle can increase
-     * this length.
+     * Returns an exclusive upper bound for the integer handles assigned to addresses, for sizing arrays that are
+     * indexed by handle. The bound can grow only when a handle is assigned.
      */
     int capacity()
     {
@@ -90,8 +90,8 @@ final class AddressTable
     }
 
     /**
-     * Assigns an unknown sender a handle that is valid until {@link #endProvisional()}. Returns NULL_ADDRESS if the
-     * table is full.
+     * Assigns a temporary integer handle to the address of an unknown sender. The handle is valid until
+     * {@link #endProvisional()} is called. Returns the handle, or NULL_ADDRESS if the address table is full.
      */
     int beginProvisional(final InetSocketAddress address)
     {
@@ -113,7 +113,10 @@ final class AddressTable
         }
     }
 
-    /** Adds an address if it is absent. Returns its handle, or NULL_ADDRESS if the table is full. */
+    /**
+     * Adds an address to the table unless it is already present. Returns the integer handle that identifies the
+     * address, or NULL_ADDRESS if the table is full.
+     */
     int retain(final InetSocketAddress address)
     {
         final int known = find(address);

@@ -28,8 +28,8 @@ import java.util.stream.Stream;
 public final class AdvertisedAddress
 {
     /**
-     * Destinations used to look up the default route. These addresses are reserved for documentation (RFC 5737 and RFC
-     * 3849), so they normally match no other route.
+     * The destination addresses that are used to look up the default route. They belong to ranges reserved for
+     * documentation (RFC 5737 and RFC 3849), so normally only the default route matches them.
      */
     private static final List<String> DEFAULT_ROUTE = List.of("192.0.2.1:9", "[2001:db8::1]:9");
     private static final int MAX_ROUTE_LOOKUPS = 16;
@@ -39,7 +39,11 @@ public final class AdvertisedAddress
     private final Supplier<List<InetAddress>> interfaces;
     private InetAddress selected;
 
-    /** Creates an instance for the node's socket, given the IP address and port that the socket is bound to. */
+    /**
+     * Creates an object that chooses the address that this node advertises to peers.
+     *
+     * @param bound the IP address and port to which this node's socket is bound.
+     */
     public AdvertisedAddress(final String bound)
     {
         this(bound, AdvertisedAddress::sourceAddress, AdvertisedAddress::interfaceAddresses);
@@ -72,7 +76,8 @@ public final class AdvertisedAddress
     }
 
     /**
-     * Returns the address to advertise to peers. The previous address is kept while it is among the best candidates.
+     * Selects the local address that this node advertises to peers. If several addresses are equally suitable, prefers
+     * the address that the previous call returned.
      */
     public String select(final List<String> seeds)
     {
@@ -116,7 +121,10 @@ public final class AdvertisedAddress
             (address instanceof Inet4Address || !(bound.getAddress() instanceof Inet4Address));
     }
 
-    /** Returns the source address of the route to a target, or null if there is no route. */
+    /**
+     * Returns the local IP address from which the operating system would send to a target, or null if there is no
+     * route.
+     */
     private static InetAddress sourceAddress(final InetSocketAddress target)
     {
         try (DatagramSocket socket = new DatagramSocket())

@@ -39,7 +39,10 @@ final class DatagramBatch
         return count;
     }
 
-    /** Returns true if a datagram of this length can be added, or false if the batch must be written first. */
+    /**
+     * Returns true if a datagram of the given length can be added to this batch, or false if the batch must be sent
+     * first.
+     */
     boolean canAdd(final int length)
     {
         return count == 0 ||
@@ -81,8 +84,8 @@ final class DatagramBatch
     }
 
     /**
-     * Prepares the socket for sending one unbatched datagram. Otherwise the GSO segment length left over from the
-     * previous batch could make the kernel split that datagram.
+     * Prepares the socket for sending one unbatched datagram. Without this step, the kernel could split the datagram at
+     * the GSO segment length that was set for the previous batch.
      */
     void prepareSingleSend(final int length) throws IOException
     {
@@ -117,9 +120,9 @@ final class DatagramBatch
     }
 
     /**
-     * Configures the socket's generic segmentation offload (GSO) for the next write. For a write of several datagrams,
-     * sets the segment length. For a single datagram, turns GSO off if the kernel would split the datagram or has
-     * rejected an earlier GSO write.
+     * Configures the socket's generic segmentation offload (GSO) for the next write. A write of several datagrams needs
+     * the GSO segment length to be set. A single datagram needs GSO to be turned off in two cases: the datagram exceeds
+     * the current segment length, or the kernel has rejected an earlier GSO write.
      */
     private void prepare(final int length, final boolean isSegmented) throws IOException
     {

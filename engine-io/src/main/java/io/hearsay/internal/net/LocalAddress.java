@@ -29,7 +29,7 @@ public final class LocalAddress
     private final Set<InetAddress> broadcasts;
     private final String otherFamily;
 
-    /** Wraps the local address that the kernel reported after binding the socket. */
+    /** Creates an instance from the address that the kernel reports for the bound socket. */
     LocalAddress(final InetSocketAddress address)
     {
         this.address = address;

@@ -14,7 +14,10 @@ import io.hearsay.internal.core.wire.PacketFlyweight;
  */
 final class MaxDatagramLength
 {
-    /** The 576 bytes that every IPv4 host must accept (RFC 1122 §3.3.2), minus the largest IP and UDP headers. */
+    /**
+     * The lower bound for the UDP payload limit, in bytes. It equals the 576 bytes that every IPv4 host must accept
+     * (RFC 1122 §3.3.2), minus the largest IP header and the UDP header.
+     */
     static final int MIN_LENGTH = 508;
 
     // Combined length in bytes of the IPv4 (RFC 791) and UDP (RFC 768) headers.

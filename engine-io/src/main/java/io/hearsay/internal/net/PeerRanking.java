@@ -7,13 +7,12 @@ import java.util.Arrays;
 /**
  * Ranks peers by traffic, so that the busiest peers get the limited number of connected UDP sockets.
  * <p>
- * Each peer has a traffic score. The scores are updated in a periodic pass over all peers, called a sweep, which may
- * span several polls. A sweep halves each score and adds the number of datagrams exchanged with the peer since the
- * previous sweep. Connected sockets mainly speed up receiving, so a peer gains points only if at least one datagram was
- * received from it.
+ * A periodic scan updates each peer's traffic score. The scan halves the score and adds the number of datagrams
+ * exchanged with the peer since the previous scan. Nothing is added if this node received no datagram from the peer,
+ * because connected sockets mainly speed up receiving.
  * <p>
- * Once all connected sockets are in use, a sweep starts every <code>max(256, 32 × peers)</code> datagrams. With more
- * frequent sweeps, random variation would keep moving sockets between equally active peers.
+ * Once all connected sockets are in use, a scan starts every <code>max(256, 32 × peers)</code> datagrams. With more
+ * frequent scans, random variation would keep moving sockets between equally active peers.
  */
 final class PeerRanking
 {
@@ -24,8 +23,9 @@ final class PeerRanking
     private static final int MAX_COUNT = 1 << 28;
 
     /**
-     * The margin that keeps connected sockets from moving between similarly active peers. To take over a socket, a peer
-     * needs a traffic score above twice the current owner's score plus this margin.
+     * The hysteresis margin for assigning the limited number of connected UDP sockets to the busiest peers. Each peer
+     * has a score that measures its recent traffic. A peer takes over another peer's socket only if {@code score > 2 *
+     * ownerScore + MIN_GAIN}.
      */
     private static final int MIN_GAIN = 32;
 
@@ -117,8 +117,8 @@ final class PeerRanking
     }
 
     /**
-     * Returns true if a connected socket should be reassigned from the {@link #worst()} peer to the {@link #best()}
-     * peer, because the best peer has much more traffic.
+     * Returns true if the busiest peer without a connected socket has much more traffic than the least busy peer that
+     * has one. The socket should then be reassigned to the busier peer.
      */
     boolean isBestClearlyBetter()
     {

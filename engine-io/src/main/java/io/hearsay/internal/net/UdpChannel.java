@@ -25,7 +25,7 @@ final class UdpChannel
     final DatagramChannel channel;
     /** The peer's address handle, or NULL_ADDRESS if the channel does not belong to a single peer. */
     final int address;
-    /** The remote address, or null for the unconnected channel. */
+    /** The remote address to which this channel's socket is connected, or null if the socket is not connected. */
     final InetSocketAddress peer;
     /** The datagrams queued for the next GSO send. Null until the first datagram is queued. */
     private DatagramBatch batch;

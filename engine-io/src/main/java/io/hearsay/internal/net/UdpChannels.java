@@ -15,7 +15,10 @@ import org.agrona.concurrent.NanoClock;
  */
 final class UdpChannels
 {
-    /** Number of consecutive connect failures after which no more connected channels are opened. */
+    /**
+     * The limit on consecutive failures to connect a UDP channel to a peer. Once the limit is reached, the transport
+     * stops opening per-peer channels.
+     */
     private static final int MAX_FAILURES = 3;
 
     /**
@@ -32,7 +35,10 @@ final class UdpChannels
     private final UdpChannel[] ready;
     private final Consumer<SelectionKey> onReadyConsumer = this::onReady;
     private UdpChannel[] byAddress = new UdpChannel[0];
-    /** The multicast receive channel of each connected peer, indexed by address handle. */
+    /**
+     * The channels that receive multicast datagrams. Each channel is connected to one peer and is indexed by that
+     * peer's address handle.
+     */
     private UdpChannel[] multicastReceivers = new UdpChannel[0];
     private MulticastGroup group;
     private UdpChannel multicastSender;
@@ -44,14 +50,16 @@ final class UdpChannels
     private int selectCount;
 
     /**
-     * The only channel that was readable when the selector last found data. The value is null if several channels were
-     * readable, or if the only readable channel was receiving continuously (see {@link UdpChannel#isBusy()}).
+     * The candidate for being polled directly, without the selector, or null if there is none. A channel is the
+     * candidate if it was the only readable channel in the last select call that found data. A channel that receives
+     * continuously ({@link UdpChannel#isBusy()}) does not qualify.
      */
     private UdpChannel soleReady;
 
     /**
-     * The channel that is polled directly, bypassing the selector, or null. A channel is chosen when it is the only
-     * readable channel in two consecutive select calls. Calls that find no data are ignored.
+     * The channel that is polled directly instead of through the selector, or null if there is none. A channel is
+     * polled directly once the selector has reported it as the only readable channel twice in a row. Select calls that
+     * find no readable channel do not reset this count.
      */
     private UdpChannel directPollChannel;
     private long selectedNs;

@@ -49,8 +49,8 @@ final class UdpReceiver
     }
 
     /**
-     * Passes received datagrams to the handler and returns their number. The number can exceed the limit, because with
-     * GRO a single read can return several datagrams.
+     * Passes received datagrams to the handler and returns how many were passed. The count can exceed the requested
+     * limit, because with generic receive offload (GRO) a single read can return several datagrams.
      */
     int poll(final PacketHandler handler, final int limit)
     {
@@ -59,7 +59,8 @@ final class UdpReceiver
         UdpChannel channel;
         while (budget > 0 && (channel = channels.nextReady()) != null)
         {
-            // The packet handler may have closed the channel.
+            // Check that the channel is still open, because the packet handler may have closed it while processing an
+            // earlier datagram.
             final int result = channel.isOpen() ? receive(channel, handler) : NOTHING;
             if (result == NOTHING || !channel.isBusy())
             {
@@ -165,12 +166,12 @@ final class UdpReceiver
      * does not expose it.
      * <p>
      * Each datagram starts with a length field. If the first length field is valid and covers the whole buffer, the
-     * buffer is a single datagram. Any other value must be verified, because a forged first datagram could cause the
-     * genuine datagrams after it to be split incorrectly.
+     * buffer is a single datagram. For splitting the buffer, however, that field cannot be trusted: a forged first
+     * datagram could cause the genuine datagrams after it to be cut at the wrong offsets.
      * <p>
-     * This method therefore tries splitting the buffer at each possible length. A resulting datagram matches if its
-     * length field agrees with its size. The split with the most bytes in matching datagrams is chosen. If nothing
-     * matches, the buffer is treated as a single datagram.
+     * This method therefore tries each possible datagram length. It divides the buffer into pieces of that length, and
+     * adds up the sizes of the pieces whose length field is correct. The length with the highest total is chosen. If
+     * all totals are zero, the buffer is treated as a single datagram.
      */
     static int inferSegmentLength(final UnsafeBuffer buffer, final int end)
     {
@@ -207,9 +208,9 @@ final class UdpReceiver
     }
 
     /**
-     * Measures how well a guessed datagram length fits a buffer of concatenated datagrams (GRO). Splits the buffer into
-     * pieces of that length. A piece matches if the length in its packet header agrees with its actual length. Returns
-     * the total bytes in matching pieces, excluding the first piece.
+     * Scores a guess at the length of the datagrams that the kernel has concatenated in one buffer (GRO). The buffer is
+     * split into pieces of the guessed length. A piece matches if its packet header states the piece's actual length.
+     * The score is the total length of the matching pieces, not counting the first piece.
      */
     private static int matchingBytes(final UnsafeBuffer buffer, final int length, final int end)
     {

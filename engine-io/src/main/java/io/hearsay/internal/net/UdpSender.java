@@ -191,7 +191,8 @@ final class UdpSender
             {
                 return false;
             }
-            // The kernel, the interface or the path may not support GSO, so fall back to individual sends.
+            // Fall back to sending the datagrams one at a time, because the kernel, the interface or the network path
+            // might not support generic segmentation offload (GSO).
             batch.disableGso();
             sendSingly(channel, batch);
             errors.onSendFailed(channel.peer, ex);

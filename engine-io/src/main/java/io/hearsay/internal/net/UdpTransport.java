@@ -34,8 +34,9 @@ import static io.hearsay.internal.core.counters.CounterDescriptor.TRANSPORT_UNRE
 public final class UdpTransport implements PacketTransport
 {
     /**
-     * Number of consecutive ICMP port unreachable errors after which a peer's connected channel is closed. The JDK
-     * allocates an exception for each such error on a connected channel, but not on the shared unconnected channel.
+     * The number of consecutive ICMP "port unreachable" errors after which this node closes the UDP channel that is
+     * connected to a peer. On a connected channel, each error makes the JDK allocate an exception. Falling back to the
+     * shared unconnected channel avoids that cost.
      */
     private static final int MAX_UNREACHABLE = 8;
 
@@ -324,7 +325,7 @@ public final class UdpTransport implements PacketTransport
         }
     }
 
-    /** Returns true if the peer currently has a connected channel. */
+    /** Returns true if a dedicated UDP channel is currently connected to the peer. */
     boolean isConnected(final int address)
     {
         return channels.get(address) != null;

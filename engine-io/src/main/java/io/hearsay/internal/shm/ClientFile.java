@@ -89,7 +89,7 @@ public final class ClientFile implements AutoCloseable
         return file;
     }
 
-    /** Opens and validates the file of a client that has requested to attach. */
+    /** Opens and validates the shared-memory file of a client that has requested to attach to the engine. */
     public static ClientFile open(final Path directory, final long clientId) throws IOException
     {
         final Path path = directory.resolve(fileName(clientId));
@@ -325,8 +325,9 @@ public final class ClientFile implements AutoCloseable
     }
 
     /**
-     * Returns the end position, in the client's publication ring, of the latest message that a live node may have
-     * missed. To get a consistent pair of positions, call {@link #confirmed()} before this method.
+     * Returns the position in the client's publication ring just after the latest message whose delivery could not be
+     * confirmed. A caller that also needs {@link #confirmed()} must call that method first, or the two results may be
+     * inconsistent.
      */
     public long unconfirmed()
     {
@@ -334,9 +335,9 @@ public final class ClientFile implements AutoCloseable
     }
 
     /**
-     * Updates the positions that the client reads with {@link #confirmed()} and {@link #unconfirmed()}. The unconfirmed
-     * position, which reports possible losses, is written first. Otherwise the client could see the confirmed position
-     * advance past a lost message before seeing the loss.
+     * Reports delivery progress to the client by updating the {@link #confirmed()} and {@link #unconfirmed()}
+     * positions. The unconfirmed position marks the latest message that may have been lost. It is written first, so
+     * that the client learns of a loss before the confirmed position moves past the lost message.
      */
     public void settled(final long confirmed, final long unconfirmed)
     {
@@ -366,7 +367,7 @@ public final class ClientFile implements AutoCloseable
         }
         catch (final NoSuchFileException ignore)
         {
-            // The file has already been deleted.
+            // Ignore the exception, because the file has already been deleted.
         }
     }
 

@@ -80,7 +80,7 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  */
 public final class ClientFileDescriptor
 {
-    /** The ASCII bytes of "HEARSAYC" as a big-endian long. */
+    /** The magic number that identifies a client's shared memory file: "HEARSAYC" in ASCII, as a big-endian long. */
     public static final long MAGIC = 0x4845_4152_5341_5943L;
     public static final int LAYOUT_VERSION = 7;
     public static final int MAGIC_OFFSET = 0;
@@ -102,40 +102,41 @@ public final class ClientFileDescriptor
     public static final int TOPICS_OFFSET = 16 * BitUtil.CACHE_LINE_LENGTH;
     public static final int MAX_TOPICS = 256;
 
-    /** Topic count that marks a client as subscribed to all topics. */
+    /** The sentinel value that a client stores in the topic count field to subscribe to all topics. */
     public static final int ALL_TOPICS = -1;
     public static final int PUBLICATION_RING_OFFSET = PageAlignment.PAGE_SIZE;
 
-    /** Requests delivery of each origin's messages in sequence order. */
+    /** The flag that a client sets to receive each publisher's messages in sequence number order. */
     public static final int FLAG_ORDERED = 1;
 
-    /** Requests delivery of messages that were published by clients of the same engine. */
+    /** The flag that a client sets to also receive messages that were published through its own engine. */
     public static final int FLAG_LOCAL = 2;
 
     /** Requests that delivery start with the older messages that are still in the engine's in-memory log. */
     public static final int FLAG_RETAINED = 4;
 
-    /** Indicates that the client replays the journal before it receives live messages. */
+    /** The flag that is set if the client replays the journal before it receives live messages. */
     public static final int FLAG_REPLAYS = 8;
 
     /**
-     * Indicates that the client reads all messages directly from the journal files. The engine sends such a client only
-     * gap notifications, which report lost messages.
+     * The flag that a client sets if it reads all messages directly from the journal files. The engine then delivers no
+     * messages to the client, but still notifies it of message loss.
      */
     public static final int FLAG_FOLLOWS = 16;
 
     /**
-     * Indicates that the client exerts no back pressure: the engine may evict messages before the client has read them.
+     * The flag that marks a client as an observer. The engine never waits for an observer, and may evict messages
+     * before the observer has read them.
      */
     public static final int FLAG_OBSERVES = 32;
 
-    /** Indicates that the client has a request handler. */
+    /** The flag that a client sets if it has a handler for incoming requests. */
     public static final int FLAG_RESPONDS = 64;
 
-    /** Indicates that the client is reattaching after it lost a previous connection. */
+    /** The flag that a client sets when it reconnects to the engine after losing its previous connection. */
     public static final int FLAG_REATTACHING = 128;
 
-    /** The initial state, before the engine has processed the client's attach command. */
+    /** The state of a client whose attach command the engine has not yet processed. */
     public static final int STATE_NEW = 0;
     public static final int STATE_ATTACHED = 1;
     public static final int STATE_REJECTED = 2;

@@ -1,8 +1,9 @@
 package io.hearsay.internal.shm;
 
 /**
- * Layout of the command ring records in <code>engine.dat</code>, in native byte order. Attach and detach commands
- * contain only the client ID. Keyring commands are defined by <code>KeyringCommandDescriptor</code>.
+ * Defines the layout of the commands that are sent to the engine through the ring buffer in <code>engine.dat</code>.
+ * Fields use native byte order. Commands that manage encryption keys are defined separately, in
+ * <code>KeyringCommandDescriptor</code>. A command to attach or detach a client contains only the client ID:
  * <pre>
  *   0                   1                   2                   3
  *   0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1
@@ -14,13 +15,22 @@ package io.hearsay.internal.shm;
  */
 public final class CommandDescriptor
 {
-    /** Requests that the engine map the client's file and start serving the client. */
+    /**
+     * The type ID of the attach command, which makes the engine map a client's shared-memory file and start serving
+     * that client.
+     */
     public static final int ATTACH_TYPE_ID = 1;
 
-    /** Requests that the engine publish the client's remaining messages and then release the client's file. */
+    /**
+     * The type ID of the command that detaches a client. The engine publishes the client's remaining messages and then
+     * releases the client's shared-memory file.
+     */
     public static final int DETACH_TYPE_ID = 2;
 
-    /** Requests that the engine list or change its encryption keys. The engine replies through the response buffer. */
+    /**
+     * The type ID of the command that lists or changes the engine's encryption keys. The engine writes its reply to a
+     * response buffer in shared memory.
+     */
     public static final int KEYRING_TYPE_ID = 3;
     public static final int CLIENT_ID_OFFSET = 0;
     public static final int LENGTH = CLIENT_ID_OFFSET + Long.BYTES;

@@ -95,9 +95,9 @@ public final class DirectoryLock implements AutoCloseable
      */
     boolean isLinked() throws IOException
     {
-        // Give the locked file a pseudorandom length, and check that the file at the path has the same length. This
-        // avoids opening the path a second time, which is unsafe: closing any descriptor of a file releases the
-        // process's POSIX lock on it.
+        // Verify that the path still refers to the locked file: give the locked file a pseudorandom length, and check
+        // that the path reports that length. Opening the path again would be unsafe, because closing any descriptor of
+        // a file releases the process's POSIX lock on the file.
         final long mark = 1 + (System.nanoTime() + ProcessHandle.current().pid() * 7_919 & 0xF_FFFF);
         channel.write(ByteBuffer.allocate(1), mark - 1);
         final boolean isLinked = Files.size(file) == mark;
@@ -114,7 +114,8 @@ public final class DirectoryLock implements AutoCloseable
         }
         finally
         {
-            // Always unregister the directory, even if an interrupt has already closed the lock file.
+            // Remove the directory from this process's set of locked directories, even if a thread interrupt has
+            // already closed the lock file.
             HELD.remove(key, directory);
         }
     }

@@ -153,7 +153,8 @@ public final class EngineDirectory implements AutoCloseable
         }
         catch (final IOException ignore)
         {
-            // No previous engine left a valid engine.dat, so no clients are watching that file for a shutdown.
+            // Ignore a missing or invalid engine.dat. No client can be using that file, so it does not need to be
+            // marked as closed.
         }
     }
 
@@ -229,8 +230,8 @@ public final class EngineDirectory implements AutoCloseable
         {
             if (isLost(file))
             {
-                // A concurrent close() also deletes the file, which must not be reported as a loss. Therefore read
-                // isClosed only after finding that the file is gone.
+                // Do not report the file as lost if a concurrent close() deleted it. Because close() sets isClosed
+                // before deleting files, the flag must be read after the file check.
                 return isClosed ? null : file;
             }
         }

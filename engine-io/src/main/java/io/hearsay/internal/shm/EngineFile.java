@@ -121,7 +121,7 @@ public final class EngineFile implements AutoCloseable
     }
 
     /**
-     * Opens the file of a running engine for reading and writing.
+     * Opens a running engine's shared-memory file, <code>engine.dat</code>, for reading and writing.
      *
      * @throws IOException if the file is missing, is corrupt or has an unsupported layout version.
      */
@@ -254,7 +254,10 @@ public final class EngineFile implements AutoCloseable
         return commands;
     }
 
-    /** Returns the broadcast buffer for command responses, including its trailer. */
+    /**
+     * Returns the buffer through which the engine broadcasts its responses to commands. The buffer includes Agrona's
+     * metadata trailer.
+     */
     public AtomicBuffer responses()
     {
         return responses;

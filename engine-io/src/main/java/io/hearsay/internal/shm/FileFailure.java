@@ -29,8 +29,9 @@ public final class FileFailure
         final String reason = ex.getReason();
         if (reason != null)
         {
-            // A capitalized reason comes from the operating system and needs a colon: "FILE: Permission denied". A
-            // lowercase reason comes from Hearsay and continues the sentence: "FILE is locked".
+            // Choose the separator between the file name and the error text. Text from the operating system is
+            // capitalized and needs a colon: "FILE: Permission denied". Text from Hearsay is lowercase and needs only a
+            // space: "FILE is locked".
             return (Character.isUpperCase(reason.charAt(0)) ? ": " : " ") + reason;
         }
 

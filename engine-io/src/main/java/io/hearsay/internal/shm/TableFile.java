@@ -42,7 +42,8 @@ public final class TableFile implements AutoCloseable
 {
     public static final String FILE_NAME = "table.dat";
 
-    private static final long MAGIC = 0x4845_4152_5341_5954L; // The ASCII bytes of "HEARSAYT" as a big-endian long.
+    // The magic number that identifies a table file: the ASCII bytes of "HEARSAYT" as a big-endian long.
+    private static final long MAGIC = 0x4845_4152_5341_5954L;
     private static final int LAYOUT_VERSION = 1;
     private static final int MAGIC_OFFSET = 0;
     private static final int VERSION_OFFSET = MAGIC_OFFSET + Long.BYTES;

@@ -16,7 +16,7 @@ public final class Amounts
     {
     }
 
-    /** Formats a number with all digits, for example <code>1,234,567</code>. */
+    /** Formats a number with thousands separators and without abbreviating it, for example <code>1,234,567</code>. */
     public static String full(final long value)
     {
         return String.format(Locale.ROOT, "%,d", value);

@@ -7,14 +7,15 @@ public enum EngineState
 {
     RUNNING,
 
-    /** The engine's process is alive, but the heartbeat is overdue. */
+    /** The state of an engine whose process is alive but whose heartbeat is overdue. */
     STALLED,
 
     /**
-     * The engine's process has exited, or the engine's last heartbeat is older than <code>clientLivenessTimeout</code>.
+     * The state of an engine whose process has exited, or whose last heartbeat is older than
+     * <code>clientLivenessTimeout</code>.
      */
     DEAD,
 
-    /** The engine shut down gracefully. */
+    /** The state of an engine that has shut down gracefully. */
     CLOSED
 }

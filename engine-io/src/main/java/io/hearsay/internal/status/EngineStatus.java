@@ -30,7 +30,10 @@ import org.agrona.concurrent.status.CountersReader;
  */
 public final class EngineStatus implements AutoCloseable
 {
-    /** Maximum heartbeat age of a running engine. The engine updates its heartbeat every 100 ms. */
+    /**
+     * The time since an engine's last heartbeat after which the engine is no longer reported as running. A healthy
+     * engine writes a heartbeat every 100 ms.
+     */
     private static final long MAX_HEARTBEAT_AGE_MS = 1_000;
 
     private final EngineFile file;

@@ -50,7 +50,7 @@ public final class HealthLine
         return problems;
     }
 
-    /** Lists the current storage problems that an engine's counters show. */
+    /** Checks an engine's counters for current storage problems, and returns a description of each problem. */
     public static List<String> storageProblems(final ToLongFunction<CounterDescriptor> counters)
     {
         final List<String> problems = new ArrayList<>();

@@ -75,7 +75,10 @@ public final class LatencySnapshot
         return count;
     }
 
-    /** Returns the number of negative samples, which occur if the sender's clock is ahead of the local clock. */
+    /**
+     * Returns the number of latency samples that were negative. A measured latency can be negative if the sender's
+     * clock is ahead of the local clock.
+     */
     public long negativeCount()
     {
         return negativeCount;

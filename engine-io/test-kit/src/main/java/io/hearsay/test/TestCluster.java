@@ -196,8 +196,9 @@ public final class TestCluster
     }
 
     /**
-     * Advances virtual time and runs all nodes. If a callback throws an exception and its node has no error handler,
-     * this method rethrows the exception. The test then fails even if the scenario catches the exception.
+     * Advances virtual time and runs all nodes. If an application callback throws an exception on a node that has no
+     * error handler, this method rethrows the exception. The test then fails even if the test code catches the
+     * exception.
      *
      * @param duration the amount of virtual time.
      */

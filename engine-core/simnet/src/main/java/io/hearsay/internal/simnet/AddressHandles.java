@@ -3,16 +3,19 @@ package io.hearsay.internal.simnet;
 import java.util.Arrays;
 
 /**
- * Maps addresses to the handles of one {@link SimulatedTransport}. Every simulated node has an entry for every peer, so
- * entries are kept small (8 to 16 bytes) to support large clusters. The most recently released handle is reused first.
- * <pre>
- *  table       hash of an address → handle + 1, or 0; linear probing
- *  addresses   handle → address, or −2 − the next free handle
- * </pre>
+ * Maps network addresses to the integer handles by which one {@link SimulatedTransport} identifies them. Every
+ * simulated node has an entry for every peer, so entries are kept small (8 to 16 bytes) to support large clusters. The
+ * data is stored in two arrays:
+ * <ul>
+ * <li>{@code table} is a hash table with linear probing, keyed by address. A slot holds {@code handle + 1}, or 0 if it
+ * is empty.</li>
+ * <li>{@code addresses} holds the address of each handle. Released handles form a LIFO free list, in which each element
+ * holds {@code -2 - nextFreeHandle}.</li>
+ * </ul>
  */
 final class AddressHandles
 {
-    /** Marks the end of the list of free handles. */
+    /** The sentinel value that ends the linked list of unused address handles. */
     static final int NONE = -1;
 
     private static final int MIN_LENGTH = 16;
@@ -60,7 +63,7 @@ final class AddressHandles
         return handle >= 0 && handle < limit && addresses[handle] >= 0;
     }
 
-    /** Returns the address of a valid handle. */
+    /** Returns the address to which a handle is assigned. The handle must be valid. */
     int addressOf(final int handle)
     {
         return addresses[handle];
@@ -76,7 +79,7 @@ final class AddressHandles
         retained[handle >>> 6] |= 1L << handle;
     }
 
-    /** Releases a valid handle for reuse. */
+    /** Makes an address handle available for reuse. The handle must currently be assigned to an address. */
     void free(final int handle)
     {
         remove(slotOf(addresses[handle]));

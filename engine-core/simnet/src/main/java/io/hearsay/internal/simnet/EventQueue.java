@@ -15,7 +15,7 @@ final class EventQueue
     private static final int CHILDREN_SHIFT = 2;
     private static final int CHILDREN = 1 << CHILDREN_SHIFT;
 
-    private long[] keys = new long[2 * MIN_LENGTH]; // Each event has two keys: its time and its insertion order.
+    private long[] keys = new long[2 * MIN_LENGTH]; // Two sort keys per event: its time and its insertion order.
     private Object[] events = new Object[MIN_LENGTH];
     private int count;
     private long nextOrder;

@@ -13,7 +13,7 @@ import java.util.SplittableRandom;
  */
 public record LinkDelay(long minNs, long maxNs, double alpha)
 {
-    /** Validates the delay range and the exponent. */
+    /** Validates the minimum delay, the maximum delay and the exponent of the Pareto distribution. */
     public LinkDelay
     {
         if (minNs < 0 || maxNs < minNs)

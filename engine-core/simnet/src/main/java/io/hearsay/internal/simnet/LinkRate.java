@@ -8,7 +8,7 @@ package io.hearsay.internal.simnet;
  */
 public record LinkRate(long bitsPerSecond, long queueLength)
 {
-    /** Unlimited bandwidth, without queueing. */
+    /** The rate setting for a link that has unlimited bandwidth and never queues datagrams. */
     public static final LinkRate UNLIMITED = new LinkRate(0, 0);
 
     /** Rejects a negative bandwidth or queue length. */
@@ -33,7 +33,10 @@ public record LinkRate(long bitsPerSecond, long queueLength)
         return (long)Math.ceil(length * 8e9 / bitsPerSecond);
     }
 
-    /** Returns true if {@code length} more bytes fit into a queue whose backlog takes {@code queueNs} to transmit. */
+    /**
+     * Returns true if a transmit queue has space for {@code length} more bytes. {@code queueNs} is the time needed to
+     * transmit the bytes that are already queued.
+     */
     boolean hasCapacity(final long queueNs, final int length)
     {
         return length <= queueLength && queueNs <= durationNs(queueLength - length);

@@ -5,36 +5,39 @@ package io.hearsay.internal.simnet;
  */
 public enum NetworkEvent
 {
-    /** The datagram was sent by a node or by {@link SimulatedNetwork#inject}. */
+    /**
+     * The event that is reported when a datagram enters the simulated network, either from a node or through
+     * {@link SimulatedNetwork#inject}.
+     */
     SENT,
 
-    /** The datagram was dropped by random packet loss. */
+    /** The event reported when the simulated network drops a datagram at random. */
     LOST,
 
-    /** The datagram was dropped by a partition or a filter. */
+    /** The event for a datagram that was dropped by a simulated network partition or by a test's packet filter. */
     BLOCKED,
 
-    /** The datagram was dropped because the queue of a bandwidth-limited link or interface was full. */
+    /** Indicates that a datagram was dropped because the queue of a bandwidth-limited link or interface was full. */
     QUEUE_FULL,
 
-    /** The network created a second copy of the datagram. */
+    /** The event reported when the simulated network duplicates a datagram. */
     DUPLICATED,
 
-    /** The datagram received an extra delay, so later datagrams may arrive first. */
+    /** The event in which the network adds an extra delay to a datagram, so that later datagrams may overtake it. */
     DELAYED,
 
-    /** One bit of the datagram was flipped. */
+    /** Network event: the simulated network flipped one bit of a datagram. */
     CORRUPTED,
 
-    /** The datagram reached the receive queue of its destination. */
+    /** Network event: a datagram reached the receive queue of its destination. */
     ARRIVED,
 
-    /** The datagram was dropped because no transport is bound to the destination address. */
+    /** The event in which a datagram is dropped because no transport is bound to its destination address. */
     UNREACHABLE,
 
-    /** The datagram was dropped because the receive queue was full. */
+    /** Indicates that a datagram was dropped because the receive queue of its destination was full. */
     OVERFLOWED,
 
-    /** The datagram exceeded the path MTU and was dropped without notifying the sender. */
+    /** Indicates that a datagram exceeded the path MTU and was dropped without notifying the sender. */
     TOO_LONG
 }

@@ -51,8 +51,8 @@ final class NetworkRecorder
         mix((long)event.ordinal() << Integer.SIZE | packet.length);
         if (event == NetworkEvent.SENT || event == NetworkEvent.CORRUPTED)
         {
-            // Include the payload in the hash only for SENT and CORRUPTED events. For all other events, the same bytes
-            // have already been hashed.
+            // Hash a datagram's payload only when the datagram is sent or corrupted. Other network events do not change
+            // the payload, so it has already been hashed.
             mix(Arrays.hashCode(packet));
         }
         if (trace != null)

@@ -13,7 +13,7 @@ import org.agrona.collections.Object2IntHashMap;
  */
 final class SimulatedAddresses
 {
-    /** The index returned for a malformed address. */
+    /** The special value that {@link #resolve} returns instead of an index if an address is malformed. */
     static final int NONE = -1;
 
     private final Object2IntHashMap<String> indexByName = new Object2IntHashMap<>(NONE);
@@ -36,7 +36,10 @@ final class SimulatedAddresses
         return index;
     }
 
-    /** Validates an address string and returns its index, or {@link #NONE} if the address is malformed. */
+    /**
+     * Returns the index that identifies an address in the simulated network, or {@link #NONE} if the address is
+     * malformed.
+     */
     int resolve(final String raw)
     {
         final int known = raw == null ? NONE : indexByName.getValue(raw);

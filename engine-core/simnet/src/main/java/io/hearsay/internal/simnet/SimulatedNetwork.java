@@ -26,7 +26,10 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class SimulatedNetwork
 {
-    /** The name of the default address group, which contains every address that is not assigned to another group. */
+    /**
+     * The name of the default group of addresses in the simulated network. An address belongs to this group unless it
+     * is assigned to another group.
+     */
     public static final String OTHERS = "";
 
     /** The maximum UDP payload over IPv4, in bytes. */
@@ -144,7 +147,10 @@ public final class SimulatedNetwork
         members.forEach((member) -> links.group(name, addresses.indexOf(member)));
     }
 
-    /** Drops all further datagrams from one address group to another. Both names may refer to the same group. */
+    /**
+     * Drops all further datagrams from one named group of addresses to another. The source and destination may be the
+     * same group.
+     */
     public void blockGroups(final String from, final String to)
     {
         links.blockGroups(from, to);
@@ -163,7 +169,10 @@ public final class SimulatedNetwork
         blockGroups(right, left);
     }
 
-    /** Ends all partitions. The address groups remain defined. */
+    /**
+     * Ends all simulated network partitions. The named address groups that were used to define the partitions remain
+     * available.
+     */
     public void heal()
     {
         links.heal();

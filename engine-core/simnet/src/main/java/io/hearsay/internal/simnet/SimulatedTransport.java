@@ -9,10 +9,12 @@ import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.DirectBuffer;
 
 /**
- * The socket of one node in a {@link SimulatedNetwork}. To expose bugs, this transport checks address handles more
- * strictly than the UDP transport. A handle must have been retained or belong to the datagram being processed; using
- * any other handle throws an exception. Released handles are deliberately reused immediately, so that code with a stale
- * handle visibly sends to the wrong node.
+ * The socket of one node in a {@link SimulatedNetwork}.
+ * <p>
+ * To expose bugs, this class is stricter than the UDP transport about handles, the integers that stand for addresses. A
+ * handle is valid only if the caller has retained it or it identifies the sender of the datagram being processed. Using
+ * any other handle throws an exception. Released handles are reused immediately, so that code with a stale handle
+ * visibly sends to the wrong node.
  */
 public final class SimulatedTransport implements PacketTransport
 {

@@ -32,7 +32,10 @@ final class Gauges
     private final CongestionWindow congestionWindow;
     private final AckWindows ackWindows;
     private final ClientSessions clients;
-    /** Copies records from the in-memory message log to the journal. Null if journaling is disabled. */
+    /**
+     * The component that copies records from the in-memory message log to the journal, or null if journaling is
+     * disabled.
+     */
     private final JournalCursor journalCursor;
     private final StatusTables tables;
     private long updatedNs;

@@ -38,12 +38,15 @@ import org.agrona.concurrent.EpochMicroClock;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Runs the gossip protocol for one node. Each duty cycle publishes, pushes, receives and relays messages, runs timers
- * and anti-entropy, writes the journal, delivers to clients, and sends ACKs. Every step does a bounded amount of work.
- * No step blocks, allocates in steady state, or throws because of network or client input.
+ * The agent that runs the gossip protocol for one node. Each call to {@link #doWork()} is one duty cycle. A cycle
+ * publishes, sends, receives and relays messages. It also runs timers and anti-entropy, writes the journal, delivers
+ * messages to clients, and sends ACKs.
  * <p>
- * Only the thread that calls {@link #doWork()} may use the agent, except for {@link #discovered(String[])} and
- * {@link #describe}.
+ * Every step does a bounded amount of work and never blocks. No step allocates in steady state. Input from the network
+ * or from clients never causes an exception.
+ * <p>
+ * Any thread may call {@link #discovered(String[])} and {@link #describe}. All other methods must be called on the
+ * thread that calls {@link #doWork()}.
  */
 public final class GossipAgent implements Agent
 {
@@ -65,7 +68,10 @@ public final class GossipAgent implements Agent
     private final RetransmitBuffer retransmitBuffer;
     private final AckWindows ackWindows;
     private final OriginLifecycle lifecycle;
-    /** Exchanges per-node encryption keys with peers. Null if all nodes encrypt with the shared cluster key. */
+    /**
+     * The component that exchanges per-node encryption keys with peers, or null if all nodes encrypt with the shared
+     * cluster key.
+     */
     private final KeyExchange keyExchange;
     private final TrustListDistributor trustListDistributor;
     private final Prober prober;
@@ -73,7 +79,10 @@ public final class GossipAgent implements Agent
     private final MulticastProber multicastProber;
     private final ClientSessions clients;
     private final Departure departure;
-    /** Copies records from the in-memory message log to the journal. Null if journaling is disabled. */
+    /**
+     * The component that copies records from the in-memory message log to the journal, or null if journaling is
+     * disabled.
+     */
     private final JournalCursor journalCursor;
     private final Gauges gauges;
     private final DutyStep[] steps;
@@ -178,7 +187,7 @@ public final class GossipAgent implements Agent
             periodicSync::onCycle,
             // Append messages to the journal before delivering them.
             journalCursor == null ? null : (DutyStep)journalCursor::onCycle,
-            // The delivery step also detects clients that read so slowly that the message log is full.
+            // Deliver messages to clients, and detect slow clients whose unread messages have filled the message log.
             clients::deliver,
             // Send ACKs after delivering to clients, so that the send system call does not delay delivery.
             ackCollector::onCycle,
@@ -195,8 +204,9 @@ public final class GossipAgent implements Agent
     }
 
     /**
-     * One step of the duty cycle. Calling the steps through an interface stops the JIT compiler from inlining the whole
-     * cycle into one method. Such a method would exhaust the inlining budget before the per-message code is reached.
+     * One step of the duty cycle. Calling the steps through an interface makes the JIT compiler compile each step
+     * separately. If the whole cycle were compiled as one method, the compiler would reach its inlining limit before it
+     * had inlined the code that runs for every message.
      */
     @FunctionalInterface
     private interface DutyStep
@@ -237,10 +247,11 @@ public final class GossipAgent implements Agent
     }
 
     /**
-     * Detaches a client. The agent first publishes all messages that the client has already offered, with no time
-     * limit, and then calls {@link ClientPort#onClosed}. If the client claimed ring buffer space for a message but does
-     * not commit the message within <code>clientLivenessTimeout</code>, that message is skipped. Returns false if the
-     * client is unknown.
+     * Detaches a client, or returns false if the client is unknown. The engine first publishes all messages in the
+     * client's ring buffer, however long that takes, and then calls {@link ClientPort#onClosed}.
+     * <p>
+     * A partially written message is skipped if the client does not finish writing it within
+     * <code>clientLivenessTimeout</code>.
      */
     public boolean detach(final long clientId)
     {

@@ -13,16 +13,18 @@ import io.hearsay.internal.core.spi.MessageJournal;
 import org.agrona.collections.LongArrayList;
 
 /**
- * Rebuilds the receive window of each origin (message stream) from the journal at startup. Gaps between the journaled
- * messages are marked as missing, so that this node requests them from peers. The messages just before the first
- * journaled message are also marked as missing, because they may have been in flight at shutdown.
+ * Rebuilds the receive window of each message stream from the journal at startup. Sequence numbers that are absent
+ * between journaled messages are marked as missing, so that this node requests those messages from peers. The messages
+ * just before the first journaled message are also marked as missing, because they may have been in flight at shutdown.
  * <p>
  * A node gets a new ID at every start. Its messages from before the restart are therefore restored like those of any
  * other node.
  * <p>
- * Restored origins may fill half of the origin table. Beyond that limit, only the highest sequence number is kept for
- * the least recently written origins. Likewise, restored gaps may fill half of the pool that tracks missing messages.
- * Beyond that limit, the oldest gaps are skipped (counter <code>history-skipped</code>).
+ * Restored streams may use at most half of the table that tracks streams. If there are too many, the least recently
+ * written streams keep only their highest sequence number.
+ * <p>
+ * Restored ranges of missing messages may use at most half of the pool that tracks missing ranges. If there are too
+ * many, the oldest ranges are not requested, which the <code>history-skipped</code> counter reports.
  */
 public final class JournalRestore
 {
@@ -37,8 +39,8 @@ public final class JournalRestore
     private int restoredCount;
     private boolean isStarted;
     /**
-     * True if the journal has more ranges of missing messages for the current publisher than this node can track. In
-     * that case, the node never requests the oldest ranges from peers.
+     * True if the publisher being restored from the journal has more ranges of missing messages than this node can
+     * track. The node then drops the oldest ranges and never requests their messages from peers.
      */
     private boolean isTruncated;
     private long id;
@@ -86,8 +88,8 @@ public final class JournalRestore
     }
 
     /**
-     * Computes by how much the number of publishers in the journal exceeds <code>maxRestored</code>. That many
-     * publishers are not restored. Those that were least recently written to the journal are omitted first.
+     * Computes how many of the journal's publishers must be skipped so that at most <code>maxRestored</code> are
+     * restored. The publishers that have been inactive the longest are skipped first.
      */
     private void count(final LongArrayList ranges)
     {
@@ -126,8 +128,8 @@ public final class JournalRestore
         counters.add(
             CounterDescriptor.HISTORY_SKIPPED,
             origin != null ? restore(first, last) :
-                // For this publisher, only the highest sequence number is restored, not the ranges of missing messages.
-                // The missing messages will therefore never be requested, so count them as skipped.
+                // Count this publisher's missing messages as skipped. This node restores only the publisher's highest
+                // sequence number, so it will never request them.
                 isNew ? first - 1 : first - 1 - highest);
         highest = last;
     }
@@ -183,9 +185,11 @@ public final class JournalRestore
     }
 
     /**
-     * Marks the messages just before a publisher's first journaled message as missing, so that this node requests them.
-     * They may have been in flight when this node shut down. Marks only messages that are among the publisher's latest
-     * <code>joinHistory</code> messages. Without this limit, each restart would reach further into the past.
+     * Makes this node request a publisher's messages that are older than the first message restored from the journal.
+     * Those older messages may have been in flight when this node shut down.
+     * <p>
+     * The request is limited to the publisher's latest <code>joinHistory</code> messages. Without this limit, each
+     * restart would fetch even older messages.
      */
     private void addHistory()
     {

@@ -14,9 +14,11 @@ import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.PacketTransport;
 
 /**
- * Writes statistics for monitoring tools to two status tables, with one row per peer or origin. Only a few rows are
- * refreshed at a time, in round-robin order, to bound the work per duty cycle. The row number is the peer's integer
- * address handle or the origin's index. A peer or origin whose number exceeds the table size is not shown.
+ * Writes statistics for monitoring tools to two tables: one with a row per peer, and one with a row per origin (message
+ * stream). To bound the work per duty cycle, a few rows are refreshed at a time in round-robin order.
+ * <p>
+ * A peer's row number is its integer address handle, and an origin's row number is its index. Rows that would lie
+ * beyond the end of a table are omitted.
  */
 final class StatusTables
 {

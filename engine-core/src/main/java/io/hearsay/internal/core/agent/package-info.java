@@ -1,8 +1,10 @@
 /**
- * The entry point of the core. {@link GossipAgent} creates the protocol components of one node and runs them in a duty
- * cycle. This package also restores state from the journal and refreshes the gauges and status tables.
+ * The entry point to the protocol implementation in the <code>core</code> packages. {@link GossipAgent} creates the
+ * protocol components of one node and runs them in a duty cycle. This package also restores the node's state from the
+ * journal and refreshes its monitoring data.
  * <p>
- * Unless documented otherwise, only the thread that calls <code>doWork</code> may use the classes of the core. Clocks,
- * randomness, the network and encryption are injected, and the clocks are read once per cycle.
+ * Unless documented otherwise, classes in the <code>core</code> packages may be used only by the thread that calls
+ * <code>GossipAgent.doWork</code>. Clocks, randomness, the network and encryption are injected. The clocks are read
+ * once per duty cycle.
  */
 package io.hearsay.internal.core.agent;

@@ -31,9 +31,8 @@ final class ArrivalDelivery implements Delivery
     /**
      * Starts delivery to one client, and registers the client's read cursor with the message log.
      *
-     * @param attachedAt the end position of the log when the client attached. It is used to avoid duplicate delivery:
-     *     the log sometimes re-appends old records to retain them, and delivery skips any such copy after this
-     *     position.
+     * @param attachedAt the end position of the log when the client attached. The log sometimes retains an old record
+     *     by appending a copy of it. Copies after this position are skipped, so that the client receives no duplicates.
      * @param start the log position of the first record to deliver.
      */
     ArrivalDelivery(

@@ -110,7 +110,8 @@ final class ClientPublication implements ControlledMessageHandler
     public Action onMessage(
         final int msgTypeId, final MutableDirectBuffer buffer, final int index, final int length)
     {
-        // The flags are in shared memory. Read them only once, because the client could change them after validation.
+        // Read the message's flags only once. They are in shared memory, so the client could change them after the
+        // engine has validated them.
         final int flags = length < PublicationDescriptor.PAYLOAD_OFFSET ?
             0 : buffer.getInt(index + PublicationDescriptor.FLAGS_OFFSET);
         final boolean isPointToPoint = (flags & PublicationDescriptor.POINT_TO_POINT) != 0;

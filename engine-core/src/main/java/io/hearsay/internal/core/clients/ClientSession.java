@@ -38,8 +38,8 @@ final class ClientSession
     private static final long SHUTDOWN_CLAIM_TIMEOUT_NS = 10 * CycleClock.MS_NS;
 
     /**
-     * The maximum number of "corrupt ring buffer" errors that include the client ID. The limit protects the fixed-size
-     * error log, in which every distinct error message takes a separate entry.
+     * The number of "corrupt ring buffer" errors that are logged with a client ID. Later errors omit the ID, because
+     * each distinct error message takes a separate entry in the fixed-size error log.
      */
     private static final int MAX_LOGGED_IDS = 20;
 
@@ -72,7 +72,10 @@ final class ClientSession
     /** True while the client reads old messages from the journal and has not yet requested live delivery. */
     private boolean isReplaying;
 
-    /** The delivery ring and {@link #memberFeed} are null while the client only publishes or replays the journal. */
+    /**
+     * The ring buffer that delivers messages to the client. This field and {@link #memberFeed} are null if the client
+     * is publish-only or is still replaying the journal.
+     */
     private DeliveryRing ring;
     private MemberFeed memberFeed;
 
@@ -139,7 +142,7 @@ final class ClientSession
         return publication.fragmented();
     }
 
-    /** Returns the reason why this session must be closed, or -1 while it is open. */
+    /** Returns the reason code for closing this client session, or -1 if the session should stay open. */
     int closeReason()
     {
         return closeReason;
@@ -220,8 +223,8 @@ final class ClientSession
     }
 
     /**
-     * Stops delivering messages to the client. Messages already committed to its publication ring are still published,
-     * however long back pressure lasts. Records that the client claimed but never committed are skipped after a
+     * Starts detaching the client, and stops delivering messages to it. The engine still publishes every message that
+     * the client has finished writing, even under prolonged back pressure. A partly written message is skipped after a
      * timeout.
      */
     void detach(final int reason)
@@ -246,7 +249,10 @@ final class ClientSession
         detach(ClientPort.CLOSED_BY_ENGINE);
     }
 
-    /** Closes the session immediately. Unpublished messages are discarded and are not counted as lost. */
+    /**
+     * Closes the client's session immediately. Messages that the client has submitted but the engine has not yet
+     * published are discarded, without being counted as lost.
+     */
     void discard()
     {
         final ControlledMessageHandler handler = (typeId, buffer, index, length) -> Action.CONTINUE;
@@ -411,9 +417,8 @@ final class ClientSession
     }
 
     /**
-     * Stops waiting for ring buffer records that the client reserved but never finished writing. Also saves the ring's
-     * current end position. The client's session closes when the engine has read up to that position, even if the
-     * client keeps writing.
+     * Stops waiting for ring buffer records that the client reserved but never finished writing. The client's session
+     * will close once the engine has read the data that is in the ring buffer now, even if the client writes more.
      */
     private void skipOpenClaims()
     {
@@ -425,14 +430,15 @@ final class ClientSession
     }
 
     /**
-     * Marks a detaching session for closing once its publication ring is drained. Skips any record that the client
-     * claimed but did not commit in time.
+     * Marks the session of a detaching client as ready to close, once the engine has read all of the client's queued
+     * messages. Skips any message that the client started writing but did not commit before the timeout.
      */
     private int finish()
     {
         if (reader.unread() == 0 || isAbandoned && reader.position() - abandonedEnd >= 0)
         {
-            // During shutdown, keep the session open while peers may still acknowledge the client's messages.
+            // If the engine is shutting down, delay closing this client for as long as peers may still acknowledge the
+            // client's messages.
             final boolean isWaiting = detachReason == ClientPort.CLOSED_BY_ENGINE && receipts.hasPending() &&
                 log.unackedLength() > 0 && peers.livePeerCount() > 0;
             closeReason = isWaiting ? OPEN : detachReason;

@@ -39,7 +39,7 @@ public final class ClientSessions implements OriginHandler
     private final OrderReserve reserve;
     private final MemberSource members;
 
-    /** Copies messages from the in-memory log to the journal. Null if the journal is disabled. */
+    /** The component that copies messages from the in-memory log to the journal, or null if the journal is disabled. */
     private final JournalCursor journalCursor;
     private final ArrayList<ClientSession> sessions = new ArrayList<>();
     private final ArrayList<FragmentedPublication> fragmentedPublications = new ArrayList<>();
@@ -48,8 +48,8 @@ public final class ClientSessions implements OriginHandler
     private ClientPort internalPort;
     private boolean isLeaving;
     /**
-     * The position up to which the engine's queued table entries are published ahead of client messages. It is a
-     * position in the engine's internal ring buffer.
+     * The position at which the high-priority table entries end in the engine's internal ring buffer. Entries before
+     * this position are published ahead of client messages.
      */
     private long urgentPosition;
     private int first;
@@ -90,7 +90,7 @@ public final class ClientSessions implements OriginHandler
         return sessions.size() - (internal == null ? 0 : 1);
     }
 
-    /** Returns true if all sessions are closed and all of their messages have been sent. */
+    /** Returns true if all client sessions are closed and all messages from those clients have been sent to peers. */
     public boolean isPublished()
     {
         return sessions.isEmpty() && publisher.isSent();
@@ -120,7 +120,10 @@ public final class ClientSessions implements OriginHandler
         return !isLeaving;
     }
 
-    /** Ensures that the engine's currently queued table entries are published ahead of client messages. */
+    /**
+     * Gives priority to the table entries that the engine itself has queued so far, so that they are published before
+     * any further client messages.
+     */
     public void prioritizeInternal()
     {
         urgentPosition = internalPort.publication().producerPosition();
@@ -239,7 +242,8 @@ public final class ClientSessions implements OriginHandler
         isLeaving = true;
         if (internal != null)
         {
-            // Discarding the queued table entries is safe, because peers can obtain them from other nodes.
+            // Discard the replicated table entries that are still waiting to be sent to peers. The peers can obtain
+            // those entries from other nodes.
             internal.discard();
             sessions.remove(internal);
             fragmentedPublications.remove(internal.fragmented());

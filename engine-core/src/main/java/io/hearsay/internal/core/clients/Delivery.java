@@ -12,15 +12,15 @@ import org.agrona.DirectBuffer;
  */
 interface Delivery extends OriginHandler
 {
-    /** Result of {@link #onCycle}: nothing was written because the ring is full. */
+    /** The code that {@link #onCycle} returns if it wrote nothing because the ring buffer is full. */
     int BACK_PRESSURED = -1;
 
     /** Returns the cursor that marks the oldest log record that this client still needs. */
     LogCursor cursor();
 
     /**
-     * Processes up to {@code limit} log records and writes their messages until the delivery ring is full. Returns the
-     * number of messages written, or {@link #BACK_PRESSURED}.
+     * Copies the messages of up to {@code limit} log records to the client's delivery ring, stopping early if the ring
+     * is full. Returns the number of messages copied, or {@link #BACK_PRESSURED}.
      */
     int onCycle(int limit);
 
@@ -28,12 +28,12 @@ interface Delivery extends OriginHandler
     void close();
 
     /**
-     * Skips missing messages that block in-order delivery to this client, if they are unlikely to arrive or the log is
-     * completely full. Called when the log is short of space and cannot evict its oldest record because this client has
-     * not received that record.
+     * Lets in-order delivery to this client skip missing messages, so that log space can be freed. Called when the log
+     * needs to evict its oldest record, but this client has not received that record yet. The missing messages are
+     * skipped only if they are unlikely to arrive or <code>isFull</code> is true.
      *
-     * @param isFull true if the log has no space even for the missing messages.
-     * @return true if the oldest record was waiting for missing messages rather than for a slow client.
+     * @param isFull true if the log could not store the missing messages even if they arrived.
+     * @return true if missing messages, rather than a slow client, were delaying delivery of the oldest record.
      */
     default boolean skip(final boolean isFull)
     {

@@ -23,10 +23,10 @@ final class DeliveryLatency
     }
 
     /**
-     * Records the latency from publication to delivery for a log record. The publication time is approximated by the
-     * send time of the packet that carried the record. This approximation holds only for records pushed directly by
-     * their publisher, so all other records are ignored. Records that arrived before the client attached are ignored
-     * too.
+     * Measures the latency from publication to delivery for a message batch, and adds it to the latency histogram. The
+     * send time of the packet that carried the batch stands in for the publication time. A batch is therefore measured
+     * only if its publisher pushed it directly to this node. Batches that arrived before the client attached are not
+     * measured.
      */
     void onDelivered(final int record, final long attachedAt)
     {

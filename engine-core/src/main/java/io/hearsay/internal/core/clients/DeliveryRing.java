@@ -151,7 +151,7 @@ final class DeliveryRing
         return hasCapacity(2 * (HEADER_LENGTH + maxMemberLength() + ALIGNMENT));
     }
 
-    /** Writes a membership event. Returns false if the ring is full. */
+    /** Writes a membership event to the client's ring buffer. Returns false if the ring buffer is full. */
     boolean writeMember(final long nodeId, final int event, final MemberEntry entry, final long lastSeenMs)
     {
         if (!hasCapacityForMember())

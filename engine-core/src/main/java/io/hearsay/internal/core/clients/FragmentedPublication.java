@@ -23,7 +23,7 @@ final class FragmentedPublication
     private final Publisher publisher;
     private final RingReader reader;
 
-    /** The fragmentation state of every client, including this client. */
+    /** The instances of this class for all clients of the engine, including this instance. */
     private final List<FragmentedPublication> all;
     private long waitingSinceNs = NOT_WAITING;
 
@@ -54,8 +54,8 @@ final class FragmentedPublication
     }
 
     /**
-     * Returns true if a fragment starts a new message or is the next fragment of the current message. If this node's ID
-     * changes in the middle of a broadcast message, the remaining fragments are not accepted.
+     * Returns true if a fragment starts a new message or is the next fragment of the message being published. Returns
+     * false for the remaining fragments of a broadcast if this node's ID has changed since the first fragment.
      */
     boolean isNext(final int offset, final int bytesLength, final int messageLength)
     {
@@ -101,7 +101,10 @@ final class FragmentedPublication
         return publishedLength < length;
     }
 
-    /** Returns the outgoing message stream for the fragments, or null if the limit on tracked streams is reached. */
+    /**
+     * Returns the outgoing stream on which the current message's fragments are published. Returns null if a new stream
+     * is needed but this node already has the maximum number of streams.
+     */
     Origin stream()
     {
         return isPointToPoint ? publisher.streamTo(sourceId, destination) : localNode.origin();
@@ -126,7 +129,10 @@ final class FragmentedPublication
         onConsumed(offset, bytesLength, messageLength, false);
     }
 
-    /** Records that a fragment was appended, or was skipped because its message is undeliverable. */
+    /**
+     * Advances past one fragment of the client's current message. The fragment was either appended to the log, or
+     * skipped because the message is undeliverable.
+     */
     void onConsumed(final int offset, final int bytesLength, final int messageLength, final boolean isSkipped)
     {
         isUndeliverable = isSkipped;
@@ -136,8 +142,8 @@ final class FragmentedPublication
     }
 
     /**
-     * Returns the number of broadcast messages that this node has published. While the client is publishing a
-     * fragmented broadcast, returns the number that had been published before the first fragment.
+     * Returns the number of broadcast messages that this node has published. If this client is partway through
+     * broadcasting a fragmented message, returns the count from just before that message's first fragment.
      */
     long numberBefore()
     {

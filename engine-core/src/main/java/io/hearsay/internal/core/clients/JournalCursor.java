@@ -59,8 +59,9 @@ public final class JournalCursor
 
         final int work = append();
         final boolean isBlocking = store.shortage() != Shortage.NONE && log.isBlockedBy(cursor);
-        // Suspend journaling only if unjournaled messages are still keeping the log full. The stall detector's result
-        // is not sufficient, because it can report a stall after the journal has started to catch up.
+        // Suspend journaling only if the log is still full because of messages that are waiting to be journaled. Check
+        // this separately, because the stall detector can still report a stall after the journal has started to catch
+        // up.
         if (stall.onCycle(isBlocking, cursor.position(), clock.nowNs()) && isBlocking)
         {
             isSuspended = true;
@@ -134,7 +135,8 @@ public final class JournalCursor
     }
 
     /**
-     * Resumes journaling after recording how many messages were skipped. Returns false if the journal is still full.
+     * Resumes writing to the journal after a suspension. First appends a record with the number of messages that were
+     * skipped during the suspension. Returns false if the journal has no space for that record.
      */
     private boolean resume()
     {

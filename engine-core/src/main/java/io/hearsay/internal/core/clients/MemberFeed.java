@@ -138,8 +138,9 @@ final class MemberFeed
     }
 
     /**
-     * Delivers a join event for the publisher of a log record, unless the client has already received it. Returns false
-     * if the event cannot be written yet, in which case the record must wait too.
+     * Notifies the client that the publisher of a log record has joined the cluster, unless the client has already been
+     * notified. Returns false if the notification cannot be written yet. The caller must then postpone delivering the
+     * record.
      */
     boolean introduce(final int record)
     {
@@ -180,9 +181,10 @@ final class MemberFeed
     }
 
     /**
-     * Returns true if delivery of a message should wait for its publisher's member entry (name, address and metadata).
-     * The entry is the publisher's first broadcast, so it can still be in transit only if earlier messages are missing.
-     * The wait has a timeout, because the publisher may have crashed before any node received the entry.
+     * Returns true if delivery of a message should wait until the publisher's description (name, address and metadata)
+     * arrives. A publisher broadcasts its description before any other message. Waiting is therefore useful only while
+     * earlier messages from that publisher are missing. The wait has a timeout, because the publisher may have crashed
+     * before any node received its description.
      */
     private boolean isEntryExpected(final int record)
     {
@@ -192,11 +194,12 @@ final class MemberFeed
     }
 
     /**
-     * Checks one member per millisecond for changes that the client would not learn of through membership events.
+     * Notifies the client of membership changes that no regular membership event covers. At most one of the nodes known
+     * to the client is checked per millisecond.
      * <p>
-     * If a publisher is not in the engine's current member list, this method reports its attribute changes, departure
-     * or failure. If a departed member has no messages left to deliver, this method notifies the client that it can
-     * discard the member.
+     * The client may know a node that is absent from the engine's member list. This method reports when that node
+     * changes its attributes, leaves or fails. It also notifies the client to discard a departed node once all of the
+     * node's messages have been delivered.
      */
     void reconcile()
     {
@@ -245,7 +248,10 @@ final class MemberFeed
         return true;
     }
 
-    /** Delivers a membership event unless it changes nothing for the client. Returns false if the ring is full. */
+    /**
+     * Delivers a membership event to the client, unless the client's view of the member is already up to date. Returns
+     * false if the client's ring buffer is full.
+     */
     private boolean write(final MemberChange change)
     {
         if (change.event() == MEMBER_SNAPSHOT_END)

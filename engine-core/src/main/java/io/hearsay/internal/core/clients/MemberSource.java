@@ -20,8 +20,8 @@ public interface MemberSource
     MemberEntry entryOf(long nodeId);
 
     /**
-     * Creates a membership event with the node's latest details. The event is ordered after all messages that are
-     * currently in the log.
+     * Creates a membership event that carries the given node's latest attributes and metadata. Clients receive the
+     * event after all messages that are currently in the log.
      */
     MemberChange newChange(long nodeId, int event);
 

@@ -5,11 +5,12 @@ import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 
 /**
- * Counts the messages that an observer missed, and reports them as one gap before the next delivery. An observer is a
- * client that never causes back pressure, so its unread messages can be evicted from the log.
+ * Counts the messages that an observer missed, and reports the total to the observer before its next message. An
+ * observer is a client that never causes back pressure, so the engine may discard messages that the observer has not
+ * read.
  * <p>
- * The report is delayed until half of the delivery ring is free. Otherwise, a slow observer would receive mostly gap
- * reports instead of messages.
+ * The report is delayed until half of the observer's incoming ring buffer is free. Without this delay, a slow observer
+ * would receive mostly loss reports instead of messages.
  */
 final class MissedMessages
 {

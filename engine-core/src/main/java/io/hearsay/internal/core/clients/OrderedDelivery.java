@@ -179,8 +179,8 @@ final class OrderedDelivery implements Delivery
         advance();
         if (cursor.position() == log.head())
         {
-            // Notify the client now of any messages that it missed. This notification normally precedes the next
-            // delivered message, but the log has nothing left to deliver.
+            // Notify the client now of any messages that it missed. The notification normally waits until the next
+            // message is delivered, but there is currently no next message.
             missed.report();
         }
         return delivered;
@@ -200,9 +200,9 @@ final class OrderedDelivery implements Delivery
         final Origin origin = origins.at(RecordDescriptor.originIndex(logBuffer, record));
         if (positions.nextOf(origin.index()) == NOT_STARTED)
         {
-            // Start delivering this publisher's messages without waiting for those published before this node joined.
-            // If those older messages arrive later, they can no longer be delivered in order, and are reported to this
-            // client as lost.
+            // Start delivering this publisher's messages now, and stop waiting for messages that were published before
+            // this node joined. If an older message arrives later, it can no longer be delivered in order, so it is
+            // reported to the client as lost.
             positions.start(origin, origin.window.begin());
             positions.enableLateReports(origin.index());
             return true;
@@ -339,9 +339,8 @@ final class OrderedDelivery implements Delivery
     }
 
     /**
-     * Searches a range for the first sequence number at which the log records a message loss, and returns that number.
-     * The search covers at most {@link #MAX_SEQUENCES_PER_SCAN} numbers. If it finds no loss, returns the number after
-     * the last one checked.
+     * Returns the first sequence number in a range that the log marks as lost. At most {@link #MAX_SEQUENCES_PER_SCAN}
+     * sequence numbers are checked. If none of them is marked as lost, returns the first unchecked sequence number.
      */
     private long nextGap(final Origin origin, final long from, final long to)
     {
@@ -371,8 +370,9 @@ final class OrderedDelivery implements Delivery
     }
 
     /**
-     * Returns true if a message stream must not be delivered to this client. This applies to all outgoing
-     * point-to-point streams. It also applies to this node's broadcasts, unless the client opted in to them.
+     * Returns true if a message stream must not be delivered to this client. Point-to-point streams from this node to
+     * other nodes are always excluded. This node's broadcast stream is excluded unless the client has chosen to receive
+     * local broadcasts.
      */
     private boolean isFilteredOut(final Origin origin)
     {
@@ -386,7 +386,10 @@ final class OrderedDelivery implements Delivery
         return Math.max(origin.window.begin(), Math.min(retained, end));
     }
 
-    /** Returns a publisher's first missing sequence number, ignoring missing messages from before this node joined. */
+    /**
+     * Returns the lowest sequence number that this node is still missing from a publisher. Messages published before
+     * this node joined are ignored.
+     */
     private static long contiguousEnd(final Origin origin)
     {
         return origin.window.nextMissing(origin.window.begin());

@@ -4,17 +4,18 @@ import io.hearsay.internal.core.reliability.Receipts;
 import io.hearsay.internal.core.spi.ClientPort;
 
 /**
- * Reports to a client the position in its publication ring up to which delivery has been confirmed.
+ * Reports to a client how far the delivery of its published messages has been confirmed. Progress is expressed as a
+ * position in the ring buffer through which the client publishes.
  * <p>
- * Each time the engine reads messages from the ring, it queues a <em>mark</em>. A mark contains the range of messages
- * read and the ring position after them. The position is reported once confirmation has succeeded or failed for every
- * message in the range. If the queue is full, newly read messages are added to the newest mark.
+ * Each time the engine reads messages from the ring buffer, it queues a <em>mark</em>, which identifies those messages
+ * and their end position. A mark's position is reported once delivery of each of its messages has been confirmed or has
+ * failed. If the queue of marks is full, the newest mark is extended to cover further messages.
  */
 final class ReceiptMarks
 {
     /**
-     * A special value for the range start passed to {@link #add}. It indicates that the engine rejected a message in
-     * the range, so the whole range is reported to the client as unconfirmed.
+     * The sentinel to pass as <code>beforeNumber</code> to {@link #add} if the engine rejected any of the messages
+     * being added. Delivery of all those messages is then reported to the client as unconfirmed.
      */
     static final long UNCONFIRMED = -1;
 
@@ -25,8 +26,9 @@ final class ReceiptMarks
     private final ClientPort port;
 
     /**
-     * Parallel arrays that describe the message ranges awaiting confirmation: the exclusive start, the inclusive end,
-     * and the ring buffer position after the last message.
+     * The ranges of messages that await delivery confirmation, stored in three parallel arrays. Range {@code i} covers
+     * the messages numbered {@code before[i] + 1} to {@code last[i]}, and ends at {@code positions[i]} in the client's
+     * ring buffer.
      */
     private final long[] before = new long[MAX_MARKS];
     private final long[] last = new long[MAX_MARKS];
@@ -43,11 +45,14 @@ final class ReceiptMarks
     }
 
     /**
-     * Starts waiting for delivery confirmation of the locally published messages numbered <code>beforeNumber + 1</code>
-     * to <code>lastNumber</code>. These messages end at <code>position</code> in the client's ring buffer.
+     * Starts waiting for peers to confirm delivery of a range of locally published messages.
      * <p>
-     * All fragments of a message must be confirmed together. If one call covers only some of the fragments, the next
-     * call must cover the message again from its first fragment.
+     * A fragmented message must be confirmed as a whole. If the range ends partway through such a message, the range of
+     * the next call must start again at the message's first fragment.
+     *
+     * @param beforeNumber the message number at which the range starts, exclusive.
+     * @param lastNumber the message number at which the range ends, inclusive.
+     * @param position the position in the client's ring buffer after the last message of the range.
      */
     void add(final long beforeNumber, final long lastNumber, final long position)
     {

@@ -1,8 +1,9 @@
 package io.hearsay.internal.core.clients;
 
 /**
- * Detects a reader of the message log that is too slow. A stall begins when the reader's unread records prevent the log
- * from accepting new messages. The reader must then consume a quarter of the log within {@code clientLivenessTimeout}.
+ * Detects whether a reader consumes the message log too slowly. A timer starts when the reader's unread records prevent
+ * the log from accepting new messages. The reader is too slow if it then fails to consume a quarter of the log within
+ * {@code clientLivenessTimeout}.
  */
 final class StallDetector
 {

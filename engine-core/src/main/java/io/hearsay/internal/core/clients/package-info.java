@@ -1,5 +1,6 @@
 /**
- * The engine's side of client sessions. These classes copy messages from publication rings to the log, and from the log
- * to delivery rings and the journal. Only the agent thread uses them.
+ * Contains the engine's side of client sessions. These classes copy published messages from the clients' ring buffers
+ * to the engine's in-memory log. They also deliver messages from that log to the clients and to the on-disk journal.
+ * Only the engine's agent thread uses these classes.
  */
 package io.hearsay.internal.core.clients;

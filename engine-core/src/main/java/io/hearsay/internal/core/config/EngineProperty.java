@@ -129,7 +129,7 @@ public enum EngineProperty
         }
     }
 
-    /** Returns true if two keys differ in at most two adjacent characters, ignoring case. */
+    /** Returns true if two option names differ in at most two adjacent characters, ignoring case. */
     private static boolean isSimilar(final String one, final String other)
     {
         final String a = one.toLowerCase(Locale.ROOT);
@@ -155,7 +155,7 @@ public enum EngineProperty
         return EngineOption.PREFIX + name;
     }
 
-    /** Returns the default value, which may be empty. */
+    /** Returns this option's default value, which may be an empty string. */
     public String defaultValue()
     {
         return defaultValue;
@@ -166,7 +166,7 @@ public enum EngineProperty
         return explanation;
     }
 
-    /** Returns true if this option is stable across releases. All other options are diagnostic and may change. */
+    /** Returns true if this option is stable across releases, or false if it is a diagnostic option that may change. */
     public boolean isSupported()
     {
         return SUPPORTED.contains(this);

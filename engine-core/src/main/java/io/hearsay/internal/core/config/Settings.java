@@ -24,7 +24,7 @@ public final class Settings
     }
 
     /**
-     * Sets an option in its base unit, which is nanoseconds for a duration.
+     * Sets a numeric option. A duration must be given in nanoseconds, and a size in bytes.
      *
      * @throws IllegalArgumentException if the value is out of range.
      */

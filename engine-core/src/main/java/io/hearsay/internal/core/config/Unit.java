@@ -7,13 +7,13 @@ import java.util.Locale;
  */
 public enum Unit
 {
-    /** A plain number without a unit suffix. */
+    /** The unit of options whose value is a plain number without a suffix. */
     COUNT(new String[]{""}, new long[]{1}),
 
-    /** A size in bytes. The suffixes k, m and g are powers of 1024. */
+    /** The unit for sizes in bytes. The suffixes k, m and g stand for KiB, MiB and GiB. */
     BYTES(new String[]{"g", "m", "k", ""}, new long[]{1L << 30, 1L << 20, 1L << 10, 1}),
 
-    /** A duration, stored in nanoseconds. */
+    /** The unit of options that specify a duration. Their values are stored in nanoseconds. */
     TIME(
         new String[]{"h", "m", "s", "ms", "us", "ns"},
         new long[]{3_600_000_000_000L, 60_000_000_000L, 1_000_000_000L, 1_000_000L, 1_000L, 1});

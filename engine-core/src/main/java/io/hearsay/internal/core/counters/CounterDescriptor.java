@@ -421,7 +421,9 @@ public enum CounterDescriptor
         return unit;
     }
 
-    /** Returns the description that appears in the reference, the CLI and the Prometheus help text. */
+    /**
+     * Returns the description that appears in the reference documentation, the CLI output and the Prometheus help text.
+     */
     public String explanation()
     {
         return explanation;

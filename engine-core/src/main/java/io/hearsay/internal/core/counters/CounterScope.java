@@ -1,7 +1,7 @@
 package io.hearsay.internal.core.counters;
 
 /**
- * The kind of entity that a counter describes.
+ * The kind of entity for which a counter is kept, such as a peer or a client.
  */
 public enum CounterScope
 {

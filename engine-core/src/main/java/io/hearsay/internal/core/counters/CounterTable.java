@@ -103,7 +103,10 @@ public final class CounterTable
         }
     }
 
-    /** Starts a row update and resets all values to 0. The key is the node ID or client ID. */
+    /**
+     * Starts updating a row of this counter table, and resets the row's counters to 0. <code>key</code> is the ID of
+     * the node or client that the row describes.
+     */
     public void begin(final int row, final long key)
     {
         final int offset = offset(row);

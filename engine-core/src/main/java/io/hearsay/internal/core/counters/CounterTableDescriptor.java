@@ -42,7 +42,10 @@ public final class CounterTableDescriptor
     public static final int ROW_COUNT_OFFSET = 0;
     public static final int COLUMN_COUNT_OFFSET = ROW_COUNT_OFFSET + Integer.BYTES;
 
-    /** Offset of the array that contains the counter ID of each column. */
+    /**
+     * The byte offset of an array that identifies the columns of the counter table. The array has one counter ID per
+     * column.
+     */
     public static final int COLUMN_IDS_OFFSET = COLUMN_COUNT_OFFSET + Integer.BYTES;
 
     public static final int ROWS_OFFSET = 256;
@@ -52,10 +55,13 @@ public final class CounterTableDescriptor
     public static final int LABEL_LENGTH_OFFSET = KEY_OFFSET + Long.BYTES;
     public static final int LABEL_OFFSET = LABEL_LENGTH_OFFSET + Integer.BYTES;
 
-    /** Maximum length of a row's label. It is long enough for an IPv6 address with scope and port. */
+    /**
+     * The maximum length, in bytes, of a row label in a counter table. An IPv6 address with scope and port fits within
+     * this length.
+     */
     public static final int MAX_LABEL_LENGTH = 60;
 
-    /** Value of the label length field that marks a row as free. */
+    /** The sentinel value that is stored in a row's label length field to mark the row as unused. */
     public static final int FREE = -1;
 
     public static final int VALUES_OFFSET = LABEL_OFFSET + MAX_LABEL_LENGTH;

@@ -15,7 +15,10 @@ import org.agrona.concurrent.status.CountersReader;
  */
 public final class EngineCounters implements AutoCloseable
 {
-    /** Base that is added to a descriptor's ID to form the Agrona counter type ID. */
+    /**
+     * The base of the Agrona counter type IDs. A counter's type ID is this value plus the ID of its
+     * {@link CounterDescriptor}.
+     */
     public static final int TYPE_ID_BASE = 1_000;
 
     private static final int[] PACKED_OFFSETS = packedOffsets();

@@ -1,8 +1,9 @@
 package io.hearsay.internal.core.counters;
 
 /**
- * Declares the latency histograms, all of which are stable across releases. Each sample compares the sender's clock
- * with the local clock, so accuracy depends on clock synchronization. Negative samples are counted separately.
+ * Declares the latency histograms, whose definitions are stable across releases. A latency is the difference between a
+ * local timestamp and the sender's timestamp, so its accuracy depends on clock synchronization. Negative latencies are
+ * counted separately.
  */
 public enum LatencyDescriptor
 {

@@ -15,7 +15,10 @@ import org.agrona.concurrent.AtomicBuffer;
  */
 public final class LatencyHistogram
 {
-    /** Negative latencies within this tolerance are recorded as 0 instead of being counted as clock skew. */
+    /**
+     * The tolerance for negative latency measurements, in microseconds. A latency between <code>-TOLERANCE_US</code>
+     * and 0 is recorded as 0. A lower latency is counted as clock skew.
+     */
     public static final long TOLERANCE_US = 1_000;
 
     private final AtomicBuffer buffer;

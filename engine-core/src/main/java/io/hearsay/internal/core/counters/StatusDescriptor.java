@@ -5,10 +5,14 @@ import java.util.List;
 import org.agrona.BitUtil;
 
 /**
- * Defines the layout of the status area that an engine shares with other processes. The peer, origin, member and client
- * tables ({@link CounterTableDescriptor}) are followed by the histograms ({@link LatencyHistogramDescriptor}) in the
- * order of {@link LatencyDescriptor}. The client table has {@code clientRows} rows, and the other tables have
- * {@code rowCount} rows.
+ * Defines the layout of the shared memory in which an engine exposes its status to other processes.
+ * <p>
+ * The area starts with four counter tables ({@link CounterTableDescriptor}): one each for peers, origins (message
+ * streams), members and clients. The first three tables have {@code rowCount} rows, and the client table has
+ * {@code clientRows} rows.
+ * <p>
+ * The latency histograms ({@link LatencyHistogramDescriptor}) follow the tables, in the order in which
+ * {@link LatencyDescriptor} declares them.
  */
 public final class StatusDescriptor
 {
@@ -41,7 +45,7 @@ public final class StatusDescriptor
             histogramOffset(index);
     }
 
-    /** Returns the offset of a histogram from the end of the counter tables. */
+    /** Returns the byte offset of a histogram within the histogram section, which follows the counter tables. */
     public static int histogramOffset(final int index)
     {
         return index * BitUtil.align(LatencyHistogramDescriptor.LENGTH, BitUtil.CACHE_LINE_LENGTH);

@@ -21,9 +21,9 @@ public final class FailureDetector<P extends Liveness<P>>
     private static final long US_NS = 1_000L;
     private static final int PROBES_PER_TIMEOUT = 100;
     /**
-     * The divisor of <code>peerTimeout</code> that gives the maximum waiting time counted for one unacknowledged probe.
-     * The failure detector adds up these waiting times to decide whether a peer has failed. The cap prevents a local
-     * delay, such as a pause of this process, from making a healthy peer appear to have failed.
+     * The divisor that caps how much one unacknowledged probe counts toward declaring a peer failed. The failure
+     * detector sums the time spent waiting for ACKs, but counts at most <code>peerTimeout / WAITS_PER_TIMEOUT</code>
+     * per probe. Without this cap, one long pause of the local process could make a healthy peer appear to have failed.
      */
     private static final int WAITS_PER_TIMEOUT = 10;
 
@@ -67,8 +67,8 @@ public final class FailureDetector<P extends Liveness<P>>
     }
 
     /**
-     * Marks a peer as failed after it has left the cluster. The peer's address is still probed, in case another node
-     * starts there.
+     * Handles a peer's departure from the cluster by treating the peer as failed. This node keeps probing the peer's
+     * address, in case another node starts there.
      */
     public void onDeparted(final P peer, final long nowNs)
     {

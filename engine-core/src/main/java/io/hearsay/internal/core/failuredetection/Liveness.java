@@ -11,7 +11,10 @@ public abstract class Liveness<P extends Liveness<P>>
     private long lastSeenNs;
     private long probedNs;
     private byte unackedProbes;
-    /** Total time that this node has waited for probe ACKs since the last packet from the peer. */
+    /**
+     * The total time, in microseconds, that this node has waited for probe ACKs since it last received a packet from
+     * the peer.
+     */
     private int waitedUs;
     private Queue<P> queue;
     private P previous;

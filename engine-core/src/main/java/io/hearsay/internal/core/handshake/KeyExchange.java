@@ -27,8 +27,8 @@ import org.agrona.collections.IntArrayQueue;
  * A key exchange packet from node A to node B carries two key IDs. One identifies A's newest key. The other identifies
  * the newest key that A has received from B. From these IDs, B can determine whether either node is missing a key.
  * <p>
- * Key requests and offers are retried until both nodes have each other's keys and the remote node is a live peer.
- * Responses are not retransmitted.
+ * This node retransmits the packets that request or offer a key, but does not retransmit responses. The exchange is
+ * finished when both nodes have each other's keys and this node considers the remote node live.
  */
 public final class KeyExchange
 {
@@ -36,8 +36,8 @@ public final class KeyExchange
     private static final long MAX_RETRY_NS = 1_000_000_000L;
 
     /**
-     * How long this node waits before it tries another key exchange with an address whose node was not on the trust
-     * list.
+     * How long this node waits before it retries a key exchange that failed because the remote node was not on the list
+     * of trusted members.
      */
     private static final long REJECTION_PAUSE_NS = 60_000_000_000L;
 
@@ -106,8 +106,8 @@ public final class KeyExchange
     }
 
     /**
-     * Invites the node at an address to exchange encryption keys. This offer is sent instead of a liveness probe,
-     * because the other node cannot decrypt a probe until it has this node's key.
+     * Invites the node at the given address to exchange encryption keys. The invitation replaces the usual liveness
+     * probe, because the remote node cannot decrypt a probe until it has this node's key.
      */
     public void offer(final int address)
     {
@@ -120,9 +120,9 @@ public final class KeyExchange
     }
 
     /**
-     * Returns true if an address that has not responded might belong to a known peer that responds from a different
-     * address. This is assumed for one minute after any key exchange packet arrives from a node that has already
-     * exchanged keys with this node. That packet could be the missing response.
+     * Returns true if the node at a seemingly unresponsive address may have responded from a different address. Any key
+     * exchange packet from a node that has already exchanged keys with this node could be that response. This method
+     * therefore returns true only if such a packet arrived within the last minute.
      */
     public boolean mayRespondFromOtherAddress(final int address)
     {
@@ -258,8 +258,8 @@ public final class KeyExchange
     }
 
     /**
-     * Schedules a key exchange after a packet arrived that is encrypted with a key that this node does not have. Does
-     * nothing unless the packet's source address is in the peer table.
+     * Schedules a key exchange with the sender of a packet that was encrypted with an unknown key. The exchange is
+     * scheduled only if the packet's source address is in the peer table.
      */
     public void onUnknownKey(final int address)
     {
@@ -358,15 +358,16 @@ public final class KeyExchange
         }
         contact.dueNs = clock.nowNs() + contact.intervalNs;
         contact.intervalNs = Math.min(2 * contact.intervalNs, MAX_RETRY_NS);
-        // Stop retrying the key exchange if the backoff has reached its maximum and the peer is still not live. This
-        // node still offers a key exchange whenever the peer's address is due for a periodic probe.
+        // Stop the key exchange's retry timer if the backoff has reached its maximum and the peer is still not live.
+        // The exchange can still complete later, because this node proposes it again whenever a periodic probe of the
+        // peer's address is due.
         return contact.intervalNs == MAX_RETRY_NS && !isLive;
     }
 
     /**
-     * Retries the key exchange with a rejected address after a one-minute pause. An address is rejected when one of its
-     * packets fails the trust list check. That packet may have been spoofed, so a legitimate member could still be at
-     * the address. Returns false if this call started the pause, or true if it sent the retry.
+     * Schedules or sends a key exchange retry to an address whose packet failed the trust list check. The packet may
+     * have been spoofed, so a legitimate member could still be at the address. The first call schedules the retry for
+     * one minute later and returns false. The next call sends the retry and returns true.
      */
     private boolean retryRejected(final Contact contact)
     {
@@ -380,7 +381,7 @@ public final class KeyExchange
         return result;
     }
 
-    /** Schedules a probe if the key exchange with a node is complete but the node is not yet a live peer. */
+    /** Schedules a probe to a remote node that has completed the key exchange but is not yet considered live. */
     private void probeIfEstablished(final int address, final long id)
     {
         final Contact contact = contacts.get(address);
@@ -449,7 +450,10 @@ public final class KeyExchange
         }
     }
 
-    /** The state of the key exchange with the node that most recently sent from an address. */
+    /**
+     * The progress of the key exchange with one remote address. If several nodes have used the address, this object
+     * refers to the most recent sender.
+     */
     private static final class Contact
     {
         private final int address;

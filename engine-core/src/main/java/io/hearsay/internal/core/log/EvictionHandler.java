@@ -1,8 +1,8 @@
 package io.hearsay.internal.core.log;
 
 /**
- * Controls and observes the eviction of records from the {@link MessageLog}. All offsets refer to the log's buffer. The
- * handler is never called for padding.
+ * A handler that decides whether a record may be evicted from the {@link MessageLog}, and is notified of each eviction.
+ * Records are identified by their offset in the log's buffer. The handler is never called for padding records.
  */
 public interface EvictionHandler
 {

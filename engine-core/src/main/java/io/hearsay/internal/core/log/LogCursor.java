@@ -11,7 +11,7 @@ public final class LogCursor
     private final IntConsumer unreadEvictionHandler;
     private long position;
 
-    /** Creates a cursor that prevents the eviction of unread records. */
+    /** Creates a cursor for reading the log. The log does not evict a record until this cursor has read it. */
     public LogCursor()
     {
         this(null);

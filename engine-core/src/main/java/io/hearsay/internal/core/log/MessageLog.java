@@ -35,7 +35,10 @@ public final class MessageLog
 
     public static final int MIN_CAPACITY = 64 * 1024;
 
-    /** Offset of the log's head position within the trailer at the end of the log buffer. */
+    /**
+     * The offset of the field that stores the log's head (append position). The offset is relative to the trailer at
+     * the end of the log buffer.
+     */
     public static final int HEAD_OFFSET = 0;
 
     /** Offset of the log's tail position within the trailer at the end of the log buffer. */
@@ -48,8 +51,8 @@ public final class MessageLog
     private final int mask;
 
     /**
-     * Number of bytes that are always left free, so that a record can be copied from the tail of the log to the head.
-     * This includes the padding that is needed if the copy does not fit before the end of the buffer.
+     * The number of bytes that the log always keeps free, so that its oldest record can be saved from eviction by
+     * appending a copy. The number includes the padding that is needed if the log must wrap around before the copy.
      */
     private final int relocationReserve;
     private final EvictionHandler evictionHandler;
@@ -72,7 +75,10 @@ public final class MessageLog
         this(memory, MAX_RECORD_LENGTH, evictionHandler);
     }
 
-    /** Creates a log with a custom maximum record length, in memory that is zeroed or contains an existing log. */
+    /**
+     * Creates a log with a custom maximum record length. The given memory must either be zeroed or contain an existing
+     * log.
+     */
     public MessageLog(final UnsafeBuffer memory, final int maxRecordLength, final EvictionHandler evictionHandler)
     {
         capacity = memory.capacity() - TRAILER_LENGTH;
@@ -121,7 +127,10 @@ public final class MessageLog
         return (int)position & mask;
     }
 
-    /** Returns the position of the retained record at an offset. This is the inverse of {@link #offset}. */
+    /**
+     * Converts a record's offset in the circular buffer to its log position, which never wraps around. The record must
+     * still be in the log. This is the inverse of {@link #offset}.
+     */
     public long position(final int offset)
     {
         return tail + ((offset - offset(tail)) & mask);
@@ -133,7 +142,10 @@ public final class MessageLog
         return position + aligned(RecordDescriptor.length(buffer, offset(position)));
     }
 
-    /** Registers a cursor at a position between the tail and the head, inclusive. */
+    /**
+     * Registers a read cursor with the log. The cursor's position must be between the log's tail (oldest record) and
+     * head (append position), inclusive.
+     */
     public void add(final LogCursor cursor, final long position)
     {
         cursor.position(position);
@@ -145,7 +157,9 @@ public final class MessageLog
         cursors = ArrayUtil.remove(cursors, cursor);
     }
 
-    /** Returns true if the cursor prevents the eviction of the oldest record. */
+    /**
+     * Returns true if the log cannot evict its oldest record because the given cursor still has to read that record.
+     */
     public boolean isBlockedBy(final LogCursor cursor)
     {
         return cursor.preventsEviction() && cursor.position() == tail;
@@ -187,8 +201,8 @@ public final class MessageLog
         // Remember the current head of the log, so that the loop visits each record only once. Records that must be
         // kept are moved to the head, where the loop would otherwise reach them again.
         final long lapEnd = head;
-        // Recompute the required space in each iteration. It includes any padding between the head of the log and the
-        // end of the buffer, and the head advances when evictOldest() relocates a record.
+        // Recompute the required space in each iteration, because evictOldest() can move the log's write position. That
+        // position determines how much padding is needed if the new record does not fit before the end of the buffer.
         while (capacity - (head - tail) - spare < required(alignedLength) + relocationReserve)
         {
             if (tail >= lapEnd || !evictOldest())
@@ -201,8 +215,9 @@ public final class MessageLog
     }
 
     /**
-     * Returns the number of bytes that may be reserved for missing messages that block ordered delivery. The amount is
-     * a quarter of the usable log capacity.
+     * Returns how many bytes of the log may be kept free to store missing messages when they arrive. Clients that
+     * require ordered delivery cannot continue without those messages. The amount is a quarter of the usable log
+     * capacity.
      */
     public int reserveLength()
     {
@@ -216,10 +231,11 @@ public final class MessageLog
     }
 
     /**
-     * Commits the record that was written at the claimed offset, and returns its position.
+     * Commits a record that the caller has written into the space reserved at {@code offset}, and returns the record's
+     * log position.
      *
-     * @param sourceOrTime the source address handle of a received record, or the append time of a local record in
-     *     milliseconds.
+     * @param sourceOrTime for a record received from a peer, the handle of the peer's address. For a locally published
+     *     record, the current time in milliseconds.
      */
     public long append(
         final int offset,
@@ -234,7 +250,9 @@ public final class MessageLog
 
     /**
      * Commits a record that the caller has written into the space reserved at {@code offset}, and returns the record's
-     * log position. {@code holders} initializes the 64-bit field at the end of the record header.
+     * log position.
+     *
+     * @param holders the initial value of the header field at {@link RecordDescriptor#HOLDERS_OFFSET}.
      */
     public long append(
         final int offset,
@@ -263,11 +281,11 @@ public final class MessageLog
     }
 
     /**
-     * Evicts old records so that the newest record can grow in place. Returns the length that the newest record can
+     * Evicts old log records so that the newest record can grow in place. Returns the length that the newest record can
      * reach, up to {@code length}.
      * <p>
-     * Eviction stops at the first record that must be kept. Such a record is normally moved to the head of the log, but
-     * there it would occupy the space that the newest record needs.
+     * Eviction stops at the first old record that is still needed. That record cannot be moved out of the way by
+     * appending it again, because the copy would occupy the space directly after the newest record.
      */
     public int reserveGrowth(final long position, final int length)
     {
@@ -284,7 +302,9 @@ public final class MessageLog
         return Math.min(length, wanted);
     }
 
-    /** Extends the newest record in place. Returns false if there is not enough contiguous space. */
+    /**
+     * Extends the newest log record in place. Returns false if the log has too little space directly after that record.
+     */
     public boolean grow(final long position, final int extra)
     {
         final int offset = offset(position);
@@ -317,8 +337,8 @@ public final class MessageLog
     }
 
     /**
-     * Evicts the oldest record, or relocates it if it must be kept. Returns false if the log is empty, a cursor has not
-     * passed the record, or there is no space to relocate it.
+     * Evicts the oldest record. If the record must be kept, moves it to the newest end of the log instead. Returns
+     * false if the log is empty, a reader still needs to read the record, or there is no space for the move.
      */
     public boolean evictOldest()
     {
@@ -397,7 +417,7 @@ public final class MessageLog
         final int length = aligned(RecordDescriptor.length(buffer, from));
         if (capacity - (head - tail) < required(length))
         {
-            return false; // The log has too little free space to copy the oldest record to the head.
+            return false; // The log has too little free space to append a copy of its oldest record.
         }
 
         final int to = pad(length);

@@ -32,31 +32,34 @@ public final class RecordDescriptor
     /** Record kind: padding that fills the end of the buffer. */
     public static final byte PADDING = 0;
 
-    /** Record kind: the body is a {@link BatchFlyweight}. */
+    /** The type code of a record whose body is a batch of messages ({@link BatchFlyweight}). */
     public static final byte BATCH = 1;
 
     /** Record kind: the body describes a gap (a range of lost messages) in the format of {@link DeliveryDescriptor}. */
     public static final byte GAP = 2;
 
     /**
-     * Record kind: the body is an entry of the replicated table. In such records, the <code>table</code> package gives
-     * the other header fields different meanings.
+     * The type code of a log record that contains an entry of the replicated table. The <code>table</code> package
+     * reuses several header fields of these records for its own data.
      */
     public static final byte ENTRY = 3;
 
     /** Flag: a client of this engine published the batch. */
     public static final byte LOCAL = 1;
 
-    /** Flag: the batch is awaiting ACKs. When space is needed, it is moved to the head of the log, not evicted. */
+    /**
+     * The flag that marks a log record whose messages are still awaiting ACKs. The log never evicts a record with this
+     * flag, but moves it to the newest end of the log instead.
+     */
     public static final byte UNACKED = 2;
 
     /**
-     * Flag: the record is a copy of an old record, appended to the log again to save it from eviction. Readers that
-     * existed when the copy was made have already read the original.
+     * The flag that marks a record as a copy of an older record, which was appended to the log again to save it from
+     * eviction. Log readers that existed when the copy was made have already read the original.
      */
     public static final byte MOVED = 4;
 
-    /** Flag: the batch arrived in a PullResponse. */
+    /** The flag that marks a message batch as received in a PullResponse packet. */
     public static final byte BY_PULL = 8;
 
     /** Flag: the batch arrived directly from its origin. */
@@ -99,7 +102,7 @@ public final class RecordDescriptor
         return BitUtil.align(length, ALIGNMENT);
     }
 
-    /** Returns the unaligned length of a record, including its header. */
+    /** Returns the length of a record in bytes, including its header but excluding alignment padding. */
     public static int length(final DirectBuffer buffer, final int offset)
     {
         return buffer.getInt(offset + LENGTH_OFFSET);
@@ -147,7 +150,7 @@ public final class RecordDescriptor
         return buffer.getLong(offset + CLIENT_OFFSET) == clientId;
     }
 
-    /** Returns the first sequence number that a batch record or gap record covers. */
+    /** Returns the first sequence number of the messages that a record contains or reports as lost. */
     public static long first(final DirectBuffer buffer, final int offset)
     {
         final int body = offset + BODY_OFFSET;

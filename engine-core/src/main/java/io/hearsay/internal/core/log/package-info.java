@@ -1,5 +1,6 @@
 /**
- * The message log, a circular off-heap buffer of records, and its reader cursors. Only the agent thread uses these
- * classes. The log is independent of origins and peers; indexes track its contents through an {@link EvictionHandler}.
+ * Contains the message log, which is a circular off-heap buffer of records, and the cursors that read it. The log has
+ * no knowledge of publishers or peers. External indexes of the log learn about evicted records through an
+ * {@link EvictionHandler}. Only the engine's agent thread uses these classes.
  */
 package io.hearsay.internal.core.log;

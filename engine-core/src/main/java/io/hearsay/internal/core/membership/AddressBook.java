@@ -25,10 +25,7 @@ public final class AddressBook
 {
     private static final int MAX_REPORTED = 1_024;
 
-    /**
-     * The number of newly discovered addresses that can be probed in one burst. The probing order matters only for
-     * address lists that are longer than this.
-     */
+    /** The maximum number of newly discovered addresses that this node probes in one burst. */
     private static final int MAX_PROBE_BURST = PeerTable.MAX_PROBES_PER_SECOND;
 
     /**
@@ -77,8 +74,8 @@ public final class AddressBook
      */
     public void discovered(final String[] rawAddresses)
     {
-        // Parsing allocates memory, so submit the address list only if it has changed, or if some of its addresses
-        // could not be added last time.
+        // Pass the address list to the engine thread only if the list has changed, or if the engine could not add some
+        // of the addresses last time. This avoids the allocations of parsing the same list again.
         if (!areAllApplied || !Arrays.equals(rawAddresses, latestSubmitted))
         {
             latestSubmitted = Objects.requireNonNull(rawAddresses);
@@ -109,9 +106,10 @@ public final class AddressBook
     }
 
     /**
-     * Applies an address list to the peer table, and returns the number of added and removed addresses. Addresses are
-     * probed in the order in which they are added. To keep all nodes from probing the same addresses first, each node
-     * starts adding a long list at an offset derived from its node ID.
+     * Updates the peer table to match an address list, and returns the number of addresses added or removed.
+     * <p>
+     * Addresses are probed in the order in which they are added. If the list is long, each node starts at a list index
+     * derived from its node ID, so that the nodes do not all probe the same addresses first.
      */
     private int apply(final String[] rawAddresses)
     {

@@ -137,9 +137,9 @@ public final class Departure
         final boolean hasNoRecipient = (!isPublished || log.unackedLength() > 0) && isIsolated();
         if (hasNoRecipient)
         {
-            // Stop keeping messages for retransmission, because there is no peer to acknowledge them. Unacknowledged
-            // messages could fill the log and prevent this node from publishing its clients' remaining messages before
-            // it shuts down.
+            // Stop keeping messages for retransmission, because there is no peer to acknowledge them. If kept, they
+            // could fill the log and delay the shutdown, which needs log space to publish the clients' remaining
+            // messages.
             retransmitBuffer.markIsolated();
         }
         if (isPublished && (log.unackedLength() == 0 || hasNoRecipient) || isExpired())
@@ -207,8 +207,8 @@ public final class Departure
     }
 
     /**
-     * Resends the message that contains this node's member entry, if the message was published recently. A peer that
-     * missed that message has a gap in this node's stream, which blocks ordered delivery of all later messages.
+     * Resends the broadcast that announced this node's name, address and metadata, if that broadcast is recent. A peer
+     * that missed the broadcast needs it before it can deliver this node's later messages in order.
      */
     private void resendMemberEntry()
     {

@@ -22,9 +22,9 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
- * Looks up a publisher's member entry (its name, address and metadata) for delivery to clients. The entry normally
- * comes from the replicated table. If the table removes the entry or is too full to store it, this class keeps a copy
- * in the publisher's {@link Origin}. The copy lasts until that object is evicted.
+ * Looks up a publisher's name, address and metadata, so that they can be delivered to clients. These details normally
+ * come from the replicated table. If the table removes them or is too full to store them, this class keeps a copy in
+ * the publisher's {@link Origin} until the Origin is evicted.
  */
 public final class MemberLookup implements MemberSource
 {

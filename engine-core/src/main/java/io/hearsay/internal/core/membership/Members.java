@@ -31,9 +31,11 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * Maintains the member list from the member entries in the replicated table. Every node publishes its entry as its
- * first message. Each node decides locally which members are alive, so a false failure verdict does not spread and is
- * corrected when the member responds again.
+ * Maintains the list of cluster members. The list is built from the replicated table, in which each member publishes an
+ * entry that describes itself. That entry is the first message that the member publishes.
+ * <p>
+ * Each node decides independently which members are alive. If a node wrongly declares a member failed, the mistake does
+ * not spread to other nodes, and is corrected when the member responds again.
  */
 public final class Members
 {
@@ -67,7 +69,7 @@ public final class Members
     private final ArrayDeque<Member> urgent = new ArrayDeque<>();
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(1_024);
 
-    /** The member entry that describes this node. */
+    /** The table entry that describes this node to the other cluster members. */
     private MemberEntry localEntry;
     /** The node ID under which the local member entry was last published. */
     private long announcedId;
@@ -128,7 +130,10 @@ public final class Members
         return member != null && member.isPresent;
     }
 
-    /** Returns a member's entry, or {@link MemberEntry#UNKNOWN}. */
+    /**
+     * Returns the name and other attributes of the member with the given node ID, or {@link MemberEntry#UNKNOWN} if
+     * they are not known.
+     */
     MemberEntry entryOf(final long id)
     {
         final Member member = memberById.get(id);
@@ -142,8 +147,8 @@ public final class Members
     }
 
     /**
-     * Returns the advertised addresses of the other members, or null if nothing changed since the last call. Omits
-     * members that have left, and members that are reachable at an address other than the advertised address.
+     * Returns the addresses that the other members advertise for themselves, or null if nothing changed since the last
+     * call. A member is omitted if it has left, or if this node already reaches it at a different address.
      */
     List<String> changedAddresses()
     {
@@ -185,7 +190,8 @@ public final class Members
         if (entry != null)
         {
             localEntry = sharedOptions.addTo(entry);
-            // This node's member entry was just replaced, so its list of unreachable members must be filled in again.
+            // The table entry that describes this node was just replaced. The new entry must again list the members
+            // that this node cannot reach.
             isReachabilityChanged = true;
             isAnnouncementDue = true;
         }
@@ -228,7 +234,10 @@ public final class Members
         }
     }
 
-    /** Updates this node's member entry with the members that it cannot reach, to help operators find partitions. */
+    /**
+     * Publishes the list of members that this node cannot reach as part of its membership information. The list helps
+     * operators find network partitions.
+     */
     private void updateUnreachable()
     {
         final String unreachable = members.stream()
@@ -284,8 +293,8 @@ public final class Members
         member.isLeft = !entry.get(MemberEntry.LEFT).isEmpty();
         member.address = entry.get(MemberEntry.ADDRESS);
         member.unreachableCount = entry.unreachable().size();
-        // If a new member reuses an old member's address, check the old member first, so that clients see the old
-        // member leave before the new member joins.
+        // If a new member reuses an old member's address, check first whether the old member is still alive. Clients
+        // then see the old member leave before the new member joins.
         if (known == null)
         {
             members.stream().filter(old -> old.isPresent && old.address.equals(member.address)).forEach(urgent::add);
@@ -328,7 +337,8 @@ public final class Members
         }
         else if (peer != null && peer.hasDeparted() && !member.hasLeft())
         {
-            // Mark the member's entry as left, so that nodes that join later do not report the member as failed.
+            // Record in the member's table entry that it left gracefully, so that nodes that join later do not report
+            // it as failed.
             storeLocally(
                 member.id, member.entry.with(MemberEntry.LEFT, "1").put(buffer, 0, member.id), member.version + 1);
         }
@@ -400,7 +410,10 @@ public final class Members
         listener.onEvent(member.id, event);
     }
 
-    /** Logs an error, once per member, if the member's cluster-wide options differ from the local values. */
+    /**
+     * Logs an error if a member and this node differ in options that must be the same throughout the cluster. The error
+     * is logged only once per member.
+     */
     private void compareOptions(final Member member)
     {
         if (member.isCompared || member.id == localNode.id())
@@ -456,7 +469,7 @@ public final class Members
         void onEvent(long nodeId, int event);
     }
 
-    /** The local view of a node that has a member entry in the table. */
+    /** The state that this node keeps about one cluster member that is listed in the replicated table. */
     private static final class Member
     {
         private final long id;

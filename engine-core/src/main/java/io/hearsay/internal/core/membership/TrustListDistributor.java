@@ -43,7 +43,7 @@ public final class TrustListDistributor
     private final Members members;
     private final TablePublisher tablePublisher;
 
-    /** The trust list currently stored in the table, or null if there is none. */
+    /** The list of trusted members that is currently stored in the replicated table, or null if there is none. */
     private byte[] inTable;
     private boolean isTableComplete;
     private boolean isDue;
@@ -109,9 +109,9 @@ public final class TrustListDistributor
 
     private void onAdopted()
     {
-        // Remove the peers that are no longer on the trust list. Also remove the peers that are marked as having left,
-        // because a now untrusted member could have forged their leave notifications. Removal clears the mark, so a
-        // peer that is still running can reconnect.
+        // Remove the peers that are no longer on the trust list. An untrusted peer could also have forged leave
+        // notifications for other peers. Therefore also remove every peer that is recorded as having left, which lets
+        // that peer reconnect if it is actually still running.
         peers.removeIf(id -> keys.isAdmitted(id) ? topology.isAbsent(id) : keyExchange.onRemoved(id));
         members.onTrustChanged();
         keyExchange.rotateKey();

@@ -33,16 +33,21 @@ public final class Formulas
     }
 
     /**
-     * Returns <code>⌈ln n⌉ + 3</code> for a cluster of n nodes. A node advertises each new message in this many
-     * anti-entropy rounds. Also, this many peers must report a missing message as unavailable before the message is
-     * declared lost.
+     * Returns the number of anti-entropy rounds in which a node advertises each new message: <code>⌈ln n⌉ + 3</code>
+     * for a cluster of n nodes.
+     * <p>
+     * The same value also serves as the number of peers that must report a missing message as unavailable before the
+     * message is declared lost.
      */
     public static int rounds(final int clusterSize)
     {
         return (int)Math.ceil(Math.log(Math.max(1, clusterSize))) + 3;
     }
 
-    /** Returns the interval between the sync rounds that advertise new messages: twice the RTT, and at least 100 µs. */
+    /**
+     * Returns the interval at which a node advertises new messages to its peers. The interval is twice the RTT, but at
+     * least 100 µs.
+     */
     static long syncIntervalNs(final long rttNs)
     {
         return rttNs == 0 ? UNKNOWN_SYNC_INTERVAL_NS : Math.max(MIN_SYNC_INTERVAL_NS, 2 * rttNs);
@@ -75,7 +80,7 @@ public final class Formulas
         return rttNs == 0 ? UNKNOWN_SYNC_INTERVAL_NS : Math.max(MIN_SYNC_INTERVAL_NS, rttNs);
     }
 
-    /** Returns the RTT-based lower bound of the retransmission timeout (RTO) for a push. */
+    /** Calculates the minimum retransmission timeout (RTO) from the round-trip time and the ACK delay. */
     static long minRtoNs(final long rttNs, final long ackDelayNs, final long ackTimeoutNs)
     {
         return rttNs == 0 ?
@@ -83,10 +88,10 @@ public final class Formulas
     }
 
     /**
-     * Returns how long to wait for the next datagram of a pull response.
+     * Returns how long to wait for the next datagram of a peer's response to a request for missing messages.
      *
-     * @param isShort true if the response should fit into one datagram and earlier requests to the peer did not time
-     *     out. A shorter timeout then applies, so that one lost datagram does not stall ordered delivery for long.
+     * @param isShort true to use a shorter timeout, so that one lost datagram does not stall ordered delivery for long.
+     *     Pass true if the response should fit into one datagram and earlier requests to the peer did not time out.
      */
     public static long requestTimeoutNs(final long rttNs, final boolean isShort, final long ackTimeoutNs)
     {
@@ -105,8 +110,8 @@ public final class Formulas
     }
 
     /**
-     * Returns the time window for grouping missing messages. Consecutive messages are tracked as one range if their
-     * absence is detected within the same window. All messages of a range time out together.
+     * Returns the length of the time interval within which missing messages are grouped. Consecutive messages that are
+     * found to be missing during one interval are tracked as a single range, with a single recovery timeout.
      */
     public static long gapStepNs(final long gapTimeoutNs)
     {

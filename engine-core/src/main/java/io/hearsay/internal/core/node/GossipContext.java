@@ -47,7 +47,10 @@ public record GossipContext(
     MessageJournal journal,
     OriginAuthenticator authenticator)
 {
-    /** Creates a context without a journal or origin authentication, in which the agent allocates all memory. */
+    /**
+     * Creates a context with journaling and publisher authentication disabled. The protocol agent will allocate its own
+     * memory for the message log and the replicated table.
+     */
     public GossipContext(
         final long nodeId,
         final PacketTransport transport,

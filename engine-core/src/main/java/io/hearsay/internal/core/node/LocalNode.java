@@ -3,9 +3,11 @@ package io.hearsay.internal.core.node;
 import io.hearsay.internal.core.origin.Origin;
 
 /**
- * Holds this node's ID and the origin (message stream) of its broadcasts. Both can change at run time, so callers must
- * not cache them. This class also records the sequence numbers at which the node last broadcast its member entry, the
- * table entry that describes the node.
+ * Holds this node's ID and the {@link Origin} that tracks this node's broadcasts. Both can change at run time, so
+ * callers must not cache them.
+ * <p>
+ * This class also records the sequence numbers of the latest broadcast in which the node announced its name and other
+ * attributes.
  */
 public final class LocalNode
 {
@@ -31,8 +33,8 @@ public final class LocalNode
     }
 
     /**
-     * Switches this node's broadcasts to a new origin (message stream). The publisher ID of that origin becomes this
-     * node's ID.
+     * Switches this node's broadcasts to a new message stream, and changes this node's ID to
+     * <code>newOrigin.publisher()</code>.
      */
     public void switchTo(final Origin newOrigin)
     {
@@ -41,8 +43,9 @@ public final class LocalNode
     }
 
     /**
-     * Records the sequence numbers of the messages that carry this node's member entry (its name and other attributes).
-     * Called whenever the engine publishes an entry of the replicated table or a fragment of an entry.
+     * Tracks the first and last sequence numbers of the messages that announce this node's name and other attributes.
+     * The announcement is an entry of the replicated table, so this method is called for every table entry or entry
+     * fragment that this node publishes.
      */
     public void onEntryPublished(final long sequence, final boolean isBeginning, final boolean beginsMemberEntry)
     {
@@ -52,8 +55,8 @@ public final class LocalNode
     }
 
     /**
-     * Returns the sequence number at which this node's most recently published member entry starts. An entry may span
-     * several messages.
+     * Returns the sequence number of the first fragment of this node's latest member entry. A member entry is the
+     * replicated table entry that describes a node.
      */
     public long entryFirst()
     {
@@ -61,8 +64,8 @@ public final class LocalNode
     }
 
     /**
-     * Returns the sequence number at which this node published the last fragment of its latest member entry (the table
-     * entry that describes this node).
+     * Returns the sequence number of the last message that carried this node's member entry. A member entry describes a
+     * node to its peers, and may span several messages.
      */
     public long entryLast()
     {

@@ -15,8 +15,9 @@ import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Keeps the message log, its index and the origin table consistent. It admits new records and origins, evicts old ones
- * to free capacity, and records whether the log applied back pressure in the current duty cycle.
+ * Keeps three structures consistent: the message log, the log's index and the table of known message streams (origins).
+ * This class adds log records and streams, and evicts old ones when space runs out. It also tracks whether the log has
+ * rejected a record in the current duty cycle.
  */
 public final class MessageStore implements EvictionHandler
 {
@@ -100,7 +101,10 @@ public final class MessageStore implements EvictionHandler
         return claim(recordLength, sequenceCount, 0);
     }
 
-    /** Claims space like {@link #claim(int, int)}, but fails unless <code>spare</code> bytes of the log remain free. */
+    /**
+     * Claims log space for a record like {@link #claim(int, int)}. Fails if the record would leave fewer than
+     * <code>spare</code> bytes free.
+     */
     public int claim(final int recordLength, final int sequenceCount, final int spare)
     {
         final int offset = ensureIndexCapacity(sequenceCount) ? log.claim(recordLength, spare) : MessageLog.FULL;
@@ -113,9 +117,9 @@ public final class MessageStore implements EvictionHandler
     }
 
     /**
-     * Records that the message log rejected a record for lack of space.
+     * Notes that an append to the message log failed for lack of space.
      *
-     * @param spare the number of bytes that had to remain free after the record, or 0 if no space was reserved.
+     * @param spare the number of bytes that the append was required to leave free, or 0 if it could use all free space.
      */
     public void onRejected(final int spare)
     {
@@ -130,8 +134,8 @@ public final class MessageStore implements EvictionHandler
     }
 
     /**
-     * Records that the message log rejected a message although it has free space. That space is reserved for missing
-     * messages on which ordered delivery is waiting.
+     * Records that the message log rejected a message because the remaining free space is reserved. The log reserves
+     * this space so that it can still store the missing messages that block in-order delivery.
      */
     public void onReserved()
     {
@@ -139,16 +143,16 @@ public final class MessageStore implements EvictionHandler
     }
 
     /**
-     * Ensures that the origin table has space for another origin (message stream), and returns false if no space can be
-     * freed. An origin can be evicted only if it has no log records and no pending repairs. If necessary, this method
-     * evicts the oldest log records until an origin meets that condition.
+     * Makes space in the origin table for one more origin (message stream), and returns false if that is impossible. An
+     * existing origin can be evicted only if it has no log records and none of its messages are being recovered. If
+     * necessary, the oldest log records are discarded until an origin can be evicted.
      */
     public boolean ensureOriginCapacity()
     {
         while (origins.isFull() && evictIdleOrigin())
         {
-            // One eviction may not be enough. When this node changes its ID, it adds an origin even if the origin table
-            // is full, so the table can be above its capacity.
+            // Freeing a slot in the table of message streams may take several evictions, because the table can exceed
+            // its capacity. This happens when this node changes its ID, which adds a stream even if the table is full.
         }
 
         final long lapEnd = log.head();
@@ -176,9 +180,9 @@ public final class MessageStore implements EvictionHandler
     }
 
     /**
-     * Returns true if an origin (message stream) can be evicted from the origin table. The origin must have no log
-     * records, missing messages or pending requests, and must not be this node's broadcast stream. After an eviction,
-     * peers can no longer fetch the origin's messages from this node's journal.
+     * Returns true if this node can discard its state for a message stream. The stream must have no log records,
+     * missing messages or pending requests. This node's own broadcast stream is never discarded. Once the state is
+     * discarded, peers can no longer fetch the stream's messages from this node's journal.
      */
     public boolean isEvictable(final Origin origin)
     {
@@ -214,15 +218,16 @@ public final class MessageStore implements EvictionHandler
     }
 
     /**
-     * Returns true if a log record must not be evicted. Two kinds of local records are kept:
+     * Returns true if a log record must not be evicted. Two of this node's broadcasts are protected:
      * <ul>
-     * <li>The newest broadcast, so that this node keeps advertising it. A peer that missed the broadcast can then
+     * <li>The newest broadcast is kept so that this node continues to advertise it. A peer that missed it can then
      * detect the loss.</li>
-     * <li>The message with this node's member entry (its name and other attributes), until the following message is
-     * acknowledged. A lagging peer can then still receive both messages.</li>
+     * <li>The broadcast that announces this node's name and attributes is kept until the next broadcast is
+     * acknowledged. A lagging peer can then still receive both.</li>
      * </ul>
-     * The member entry must not be kept permanently, because it is usually this node's first message. Advertising the
-     * first message would make a new node wait for all later messages, including messages that were evicted long ago.
+     * <p>
+     * The announcement must eventually be evicted, because it is usually this node's first message. A joining node that
+     * saw it advertised would wait for every later message, including messages that were evicted long ago.
      */
     @Override
     public boolean isRetained(final int offset)

@@ -16,9 +16,9 @@ import static java.nio.ByteOrder.BIG_ENDIAN;
 /**
  * Encrypts outgoing packets in a single shared buffer and sends each packet to one or more addresses.
  * <p>
- * If the socket's send buffer is full (counter <code>send-back-pressured</code>), the packet is retried in later duty
- * cycles, and no other packet can be assembled until it is sent or dropped (<code>send-abandoned</code>). Packets to
- * addresses that are not in the peer table are not retried.
+ * If the socket's send buffer is full, the packet is retried in later duty cycles, provided that its destination is in
+ * the peer table. No other packet can be assembled until the waiting packet is sent or dropped. The counter
+ * <code>send-back-pressured</code> counts blocked sends, and <code>send-abandoned</code> counts dropped packets.
  */
 public final class PacketSender
 {
@@ -47,7 +47,10 @@ public final class PacketSender
     private long waitingSinceNs;
     private int packetLength;
     private boolean hasMacs;
-    /** Node ID of the packet's destination, or 0 to use the ID of the peer at the destination address. */
+    /**
+     * The node ID of the current packet's destination. The value 0 means that the ID is looked up from the destination
+     * address.
+     */
     private long receiver;
     private long nextPacketNumber;
     private long firstLeavingPacketNumber = LAST_PACKET_NUMBER;
@@ -93,7 +96,10 @@ public final class PacketSender
         return packet;
     }
 
-    /** Returns the maximum body length for packing several messages into a datagram that may go to any peer. */
+    /**
+     * Returns the number of bytes available for batching messages in one datagram. This limit applies when the datagram
+     * is not built for a specific peer.
+     */
     public int batchCapacity()
     {
         return capacity(sharedPathMtu);
@@ -108,7 +114,7 @@ public final class PacketSender
         return capacity(minPathMtu);
     }
 
-    /** Returns the maximum body length for packing several messages into a datagram to the given peer. */
+    /** Returns the number of bytes available for batched messages in one datagram to the given peer. */
     public int capacity(final Peer peer)
     {
         return capacity(pathMtu(peer));
@@ -119,7 +125,10 @@ public final class PacketSender
         return bodyLength(Math.min(pathMtu, maxDatagramLength)) - macsLength(transport.hasMulticast() ? 0 : 1);
     }
 
-    /** Returns the maximum body length of a datagram of the given length. */
+    /**
+     * Returns the number of bytes that remain in a datagram of the given length after subtracting the packet header and
+     * the encryption overhead.
+     */
     public int bodyLength(final int datagramLength)
     {
         return datagramLength - PacketFlyweight.BODY_OFFSET - protection.overheadLength();
@@ -131,7 +140,10 @@ public final class PacketSender
         return bodyLength(datagramLength) - macsLength(id);
     }
 
-    /** Returns the length of the MAC trailer for one destination node, or for all nodes if the ID is 0. */
+    /**
+     * Returns the number of bytes that the sender's MACs add to a packet for the given destination node. An ID of 0
+     * stands for a packet that carries a MAC for every node.
+     */
     private int macsLength(final long id)
     {
         return authenticator == null ? 0 : (id == 0 ? authenticator.length() : Long.BYTES) + Byte.BYTES;
@@ -257,7 +269,8 @@ public final class PacketSender
             }
             else
             {
-                // Abandon the retry, because the destination address has been removed from the peer table.
+                // Drop the unsent packet instead of retrying, because its destination address has been removed from the
+                // peer table.
                 counters.increment(CounterDescriptor.SEND_ABANDONED);
             }
         }
@@ -361,8 +374,8 @@ public final class PacketSender
         if (result == PacketTransport.BACK_PRESSURED)
         {
             counters.increment(CounterDescriptor.SEND_BACK_PRESSURED);
-            // Queue a retry only if the destination is in the peer table. The address handles of other destinations
-            // expire at the end of this duty cycle, so a later retry could not use them.
+            // Queue a retry only if the destination is in the peer table. Any other destination is identified by a
+            // temporary address handle, which would expire before the retry.
             if (waitingCount < MAX_WAITING && isKept(address))
             {
                 waiting[waitingCount++] = address;
@@ -388,8 +401,9 @@ public final class PacketSender
     }
 
     /**
-     * Appends the MAC with which the destination node authenticates this node as the sender. If the destination ID is
-     * 0, appends one MAC per member. Returns the new packet length.
+     * Appends MACs that authenticate this node as the packet's sender, and returns the new packet length.
+     *
+     * @param id the ID of the destination node to append one MAC for that node, or 0 to append one MAC for each member.
      */
     private int putMacs(final long id)
     {

@@ -37,7 +37,8 @@ public final class RttStats
     }
 
     /**
-     * Returns the retransmission timeout (RTO), within which a push should be acknowledged.
+     * Returns the retransmission timeout (RTO), which is how long this node waits for ACKs after pushing messages to
+     * peers.
      *
      * @param slowestNs the RTT to the slowest peer that is expected to acknowledge, or 0 if unknown.
      */
@@ -73,7 +74,10 @@ public final class RttStats
         rttNs = rttNs == 0 ? smallest : Math.max(1, rttNs + (smallest - rttNs) / 8);
     }
 
-    /** Records the time from a push to its ACK, which updates both the RTT and the RTO. */
+    /**
+     * Updates the round-trip time estimate and the retransmission timeout, given the time between sending a packet and
+     * receiving its ACK.
+     */
     public void onPushAck(final Peer peer, final long sampleNs)
     {
         onRttSample(peer, sampleNs);

@@ -7,7 +7,10 @@ public enum Shortage
 {
     NONE,
 
-    /** The log has free space, but the space is reserved for missing messages on which ordered delivery is waiting. */
+    /**
+     * Indicates that the log rejected a record because all remaining space is reserved. The space is kept for missing
+     * messages that must arrive before in-order delivery can continue.
+     */
     RESERVED,
 
     FULL

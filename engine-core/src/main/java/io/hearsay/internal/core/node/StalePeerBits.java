@@ -5,13 +5,13 @@ import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerHandler;
 
 /**
- * Prevents a new peer from inheriting the state of a removed peer. Sets of peers are stored as 64-bit masks, and a
- * removed peer's bit can be reused. Two kinds of mask must therefore be cleared:
+ * Prevents a new peer from inheriting the state of a removed peer. Sets of peers are stored as 64-bit masks, and a new
+ * peer can be assigned the bit of a removed peer. That bit must therefore be cleared in two kinds of mask:
  * <ul>
- * <li>Each range of missing messages has a mask of the peers that cannot supply it. This class clears a peer's bit as
- * soon as the peer fails or is removed.</li>
- * <li>Each unacknowledged log record has a mask that tracks ACKs. This class collects the bits of removed peers, and
- * the retransmit buffer clears them later.</li>
+ * <li>The masks of peers that cannot supply a missing message. This class clears the bit as soon as the peer fails or
+ * is removed.</li>
+ * <li>The masks that track ACKs for sent messages. This class only records the bit, and the retransmit buffer clears it
+ * later.</li>
  * </ul>
  */
 public final class StalePeerBits implements PeerHandler

@@ -9,8 +9,9 @@ import static io.hearsay.internal.core.config.EngineOption.FANOUT;
 import static io.hearsay.internal.core.config.EngineOption.FULL_MESH_MAX_PEERS;
 
 /**
- * Derives the dissemination parameters from the cluster size: the fanout, the number of push hops and sync rounds, and
- * whether the cluster is small enough to be a full mesh.
+ * Derives the gossip parameters from the cluster size: the fanout, the number of hops over which a message is
+ * forwarded, and the number of anti-entropy rounds. Also decides whether the cluster is small enough for each node to
+ * send directly to all others (a full mesh).
  */
 public final class Topology
 {
@@ -41,13 +42,19 @@ public final class Topology
         }
     }
 
-    /** Returns the number of hops for which a message is pushed before anti-entropy takes over. */
+    /**
+     * Returns the number of hops for which nodes forward a message unasked. After that many hops, nodes only advertise
+     * the message so that peers can request it.
+     */
     public int eagerHops()
     {
         return eagerHops;
     }
 
-    /** Returns the number of sync rounds in which a new message is advertised; see {@link Formulas#rounds}. */
+    /**
+     * Returns the number of anti-entropy rounds in which this node advertises a new message to peers; see
+     * {@link Formulas#rounds}.
+     */
     public int rounds()
     {
         return rounds;
@@ -65,19 +72,25 @@ public final class Topology
         return fanout;
     }
 
-    /** Returns the maximum number of destinations of a push, for any cluster size. */
+    /**
+     * Returns an upper bound on the number of peers to which a node pushes one packet. The bound holds for every
+     * cluster size.
+     */
     public int maxFanout()
     {
         return Math.max(fanout, fullMeshMaxPeers);
     }
 
-    /** Returns true if the cluster is small enough for every push to be sent directly to all peers. */
+    /** Returns true if the cluster is small enough for a publisher to send each message directly to all peers. */
     public boolean isFullMesh()
     {
         return Math.max(clusterSize - 1, peers.candidateCount()) <= Math.max(fanout, fullMeshMaxPeers);
     }
 
-    /** Returns true if a node ID is not a valid destination because the node has left, was removed, or is unknown. */
+    /**
+     * Returns true if messages cannot be sent to the given node because it has left the cluster, was removed, or is
+     * unknown.
+     */
     public boolean isAbsent(final long id)
     {
         final Peer peer = peers.find(id);

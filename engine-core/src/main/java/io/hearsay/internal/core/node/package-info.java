@@ -1,5 +1,5 @@
 /**
- * Components that the protocol features of one node share: the cycle clock, the local identity, the topology, RTT
- * statistics, the message store and the packet sender. Only the agent thread may use them.
+ * Holds the components that all parts of one node's protocol implementation share, such as the clock, the message store
+ * and the packet sender. Only the agent thread may use these components.
  */
 package io.hearsay.internal.core.node;

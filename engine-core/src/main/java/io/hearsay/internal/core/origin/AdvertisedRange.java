@@ -1,11 +1,14 @@
 package io.hearsay.internal.core.origin;
 
 /**
- * A sequence range that a peer has advertised and that contains messages this node has not received.
+ * A range of sequence numbers that a peer has advertised. This node is missing at least one message in the range.
  */
 public final class AdvertisedRange
 {
-    /** Number of request timeouts after which the range is no longer requested from the peer. */
+    /**
+     * The maximum number of timed-out requests for one range of messages. At this limit, this node stops requesting the
+     * range from the peer that advertised it.
+     */
     public static final int MAX_TIMEOUTS = 3;
 
     /** Address of the peer that advertised the range. */
@@ -14,12 +17,15 @@ public final class AdvertisedRange
     private long last;
     /** Number of pull requests for this range that have timed out. */
     private int timeoutCount;
-    /** The next advertised range of the same origin, or null. */
+    /**
+     * The next element in the linked list of message ranges that peers have advertised for one publisher, or null at
+     * the end of the list.
+     */
     private AdvertisedRange next;
 
     /**
-     * Returns true if this range of messages may still be requested from the peer that advertised it. Requests stop
-     * after three timeouts.
+     * Returns true if this node may still request this range of messages from the peer that advertised it. Returns
+     * false once three requests have timed out.
      */
     public boolean isRequestable()
     {
@@ -65,8 +71,8 @@ public final class AdvertisedRange
     }
 
     /**
-     * Extends this range to include a newly advertised range. If repeated timeouts had stopped the pull requests for
-     * this range, requests are allowed again.
+     * Extends this range of sequence numbers to include another range that the peer has advertised. If this node had
+     * stopped requesting the range after repeated timeouts, it may now request the range again.
      */
     public void merge(final long newFirst, final long newLast)
     {
@@ -75,8 +81,8 @@ public final class AdvertisedRange
     }
 
     /**
-     * Records that a pull request for this range timed out. Returns true if the number of timeouts has just reached the
-     * limit at which the range is no longer requested.
+     * Counts a timeout of a request for this range of messages. Returns true if the count has just reached the retry
+     * limit, after which this node stops requesting the range.
      */
     public boolean onTimeout()
     {

@@ -8,13 +8,13 @@ public final class Hole
     private long first;
     private long last;
     /**
-     * The time at which this range was found to be missing or was last partially received. The timeout for declaring
-     * the messages lost runs from this time.
+     * The start time of the timeout after which these missing messages are declared lost. The timeout starts when the
+     * messages are found to be missing, and restarts whenever some of them arrive.
      */
     private long sinceNs;
     /** The live peers that reported having none of the messages in this range, as a bit set. */
     private long unavailableAt;
-    /** True if the publisher of the missing messages reported the whole range as unavailable. */
+    /** True if the publisher has reported that it cannot provide any of the missing messages in this range. */
     private boolean isUnavailableAtOrigin;
     /** The next range of missing messages of the same origin, or null. */
     private Hole next;

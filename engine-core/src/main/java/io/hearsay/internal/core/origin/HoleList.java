@@ -42,9 +42,9 @@ public final class HoleList
     }
 
     /**
-     * Tries to extend the last hole (range of missing messages) with the given range, and returns true on success. The
-     * hole must end just before <code>first</code> and be younger than <code>maxAgeNs</code>. A hole that a peer has
-     * reported as unavailable is never extended.
+     * Tries to merge a new range of missing messages into the last recorded range, and returns true on success. The
+     * recorded range must end at <code>first - 1</code> and be younger than <code>maxAgeNs</code>. The merge also fails
+     * if a peer has reported that it cannot supply the recorded range.
      */
     boolean tryExtendLast(final long first, final long last, final long nowNs, final long maxAgeNs)
     {
@@ -59,8 +59,10 @@ public final class HoleList
     }
 
     /**
-     * Removes newly received messages from the list of missing ranges. Returns <code>last + 1</code>, or
-     * <code>first</code> if the given range of sequence numbers is empty.
+     * Removes the sequence numbers <code>first</code> to <code>last</code> from this list of missing messages, because
+     * those messages have arrived.
+     *
+     * @return <code>last + 1</code>, or <code>first</code> if <code>first</code> is greater than <code>last</code>.
      */
     long fill(final long first, final long last, final long nowNs)
     {
@@ -134,8 +136,8 @@ public final class HoleList
 
             if (hole.first() < first)
             {
-                // Split the missing range where the unavailable messages begin. The next iteration handles the second
-                // part.
+                // This range of missing messages starts before the range that the peer reported as unavailable. Split
+                // it at the start of the reported range. The next iteration handles the upper part.
                 holes.split(hole, first);
             }
             else

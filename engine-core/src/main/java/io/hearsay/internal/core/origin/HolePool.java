@@ -4,12 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A bounded pool of holes (ranges of missing messages), shared by the receive windows of all origins.
+ * A bounded pool of holes (ranges of missing messages), shared by the receive windows of all message streams.
  * <p>
- * Each hole has a 64-bit set of the peers that reported its messages as unavailable. Enough such reports cause the
- * messages to be declared lost. In a large cluster, several peers share a bit, and the bit is cleared when any of them
- * fails. Sharing can only undercount the reports, so it can delay the declaration of a loss but cannot cause a false
- * loss.
+ * A hole's messages are declared lost once enough peers report that they cannot supply them. Each hole records these
+ * peers in a 64-bit mask.
+ * <p>
+ * In a large cluster, several peers share one bit of the mask. Their reports count as one report, which is discarded if
+ * any of those peers fails. Sharing can therefore delay declaring messages lost, but never causes a premature
+ * declaration.
  */
 public final class HolePool
 {
@@ -65,8 +67,10 @@ public final class HolePool
     }
 
     /**
-     * Removes a range of received messages from a hole (range of missing messages). The hole is the list element after
-     * <code>before</code>. If some of its messages are still missing, restarts the timeout for declaring them lost.
+     * Removes newly received messages from a hole (a range of missing messages). If part of the hole remains, restarts
+     * the timeout for declaring the remaining messages lost.
+     *
+     * @param before the hole's predecessor in the linked list.
      */
     void cutAfter(final Hole before, final long first, final long last, final long nowNs)
     {

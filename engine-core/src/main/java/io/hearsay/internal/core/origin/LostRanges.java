@@ -3,11 +3,11 @@ package io.hearsay.internal.core.origin;
 import java.util.Arrays;
 
 /**
- * Tracks the messages of one publisher that are in neither the log nor the journal. These messages were declared lost,
- * or arrived while the journal was full.
+ * Tracks which of one publisher's messages are in neither the in-memory log nor the on-disk journal. These messages
+ * were declared lost, or arrived while the journal was full.
  * <p>
- * Up to {@link #MAX_RANGES} disjoint ranges of sequence numbers are stored in ascending order. Beyond that limit, the
- * lowest range is dropped, and its last sequence number becomes the {@link #floor()}.
+ * Up to {@link #MAX_RANGES} disjoint ranges of sequence numbers are stored in ascending order. If there are more
+ * ranges, the lowest range is discarded. {@link #floor()} returns the highest sequence number discarded in this way.
  */
 final class LostRanges
 {
@@ -26,8 +26,8 @@ final class LostRanges
     }
 
     /**
-     * Returns the last sequence number of the highest lost range that was discarded to stay within {@link #MAX_RANGES},
-     * or 0 if no range was discarded.
+     * Returns the highest sequence number that has been evicted from this set of lost messages, or 0 if none has been
+     * evicted. The set evicts its lowest range whenever it exceeds {@link #MAX_RANGES} ranges.
      */
     long floor()
     {

@@ -14,7 +14,7 @@ import io.hearsay.internal.core.wire.BatchFlyweight;
  */
 public final class Origin
 {
-    /** The value that means "not set" for an origin index, a peer address or the index of a pull request. */
+    /** The sentinel value for an index or address handle that is not set. */
     public static final int NONE = -1;
 
     /**
@@ -35,22 +35,25 @@ public final class Origin
      * ordered newest first.
      */
     private AdvertisedRange firstAdvertisedRange;
-    /** True if this origin is in the queue of origins whose missing messages are to be requested from peers. */
+    /** True if this message stream is queued to have its missing messages requested from peers. */
     private boolean isPullQueued;
     /** Index of the pending pull request for this origin, or {@link #NONE}. */
     private byte session;
-    /** The time at which a message of this origin was last accepted, or last advertised by a peer. */
+    /**
+     * The time of this stream's latest activity. Activity means that this node accepted one of the stream's messages,
+     * or that a peer advertised such a message.
+     */
     private long lastSeenNs;
     /** Number of log records that report lost messages of this origin. */
     private int gapCount;
     private long duplicateCount;
     /**
-     * The sequence number of the first fragment of the last message that was reported as undeliverable. It ensures that
-     * a fragmented message is reported once, instead of once per fragment.
+     * The sequence number that identifies the message most recently reported as undeliverable. A fragmented message is
+     * identified by its first fragment, so that it is reported once instead of once per fragment.
      */
     private long reportedMessage;
 
-    /** The journal-related state of this origin, or null if journaling is disabled. */
+    /** The journal-related state of this message stream, or null if journaling is disabled. */
     private final JournalState journal;
     private final int index;
     private long wireId;
@@ -61,8 +64,8 @@ public final class Origin
     private long retainedFloor;
     private int retainedCount;
     /**
-     * The time at which this origin's first message was accepted, in milliseconds truncated to 32 bits. The value 0
-     * means that no message has been accepted. Real timestamps are rounded to an odd number, so they are never 0.
+     * The time at which this node first accepted a message of this stream, or 0 if it has accepted none. The time is in
+     * milliseconds, truncated to 32 bits. Its lowest bit is set so that a real time is never 0.
      */
     private int firstAcceptedMs;
     private MemberEntry publisherEntry;
@@ -101,7 +104,10 @@ public final class Origin
         session = NONE;
     }
 
-    /** Returns this origin's index in the origin table. The index is reused after this origin is evicted. */
+    /**
+     * Returns this message stream's index in the table of streams. The index is reused after this stream is evicted
+     * from the table.
+     */
     public int index()
     {
         return index;
@@ -153,7 +159,10 @@ public final class Origin
         publisherEntry = entry;
     }
 
-    /** Returns the time since the first message was accepted, with a resolution of 2 ms. */
+    /**
+     * Returns the nanoseconds that have elapsed since this node first accepted a message of this stream. The value is
+     * accurate to 2 ms.
+     */
     public long ageNs(final long nowNs)
     {
         return Integer.toUnsignedLong((int)(nowNs / 1_000_000) - firstAcceptedMs) * 1_000_000;
@@ -198,8 +207,8 @@ public final class Origin
     }
 
     /**
-     * Returns the sequence number of this origin's earliest message in the log. The log must contain a message from
-     * this origin.
+     * Returns the lowest sequence number among this stream's messages in the log. The log must contain at least one
+     * message of this stream.
      */
     public long lowestRetained()
     {
@@ -221,7 +230,7 @@ public final class Origin
         return retainedFloor;
     }
 
-    /** Records that messages of this origin were appended to the log. */
+    /** Records that messages of this stream were appended to the message log. */
     public void retained(final long first, final int count)
     {
         if (retainedCount == 0 || first < lowestRetained)
@@ -231,7 +240,7 @@ public final class Origin
         retainedCount += count;
     }
 
-    /** Records that messages of this origin were evicted from the log. */
+    /** Records that some messages of this stream were evicted from the in-memory log. */
     public void evicted(final RetainedIndex retainedIndex, final long first, final int count)
     {
         retainedCount -= count;
@@ -255,11 +264,11 @@ public final class Origin
     }
 
     /**
-     * Stops waiting for missing messages that were published before this node joined. Raises the lower bound of the
-     * receive window, at most to sequence number {@code last}.
+     * Skips missing messages that were published before this node joined, by advancing the start of the receive window
+     * at most to sequence number {@code last}.
      * <p>
-     * Skipping must be reversible, because the publisher may still send a skipped message. This method therefore does
-     * nothing once the lower bound has been made final, for example by {@link #dropHistory()}.
+     * The publisher may still send a skipped message, in which case the start of the window must move back. This method
+     * therefore does nothing if the start can no longer move back, for example after {@link #dropHistory()}.
      *
      * @return the number of skipped messages.
      */
@@ -312,11 +321,12 @@ public final class Origin
     /**
      * Marks a range of messages from the journal as received. Ranges must be restored in ascending order.
      * <p>
-     * Messages between the previous range and this range are tracked as missing, which uses one {@link HolePool} entry.
-     * If the pool cannot spare an entry, all missing messages before this range are skipped instead.
+     * Any messages between the previous range and this range are missing, and tracking them takes one {@link HolePool}
+     * entry. If the pool has too few free entries, this node abandons all missing messages before this range and never
+     * requests them.
      *
      * @param spare the number of pool entries that must remain free.
-     * @return the number of missing messages that were skipped.
+     * @return the number of missing messages that were abandoned.
      */
     public long restore(final long first, final long last, final int spare, final long nowNs)
     {
@@ -325,7 +335,10 @@ public final class Origin
         return window.restore(first, last, spare, nowNs);
     }
 
-    /** Completes the restore from the journal. The restored messages are not loaded into the log. */
+    /**
+     * Finishes restoring this stream's received sequence numbers from the journal. The messages themselves stay in the
+     * journal and are not loaded into the in-memory log.
+     */
     public void onRestored()
     {
         retainedFloor = window.highest();
@@ -339,7 +352,10 @@ public final class Origin
         return journal == null ? 0 : journal.restoredEnd;
     }
 
-    /** Records that a range of messages cannot be served from either the log or the journal. */
+    /**
+     * Records that this node cannot supply a range of messages to peers, because they are in neither its log nor its
+     * journal.
+     */
     public void lost(final long first, final long last)
     {
         if (journal != null)

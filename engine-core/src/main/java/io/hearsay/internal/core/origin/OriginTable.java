@@ -8,11 +8,12 @@ import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * Stores the known origins (message streams), up to <code>maxOrigins</code>. That limit may be exceeded only to add
- * this node's new stream after its node ID changes. {@link Origin} instances are allocated on demand and reused.
+ * Stores up to <code>maxOrigins</code> origins (message streams). The limit may be exceeded only to add this node's new
+ * origin after its node ID changes. {@link Origin} instances are allocated on demand and reused.
  * <p>
- * An evicted origin leaves a tombstone with its highest sequence, which prevents its messages from being delivered
- * twice. The table keeps up to <code>originTombstones</code> tombstones.
+ * When an origin is evicted, the table keeps a tombstone that records the origin's highest sequence number. The
+ * tombstone prevents old messages from being delivered again. The table keeps up to <code>originTombstones</code>
+ * tombstones.
  */
 public final class OriginTable
 {
@@ -21,12 +22,12 @@ public final class OriginTable
 
     private final Long2ObjectHashMap<Origin> originById = new Long2ObjectHashMap<>();
     private final Long2LongHashMap tombstones = new Long2LongHashMap(16, 0.65f, MISSING);
-    // The IDs of the evicted origins that have tombstones, in order of eviction. Once the array has grown to the
-    // maximum number of tombstones, each new ID overwrites the oldest ID.
+    // The IDs of evicted message streams whose highest sequence numbers are still remembered, in order of eviction.
+    // Once the array reaches its maximum size, each new ID overwrites the oldest ID.
     private long[] tombstoneOrder = new long[16];
-    // The highest sequence number of each evicted origin, parallel to tombstoneOrder. An origin that was evicted twice
-    // has two array entries. The current entry is the one whose sequence number matches the value in the tombstones
-    // map.
+    // The highest sequence number of each evicted stream, at the same index as the stream's ID in tombstoneOrder. A
+    // stream that was evicted twice appears twice. Only the element that matches the stream's value in the tombstones
+    // map is current.
     private long[] tombstoneHighest = new long[16];
     private long tombstoneCount;
     private Origin[] origins;
@@ -37,7 +38,10 @@ public final class OriginTable
     private final boolean isJournaled;
     private int usedCount;
 
-    /** Creates an empty table. If journaling is enabled, each origin also tracks its lost ranges. */
+    /**
+     * Creates an empty table of message streams. If <code>isJournaled</code> is true, the table also records which
+     * messages of each stream were lost.
+     */
     public OriginTable(final int maxOrigins, final int maxTombstones, final boolean isJournaled)
     {
         this.maxOrigins = maxOrigins;
@@ -53,19 +57,22 @@ public final class OriginTable
         return holes;
     }
 
-    /** Returns the origin with the given ID, or null if there is none. */
+    /** Returns the state of the message stream with the given ID, or null if the stream is unknown. */
     public Origin find(final long id)
     {
         return originById.get(SecretHash.mix(id));
     }
 
-    /** Returns the origin at an index below {@link #indexLimit()}, or null if the index is unused. */
+    /**
+     * Returns the origin (message stream) at the given index, or null if the index is unused. The index must be less
+     * than {@link #indexLimit()}.
+     */
     public Origin at(final int index)
     {
         return origins[index];
     }
 
-    /** Returns the exclusive upper bound of the origin indexes in use. */
+    /** Returns an exclusive upper bound for iterating over the origins (message streams) by index. */
     public int indexLimit()
     {
         return usedCount;
@@ -87,8 +94,8 @@ public final class OriginTable
     }
 
     /**
-     * Returns the highest sequence number that an origin had reached when it was evicted, or 0 if no tombstone records
-     * that number.
+     * Returns the highest sequence number that a message stream had reached when it was evicted from this table.
+     * Returns 0 if the table has no record of the eviction.
      */
     public long tombstone(final long id)
     {
@@ -96,9 +103,9 @@ public final class OriginTable
     }
 
     /**
-     * Adds an origin (message stream) that is not in the table. If the origin was evicted earlier, a tombstone may
-     * still record its highest sequence number. The receive window then resumes after that number, and the tombstone is
-     * removed.
+     * Starts tracking a message stream that is not in this table. If the stream was evicted earlier, a tombstone may
+     * still record its highest sequence number. In that case, the stream's receive window resumes after that number,
+     * and the tombstone is removed.
      *
      * @param base the sequence number after which the receive window starts if there is no tombstone.
      */
@@ -112,8 +119,8 @@ public final class OriginTable
         originById.put(SecretHash.mix(id), origin);
         if (tombstoneSequence > 0)
         {
-            // The tombstone need not be removed from tombstoneOrder as well, because newer entries eventually overwrite
-            // it there.
+            // Remove the tombstone only from the map. Its stale entry in tombstoneOrder is eventually overwritten by a
+            // newer entry.
             tombstones.remove(SecretHash.mix(id));
             if (isJournaled)
             {
@@ -139,9 +146,8 @@ public final class OriginTable
     }
 
     /**
-     * Returns the ID under which a point-to-point stream is stored in this table. The ID is a hash of the source and
-     * destination node IDs. The hash uses a secret, so an attacker cannot choose a node ID that makes two streams
-     * collide.
+     * Returns the ID of the point-to-point message stream from one node to another. The stream ID is a hash of the two
+     * node IDs. The hash uses a secret, so an attacker cannot choose a node ID that gives two streams the same ID.
      */
     public static long pointToPointId(final long from, final long to)
     {
@@ -164,8 +170,8 @@ public final class OriginTable
     }
 
     /**
-     * Adds a tombstone for an origin (message stream) that is not in the origin table. The tombstone lets this node
-     * recognize the origin's old messages as duplicates.
+     * Adds a tombstone for a message stream that this table does not otherwise track. A tombstone stores only the
+     * stream's highest sequence number, so that this node can recognize old messages as duplicates.
      *
      * @param highest the highest sequence number to treat as a duplicate.
      * @return the number of older tombstones that were evicted to free space, either 0 or 1.

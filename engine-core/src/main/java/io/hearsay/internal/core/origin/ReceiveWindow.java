@@ -23,8 +23,8 @@ public final class ReceiveWindow
     private final HoleList holeList;
     private long base;
     /**
-     * A sequence number that the publisher is known to have reached. Messages up to this number plus the receive window
-     * size are within the window, even while earlier messages are still missing.
+     * A sequence number that the publisher is known to have reached. The receive window extends at least one window
+     * size beyond this number, even while earlier messages are still missing.
      */
     private long measuredFrom;
     /**
@@ -41,8 +41,8 @@ public final class ReceiveWindow
     private boolean isWaiting;
     private boolean mayJump;
     /**
-     * True if the start of the receive window must not move backward, because all earlier messages were already
-     * accepted or abandoned.
+     * True if the start of the receive window must not move backward, because this node has already received or stopped
+     * waiting for every earlier message.
      */
     private boolean isBaseFinal;
     private boolean isAdvertised;
@@ -142,8 +142,8 @@ public final class ReceiveWindow
     }
 
     /**
-     * Returns true if a missing message blocks the ordered delivery of later messages. Returns false while the oldest
-     * missing message is from before this node joined.
+     * Returns true if in-order delivery is blocked by a missing message. Only the oldest missing message is considered,
+     * and it counts only if it was published after this node joined the cluster.
      */
     public boolean isWaiting()
     {
@@ -160,8 +160,8 @@ public final class ReceiveWindow
     }
 
     /**
-     * Returns the first sequence number of the receive window. If the window starts with missing messages from before
-     * this node joined, returns the first sequence number after those messages.
+     * Returns the effective start of the receive window, as a sequence number. The effective start skips any missing
+     * messages at the front of the window that were published before this node joined.
      */
     public long begin()
     {
@@ -169,8 +169,8 @@ public final class ReceiveWindow
     }
 
     /**
-     * Marks the messages from the given sequence number onward as required. If a required message cannot be recovered,
-     * clients are notified of a gap.
+     * Enables loss reporting from the given sequence number onward. If this node cannot recover a missing message in
+     * that range, it notifies its clients instead of silently skipping the message.
      */
     public void requireFrom(final long sequence)
     {
@@ -182,8 +182,9 @@ public final class ReceiveWindow
     }
 
     /**
-     * Extends the receive window backward to start after <code>newBase</code>. The added messages count as missing, but
-     * they are skipped without a loss report if no peer has them.
+     * Extends the receive window backward, so that its first sequence number is <code>newBase + 1</code>. The older
+     * messages that the window now covers are marked as missing. If no peer has them, this node skips them without
+     * reporting a loss.
      */
     public void addHistory(final long newBase, final long nowNs)
     {
@@ -193,13 +194,13 @@ public final class ReceiveWindow
     }
 
     /**
-     * Extends the receive window backward to include a delayed message that was published after this node started. All
-     * messages in the added range count as missing, and are reported as lost if they cannot be recovered.
+     * Moves the start of the receive window back to include a delayed message that was published after this node
+     * started. All messages in the added range count as missing, and are reported as lost if they cannot be recovered.
      *
      * @param maxInFlight the maximum number of messages that may have been in flight when the window was created. This
-     *     limits how far back the window can be extended.
-     * @return false if the message is too old, the window's lower bound is final, or no more missing ranges can be
-     *     tracked.
+     *     number limits how far back the start can move.
+     * @return false if the message is too old, the start of the window may no longer move, or the limit on ranges of
+     *     missing messages has been reached.
      */
     public boolean beginEarlier(final long first, final int maxInFlight, final long nowNs)
     {
@@ -231,8 +232,9 @@ public final class ReceiveWindow
     }
 
     /**
-     * Skips the messages up to sequence number <code>last</code> in the first missing range, by moving the start of the
-     * receive window past them. Returns the number of skipped messages.
+     * Stops waiting for the oldest missing messages by moving the start of the receive window past them. Skips up to
+     * sequence number <code>last</code>, but never past the first contiguous range of missing messages. Returns the
+     * number of skipped messages.
      */
     private long raiseBase(final long last)
     {
@@ -301,8 +303,9 @@ public final class ReceiveWindow
     }
 
     /**
-     * Records that received messages were rejected because the log is full. If the first rejected message is the oldest
-     * missing message, a peer evidently still has that message. The timeout for declaring it lost is then restarted.
+     * Records that this node rejected a range of incoming messages because its log is full. If the range starts with
+     * the oldest missing message, restarts the timeout for declaring that message lost, because a peer can evidently
+     * still supply it.
      */
     public void onRejected(final long first, final long last, final long nowNs)
     {
@@ -314,8 +317,8 @@ public final class ReceiveWindow
     }
 
     /**
-     * Returns true if this node is still recovering from rejecting messages because its log was full. Recovery ends
-     * once every message up to the highest rejected sequence number has been accepted or declared lost.
+     * Returns true if this node has not yet caught up on messages that it rejected while its log was full. The node has
+     * caught up once it has stored, or declared lost, every message up to the highest rejected sequence number.
      */
     public boolean hasRejected()
     {
@@ -329,8 +332,8 @@ public final class ReceiveWindow
     }
 
     /**
-     * Returns the sequence number from which the receive window's size is measured. The window ends at this number plus
-     * the window size.
+     * Returns the sequence number that determines how far ahead this node accepts messages. The receive window ends at
+     * this number plus the window size.
      */
     public long start()
     {
@@ -347,8 +350,8 @@ public final class ReceiveWindow
     }
 
     /**
-     * Records that a packet from the publisher has confirmed the lower bound of the receive window. Advertisements from
-     * other peers can then no longer reset the window.
+     * Marks the start of the receive window as confirmed by the publisher itself. From now on, the window is not reset
+     * if other peers advertise conflicting sequence numbers.
      */
     public void confirmBase()
     {
@@ -399,8 +402,8 @@ public final class ReceiveWindow
      * Records that messages exist up to sequence number <code>last</code>, and marks the newly discovered messages as
      * missing.
      *
-     * @param sharedNs the age below which the preceding range of missing messages is extended instead of a new range
-     *     being added. All messages in a range share one loss timer.
+     * @param sharedNs the age limit for extending the preceding range of missing messages. If that range is younger
+     *     than the limit, the new messages join it and share its timeout for being declared lost.
      */
     public void missingUpTo(final long last, final long nowNs, final long sharedNs)
     {
@@ -421,8 +424,8 @@ public final class ReceiveWindow
     }
 
     /**
-     * Returns true if no message after the given missing range has been received. In that case, advertisements from
-     * peers are the only evidence that the missing messages were ever published.
+     * Returns true if the given missing messages are newer than every message received from their publisher.
+     * Advertisements from peers are then the only evidence that the missing messages exist.
      */
     public boolean isAdvertisedOnly(final Hole hole)
     {

@@ -5,14 +5,14 @@ import org.agrona.collections.Hashing;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * Finds the log record that contains a message, given the message's origin (publisher) and sequence number. The index
- * consists of pages from a bounded pool. Each page covers 64 consecutive sequence numbers of one origin, and returns to
- * the pool when all of its messages have left the log.
+ * Finds the log record that contains a message, given the message's publisher and sequence number.
  * <p>
- * A log record can contain many messages, but each page stores the record's offset only once. The offset is stored with
- * the record's first message on that page. Each page also has two bit masks: one marks the messages that are in the
- * log, and the other marks the messages that have a stored offset. Indexing a record therefore takes constant time per
- * page.
+ * The index consists of pages from a bounded pool. A page has one slot for each of 64 consecutive sequence numbers of
+ * one publisher. The page returns to the pool when all of its messages have left the log.
+ * <p>
+ * A record can contain many messages and so cover many slots of a page. Only the first of those slots stores the
+ * record's offset, so indexing takes constant time per page. One bit mask marks the slots that store an offset. A
+ * second bit mask marks the slots whose messages are in the log.
  */
 public final class RetainedIndex
 {
@@ -26,8 +26,8 @@ public final class RetainedIndex
     private static final int MAX_SCANNED_PAGES = 128;
 
     /**
-     * The largest index capacity, in pages, for which the hash map grows on demand. A larger index allocates its map at
-     * full size, because rehashing a large map would stall the agent thread.
+     * The threshold for preallocating the hash map of index pages. If the index can hold more pages than this, the map
+     * is allocated at full size instead of growing on demand. Rehashing a large map would stall the agent thread.
      */
     private static final int MAX_GROWN_PAGES = 1_024;
 
@@ -77,8 +77,8 @@ public final class RetainedIndex
     }
 
     /**
-     * Removes a range of messages from the index. A gap record, which reports lost messages, is indexed only under its
-     * first sequence and is removed with a count of 1.
+     * Removes a range of messages from the index. To remove a gap record (a report of lost messages), pass a count of
+     * 1, because a gap record is indexed only under its first sequence number.
      */
     public void remove(final int originIndex, final long first, final int count)
     {
@@ -178,8 +178,8 @@ public final class RetainedIndex
     }
 
     /**
-     * Scans backward from the sequence number <code>from</code> for as long as the log contains each message, and
-     * returns the lowest sequence number reached. The scan also stops at <code>downTo</code>, or after
+     * Returns the first sequence number of the unbroken range of stored messages that ends at sequence number
+     * <code>from</code>. The backward search stops early if it reaches <code>downTo</code> or has read
      * {@link #MAX_SCANNED_PAGES} index pages.
      */
     public long startOfRange(final int originIndex, final long from, final long downTo)
@@ -224,8 +224,8 @@ public final class RetainedIndex
     }
 
     /**
-     * Returns a bit mask that shows which of 64 consecutive messages are in the log. The mask belongs to the index page
-     * that contains the given sequence number.
+     * Returns a bit mask for the aligned block of 64 sequence numbers that contains {@code sequence}. A bit is set if
+     * the corresponding message is in the log.
      */
     private long retained(final int originIndex, final long sequence)
     {
@@ -240,8 +240,9 @@ public final class RetainedIndex
 
     private static long key(final int originIndex, final long sequence)
     {
-        // Truncating the page number to 44 bits is safe. Two pages of one origin get the same key only if their
-        // sequence numbers are at least 2^50 apart, and a receive window spans fewer than 2^30 sequence numbers.
+        // The lookup key of an index page uses only the low 44 bits of the page number. This cannot cause a collision.
+        // Two pages of one publisher would have to be at least 2^50 sequence numbers apart to share a key, but a
+        // receive window spans fewer than 2^30 sequence numbers.
         return SecretHash.mix(
             (long)originIndex << PAGE_NUMBER_BITS | sequence >>> PAGE_SHIFT & (1L << PAGE_NUMBER_BITS) - 1);
     }
@@ -307,9 +308,9 @@ public final class RetainedIndex
         }
 
         /**
-         * Copies a record's log offset into the index slot of the given sequence number. A record can contain several
-         * messages, but normally only the first message's slot holds the offset. The copy lets lookups find the rest of
-         * the record after that first slot is cleared or overwritten.
+         * Stores a message's log offset in the message's own index slot. Normally, all messages of a log record are
+         * found through the slot of the record's first message. After this call, the given message and the later
+         * messages of its record can be found even if that first slot is cleared.
          */
         private void startAt(final long sequence)
         {

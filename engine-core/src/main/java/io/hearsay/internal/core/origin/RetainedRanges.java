@@ -6,9 +6,9 @@ import io.hearsay.internal.core.spi.MessageJournal;
  * Computes which ranges of sequence numbers this node can serve to peers from its log or journal. This class is
  * stateless.
  * <p>
- * Each origin has a sequence number called its {@link #floor floor}. Every message above the floor is available unless
- * it is recorded as missing or lost. A query above the floor therefore checks only the missing and lost ranges, and its
- * cost does not depend on the log size. A query below the floor searches the log index.
+ * For each publisher, the {@link #floor floor} is the sequence number above which this node has discarded no messages.
+ * Above the floor, the available ranges are found by excluding the messages recorded as missing or lost. The cost of
+ * doing so is independent of the log size. Finding messages below the floor requires a search of the log's index.
  */
 public final class RetainedRanges
 {
@@ -31,7 +31,10 @@ public final class RetainedRanges
         return origin.retainedCount() > 0 || isStored(origin);
     }
 
-    /** Returns true if journaling is enabled and this node can still serve messages of an origin. */
+    /**
+     * Returns true if journaling is enabled and this node still stores messages of the given stream that it can send to
+     * peers.
+     */
     public boolean isStored(final Origin origin)
     {
         return journal != null && nextAvailable(origin, floor(origin) + 1) != NOTHING;
@@ -68,8 +71,9 @@ public final class RetainedRanges
     }
 
     /**
-     * Returns true if the log or journal contains any of an origin's messages from {@code first} to {@code last}. The
-     * search in the log is bounded and starts with the newest messages, so it may miss old messages in a long range.
+     * Returns true if the log or journal contains a message from the given origin with a sequence number from
+     * {@code first} to {@code last}. For a long range, only the newest part is searched in the log, so this method may
+     * wrongly return false.
      */
     public boolean hasAny(final Origin origin, final long first, final long last)
     {
@@ -150,8 +154,8 @@ public final class RetainedRanges
     }
 
     /**
-     * Returns the exclusive lower bound of the sequence numbers that this node retains for a publisher. Every accepted
-     * message above the bound is in the log, is in the journal, or has been recorded as lost.
+     * Returns the sequence number above which this node still stores all messages that it has received from a
+     * publisher. Each of those messages is in the log or the journal, unless it has been recorded as lost.
      */
     private long floor(final Origin origin)
     {
@@ -166,9 +170,11 @@ public final class RetainedRanges
     }
 
     /**
-     * Finds the ranges of messages in the log with sequence numbers from {@code above + 1} to {@code floor}. Fills
-     * {@code firsts} and {@code lasts} backward with their bounds, starting with the newest range. Returns the array
-     * index of the oldest range stored.
+     * Finds the ranges of consecutive messages in the log, searching from sequence number {@code floor} down to
+     * {@code above + 1}. Each range's first and last sequence numbers are stored in {@code firsts} and {@code lasts}.
+     * The arrays are filled toward index 0, so older ranges get lower indexes.
+     *
+     * @return the array index of the oldest range stored.
      */
     private int newestBelow(
         final Origin origin,
@@ -199,9 +205,9 @@ public final class RetainedRanges
     }
 
     /**
-     * Returns the lowest sequence number at or after <code>from</code> whose message was received, or {@link #NOTHING}.
-     * This method does not check whether the message has since been evicted. The caller must therefore pass a value
-     * above {@link #floor}, the eviction boundary.
+     * Returns the sequence number of the first received message at or after <code>from</code>, or {@link #NOTHING}. The
+     * caller must pass a number above {@link #floor}, because older messages may have been evicted and this method does
+     * not check for eviction.
      */
     private static long nextAvailable(final Origin origin, final long from)
     {
@@ -226,9 +232,9 @@ public final class RetainedRanges
     }
 
     /**
-     * Returns the sequence number of the first missing or lost message at or after <code>from</code>. The caller must
-     * pass a number above {@link #floor}, because older messages may have been evicted and this method does not check
-     * for eviction.
+     * Returns the first sequence number at or after <code>from</code> whose message has not arrived yet or has been
+     * declared lost. This method does not detect evicted messages, so <code>from</code> must be above {@link #floor},
+     * up to which messages may have been evicted.
      */
     private static long nextUnavailable(final Origin origin, final long from)
     {

@@ -3,9 +3,9 @@ package io.hearsay.internal.core.origin;
 import io.hearsay.internal.core.spi.PacketTransport;
 
 /**
- * Anti-entropy scheduling state of one origin. An origin is <em>hot</em> while this node repeatedly advertises the
- * origin's new messages to peers at short intervals. A hot origin is also <em>fresh</em> until the first of those
- * advertisements has been sent.
+ * Tracks when this node should advertise one message stream to its peers. After new messages arrive, the stream is
+ * <em>hot</em>, which means that it is advertised repeatedly at short intervals. A hot stream is also called
+ * <em>fresh</em> until the first of those advertisements has been sent.
  */
 public final class SyncState
 {
@@ -36,7 +36,7 @@ public final class SyncState
         return isHot;
     }
 
-    /** Returns the address of the peer from which the newest messages of the origin were received. */
+    /** Returns the address of the peer from which this node received the publisher's newest messages. */
     public int latestSource()
     {
         return latestSource;
@@ -65,8 +65,8 @@ public final class SyncState
     }
 
     /**
-     * Uses up one of the remaining anti-entropy rounds in which this origin's new messages are advertised. Returns
-     * false if no rounds remained.
+     * Decrements the number of anti-entropy rounds left for advertising this publisher's new messages to peers. Returns
+     * false if no rounds were left before the call.
      */
     public boolean takeRound()
     {
@@ -74,7 +74,8 @@ public final class SyncState
     }
 
     /**
-     * Returns true if new messages of the origin have arrived since the origin was last included in a periodic sync.
+     * Returns true if this stream has received new messages since this node last advertised the stream in a periodic
+     * anti-entropy packet.
      */
     public boolean isChanged()
     {
@@ -92,8 +93,8 @@ public final class SyncState
     }
 
     /**
-     * Returns the sequence number at which the next periodic sync packet resumes advertising this publisher's messages.
-     * If the available message ranges do not fit into one packet, they are spread over several syncs.
+     * Returns the sequence number from which this node will continue advertising the publisher's messages to peers. An
+     * advertisement that does not fit into one periodic sync packet continues in the next packet.
      */
     public long syncFrom()
     {

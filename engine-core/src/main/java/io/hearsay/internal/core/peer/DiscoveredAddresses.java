@@ -6,8 +6,8 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 
 /**
- * Updates the peer table with the address list from discovery. New addresses are scheduled for probing, and addresses
- * that are no longer listed are released.
+ * Updates the peer table with the address list from discovery. Schedules probes for new addresses, and removes unused
+ * addresses that are no longer listed.
  */
 public final class DiscoveredAddresses
 {
@@ -48,9 +48,10 @@ public final class DiscoveredAddresses
     }
 
     /**
-     * Adds a discovered address to the peer table. The address is given as a transport handle, which must already be
-     * retained so that it stays valid after this duty cycle.
+     * Adds a discovered address to the peer table.
      *
+     * @param address the transport's integer handle for the address. The handle must be long-lived, because a temporary
+     *     handle is not valid after the current duty cycle.
      * @return false if the peer table is full.
      */
     public boolean discover(final int address)
@@ -107,8 +108,8 @@ public final class DiscoveredAddresses
     }
 
     /**
-     * Removes an address that discovery no longer lists. If a peer is known at the address, the address stays in the
-     * peer table until that peer times out.
+     * Handles an address that peer discovery no longer returns. If no peer is known at the address, the address is
+     * removed from the peer table immediately. If a peer is known there, the address stays until that peer times out.
      */
     void undiscover(final int address)
     {

@@ -3,9 +3,9 @@ package io.hearsay.internal.core.peer;
 import io.hearsay.internal.core.failuredetection.FailureDetector;
 
 /**
- * Finds peers that can be evicted: they are not listed by discovery, are not live, and have been silent for
- * <code>peerTimeout</code>. A few peers are checked each millisecond in round-robin order, so that a full scan takes
- * much less than the timeout.
+ * Finds idle peers to evict from the peer table. A peer qualifies if discovery does not list its address, it is not
+ * considered live, and no packet has arrived from it for <code>peerTimeout</code>. A few peers are checked each
+ * millisecond in round-robin order, so checking all peers takes much less time than <code>peerTimeout</code>.
  */
 final class IdlePeerReaper
 {
@@ -27,7 +27,10 @@ final class IdlePeerReaper
         this.peerTimeoutNs = peerTimeoutNs;
     }
 
-    /** Returns the next peer to evict, or null if the scan budget for this millisecond is used up. */
+    /**
+     * Returns the next idle peer to evict, or null if none was found. Only a limited number of peers are examined per
+     * millisecond, so a later call may find more.
+     */
     Peer next(final long nowNs)
     {
         final long sinceNs = nowNs - checkedNs;

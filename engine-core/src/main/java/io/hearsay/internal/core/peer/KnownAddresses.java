@@ -7,12 +7,14 @@ import java.util.random.RandomGenerator;
 import org.agrona.collections.Int2ObjectHashMap;
 
 /**
- * Stores the state and the peer of each address in arrays, indexed by the integer handle that the transport assigns to
- * the address. The layout is compact because discovery may list many addresses that never respond. An address without a
- * peer uses about six bytes, and a full array grows by only an eighth.
+ * Maps each network address to its state and to the peer at that address, if any. The data is stored in arrays, indexed
+ * by the integer handle that the transport assigns to the address.
  * <p>
- * Peers are also stored in a dense array with the live peers first. A partial shuffle of this array selects random
- * peers without bias or allocation.
+ * The arrays are kept small because peer discovery may return many addresses that never respond. An address without a
+ * peer uses about six bytes.
+ * <p>
+ * A separate array lists all peers, with the live peers first. A partial shuffle of this array selects random peers
+ * without bias or allocation.
  */
 final class KnownAddresses
 {
@@ -23,7 +25,7 @@ final class KnownAddresses
     /** The addresses that discovery currently lists. */
     final BitSet discovered = new BitSet();
 
-    /** Number of unacknowledged probes for each address that has no known peer. */
+    /** The number of unacknowledged probes sent to each address. Used only for addresses at which no peer is known. */
     private byte[] unackedProbes = new byte[MIN_LENGTH];
 
     /**
@@ -114,8 +116,8 @@ final class KnownAddresses
     }
 
     /**
-     * Removes a peer without changing the estimated cluster size. To exclude the peer's address from that estimate,
-     * call {@link #removeCandidate}.
+     * Removes a peer. The estimated cluster size does not change, because it counts addresses rather than peers. To
+     * stop counting the peer's address, call {@link #removeCandidate}.
      */
     void remove(final Peer peer)
     {
@@ -133,7 +135,7 @@ final class KnownAddresses
         return candidateCount;
     }
 
-    /** Returns the number of addresses that count toward the cluster size and have a known peer. */
+    /** Returns the number of known peers that are included in this node's estimate of the cluster size. */
     int candidatePeerCount()
     {
         return candidatePeerCount;

@@ -23,8 +23,8 @@ final class LocalAddresses
     private final BitSet everLocal = new BitSet();
 
     /**
-     * Returns true if an address was marked as belonging to this node, even if the mark has expired. Returns false
-     * after {@link #remove} is called for the address.
+     * Returns true if an address has been recorded as one of this node's own addresses, even if that record has since
+     * expired. Only {@link #remove} resets the result to false.
      */
     boolean wasLocal(final int address)
     {
@@ -63,8 +63,8 @@ final class LocalAddresses
     }
 
     /**
-     * Removes and returns an address whose status as one of this node's own addresses has expired and must be checked
-     * again. Returns {@link PacketTransport#NULL_ADDRESS} if there is none.
+     * Removes and returns an expired entry from the list of this node's own addresses. The caller must check whether
+     * the address still belongs to this node. Returns {@link PacketTransport#NULL_ADDRESS} if no entry has expired.
      */
     int pollExpired(final long nowNs)
     {

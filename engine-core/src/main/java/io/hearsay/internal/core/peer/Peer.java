@@ -21,13 +21,13 @@ public final class Peer extends Liveness<Peer>
     private static final int MAX_TIMEOUTS = 3;
     private static final int MAX_MULTICAST_TIMEOUTS = 2;
     /**
-     * The divisor that controls how quickly a peer's minimum pull request timeout shrinks after late responses have
-     * raised it. Each timely response reduces the minimum timeout by one sixteenth.
+     * The divisor for lowering the minimum timeout of pull requests to this peer. Each response that arrives in time
+     * lowers that minimum by one sixteenth.
      */
     private static final int TIMEOUT_DECAY_DIVISOR = 16;
     /**
-     * The longest response time that is measured for a pull request, as a multiple of <code>ackTimeout</code>. A
-     * request that has waited longer is presumed lost, and the measurement restarts with the next request.
+     * The maximum time for which this node keeps timing a pull request that has no response, as a multiple of
+     * <code>ackTimeout</code>. After that time, the request is presumed lost, and the next request is timed instead.
      */
     private static final int MAX_LATE_TIMEOUTS = 10;
 
@@ -53,11 +53,14 @@ public final class Peer extends Liveness<Peer>
 
     private long lastSyncSentNs = Long.MIN_VALUE / 2;
     private long lastAckSentNs = Long.MIN_VALUE / 2;
-    /** Number of upcoming ACKs to this peer that are sent without the usual delay. */
+    /** The number of further ACKs to send to this peer immediately, before ACKs are delayed again. */
     private byte quickAcks;
     /** Index of the batch that collects delayed ACKs for this peer, or {@link #NONE}. */
     private byte ackBatch = NONE;
-    /** Index of the entry that tracks this node's outstanding pull request to this peer, or {@link #NONE}. */
+    /**
+     * The array index of this node's outstanding pull request to this peer, or {@link #NONE} if no request is
+     * outstanding.
+     */
     private byte session = NONE;
     /** Send time of the oldest pull request to which this peer has not responded, or 0 if there is none. */
     private long requestedNs;
@@ -65,7 +68,10 @@ public final class Peer extends Liveness<Peer>
     private long minRequestTimeoutNs;
     private byte requestTimeouts;
 
-    /** Index of the pull response that is being sent to this peer, or {@link #NONE}. */
+    /**
+     * The index of the slot that tracks this node's response to the peer's pull request, or {@link #NONE} if no
+     * response is in progress.
+     */
     private byte responseSlot = NONE;
     /** True if the peer has not yet finished its initial sync of the replicated table. */
     private boolean isNew;
@@ -76,7 +82,7 @@ public final class Peer extends Liveness<Peer>
 
     /** Number of messages received from this peer, including duplicates. */
     private long messagesReceived;
-    /** Number of messages from this peer that were accepted as new. */
+    /** The number of messages that this node has accepted from this peer, excluding duplicates. */
     private long messagesNew;
     /** Number of ACKs from this peer that signaled back pressure. */
     private long backPressureCount;
@@ -122,10 +128,12 @@ public final class Peer extends Liveness<Peer>
     }
 
     /**
-     * Returns a size limit in bytes: this peer is expected to acknowledge only pushes smaller than the limit. Normally
-     * there is no limit. Three consecutive ACK timeouts suggest that the path drops large datagrams, so the limit
-     * becomes the size of the smallest push that timed out. If three smaller pushes also time out, the limit becomes 0,
-     * and no ACKs are expected.
+     * Returns the packet size in bytes below which this peer is expected to send ACKs.
+     * <p>
+     * Normally the size is unlimited. Three consecutive ACK timeouts suggest that the network path drops large packets.
+     * The method then returns the size of the smallest packet that timed out.
+     * <p>
+     * If three even smaller packets also time out, the method returns 0, which means that no ACKs are expected.
      */
     public int ackLengthLimit()
     {
@@ -134,11 +142,11 @@ public final class Peer extends Liveness<Peer>
     }
 
     /**
-     * Returns the length in bytes from which pushed datagrams are presumed not to reach this peer. Datagrams of at
-     * least this length are not kept for retransmission to the peer.
+     * Returns a length limit in bytes: only shorter datagrams are kept for retransmission to this peer.
      * <p>
-     * The length is {@link #ackLengthLimit()} once pushes have gone unacknowledged for <code>timeoutNs</code>. Until
-     * then it is {@link Integer#MAX_VALUE}, because the peer may only be paused briefly.
+     * Normally there is no limit, and this method returns {@link Integer#MAX_VALUE}. Once datagrams to the peer have
+     * gone unacknowledged for <code>timeoutNs</code>, it returns {@link #ackLengthLimit()}. The timeout prevents a
+     * brief pause of the peer from triggering the limit.
      */
     public int retentionLengthLimit(final long nowNs, final long timeoutNs)
     {
@@ -148,8 +156,8 @@ public final class Peer extends Liveness<Peer>
 
     /**
      * Records that this peer did not acknowledge a pushed datagram in time. Also records the datagram's length, because
-     * a network path may drop only long datagrams. Datagrams that were in flight together add only one to the count of
-     * consecutive timeouts.
+     * a network path may drop only long datagrams. If several datagrams that were in flight together time out, they
+     * count as a single timeout.
      */
     public void onAckTimeout(final int length, final long sentNs, final long nowNs)
     {
@@ -180,8 +188,8 @@ public final class Peer extends Liveness<Peer>
     }
 
     /**
-     * Records that this peer acknowledged a push of the given length. Even a late ACK counts, because it proves that
-     * datagrams of that length reach the peer.
+     * Records that this peer acknowledged a message packet of the given length. Even an ACK that arrives after its
+     * timeout counts, because it proves that packets of that length reach the peer.
      */
     public void onPushAck(final int length)
     {
@@ -195,8 +203,8 @@ public final class Peer extends Liveness<Peer>
         credit += length;
         if (unackedProbes() > 0)
         {
-            // The peer is responding again after a silence. If pushes to the peer timed out in the meantime, use
-            // unicast until a new probe confirms that the peer receives multicast.
+            // The peer is responding again after missing a probe. If it also failed to acknowledge messages, multicast
+            // may not be reaching it. Use unicast until a new probe confirms that the peer receives multicast.
             isMulticastReachable &= consecutiveTimeouts == 0;
             consecutiveTimeouts = 0;
         }
@@ -286,7 +294,7 @@ public final class Peer extends Liveness<Peer>
         lastAckSentNs = nowNs;
     }
 
-    /** Disables the ACK delay for the given number of ACKs to this peer. */
+    /** Makes this node send its next {@code ackCount} ACKs to this peer immediately, instead of delaying them. */
     public void enterQuickAckMode(final int ackCount)
     {
         quickAcks = (byte)ackCount;

@@ -13,8 +13,9 @@ import org.agrona.collections.IntArrayQueue;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * Binds node IDs to addresses. It creates, moves and removes peers, and retains the transport handle of an address for
- * as long as the address is in use.
+ * Tracks which peer is at which network address. This class creates and removes peers, and updates a peer when its
+ * address changes. The transport identifies each address by an integer handle, which this class keeps allocated while
+ * the address is in use.
  */
 final class PeerRegistry
 {
@@ -179,8 +180,8 @@ final class PeerRegistry
     }
 
     /**
-     * Prepares an address for use by a different node, by removing any peer that is registered at the address. Returns
-     * true if a peer was removed and its address had been verified.
+     * Removes any peer that is registered at an address, so that a different node can take over the address. Returns
+     * true if a peer was removed and that peer had been verified as reachable at the address.
      */
     private boolean takeOver(final int address)
     {
@@ -190,8 +191,8 @@ final class PeerRegistry
         final Peer before = addresses.peer(address);
         if (before != null)
         {
-            // Discard pending probes to this address. Otherwise a late ACK from the old peer would register that peer
-            // at the address again.
+            // A new peer is taking over this address, so discard the pending probes to it. A late ACK for one of those
+            // probes would reassign the address to the previous peer.
             openProbes.removeAll(address);
             remove(before);
         }
@@ -200,16 +201,16 @@ final class PeerRegistry
     }
 
     /**
-     * Handles an address that no longer belongs to a peer. If discovery still lists the address, this node keeps
-     * probing it. An unlisted address is released.
+     * Handles an address that a peer has stopped using. If discovery still lists the address, this node keeps probing
+     * it. If not, the address handle is released for reuse.
      */
     private void onVacated(final int address)
     {
         if (addresses.isDiscovered(address))
         {
             addresses.addCandidate(address);
-            // Delay the first probe of the peer's old address. A peer that has moved may still respond there, and its
-            // ACK would make this node switch straight back to the old address.
+            // The peer has moved to a new address, so delay the first probe of its old address. The peer may still
+            // respond at the old address, and its ACK would make this node switch straight back.
             probes.add(address, false);
         }
         else

@@ -19,12 +19,13 @@ import static io.hearsay.internal.core.config.EngineOption.PROBE_INTERVAL;
  */
 public final class PeerTable
 {
-    /** Indicates that an ACK does not match any pending probe. */
+    /** The sentinel that is returned instead of a probe's send time when an ACK does not match any pending probe. */
     public static final long NO_PROBE = OpenProbes.NO_PROBE;
 
     /**
-     * Indicates that a probe ACK is not a valid RTT sample, because a later probe to the same address is pending. This
-     * happens when a paused peer resumes and acknowledges all queued probes together.
+     * The sentinel value for a probe ACK that arrived too late to be a valid RTT sample. An ACK is too late if a newer
+     * probe to the same address is already pending. This happens when a paused peer resumes and acknowledges all queued
+     * probes together.
      */
     public static final long LATE = OpenProbes.LATE;
 
@@ -100,18 +101,19 @@ public final class PeerTable
         return detector.isLive(peer);
     }
 
-    /** Returns the number of peers in the table, including failed and departed peers. */
+    /** Returns the number of known peers, including peers that have failed or left the cluster. */
     public int peerCount()
     {
         return addresses.peerCount();
     }
 
     /**
-     * Returns true if the cluster may contain other nodes. Returns false only if all of these conditions hold:
+     * Returns true if the cluster may contain other nodes. This node assumes that it is alone only if all of these
+     * conditions hold:
      * <ul>
      * <li>Every known peer has announced its departure.</li>
      * <li>Discovery has returned an address list, and all addresses in that list are valid.</li>
-     * <li>The list contains only this node's addresses, or it contains the address of a departed peer.</li>
+     * <li>That list either contains only this node's addresses, or includes the address of a departed peer.</li>
      * </ul>
      */
     public boolean expectsOtherNodes()
@@ -148,10 +150,11 @@ public final class PeerTable
     }
 
     /**
-     * Returns a live peer by index, or null if the index stands for a discovered address that has not responded yet.
+     * Returns the live peer at an index in the list of possible gossip destinations. Returns null if that list entry is
+     * a discovered address that has not responded yet.
      *
      * @param index an index below {@link #candidateCount()}. Indexes are not stable, because {@link #select} shuffles
-     *     the peers.
+     *     the list.
      */
     public Peer candidatePeer(final int index)
     {
@@ -182,7 +185,7 @@ public final class PeerTable
     }
 
     /**
-     * Returns true if an address is in the peer table. The transport's handle for such an address remains valid after
+     * Returns true if the peer table contains the given address handle. Handles in the peer table remain valid after
      * the current duty cycle.
      */
     public boolean contains(final int address)
@@ -191,7 +194,8 @@ public final class PeerTable
     }
 
     /**
-     * Keeps the transport handle of an address valid until the matching call to {@link #unpin}. Calls may be nested.
+     * Prevents the transport from releasing the integer handle that identifies an address, until the matching call to
+     * {@link #unpin}. Calls may be nested.
      */
     public void pin(final int address)
     {
@@ -203,7 +207,10 @@ public final class PeerTable
         registry.unpin(address);
     }
 
-    /** Adds received bytes to the anti-amplification credit of the peer at an address. */
+    /**
+     * Records the bytes received from the peer at an address. These bytes raise the anti-amplification limit, which
+     * caps how much this node may send to an unverified address.
+     */
     public void onBytes(final int address, final int length)
     {
         final Peer peer = at(address);
@@ -219,7 +226,10 @@ public final class PeerTable
         return localAddresses.contains(address);
     }
 
-    /** Returns true if an address previously belonged to this node and is being probed to check that it still does. */
+    /**
+     * Returns true if this node is probing one of its previously known local addresses, to check whether the address
+     * still leads to this node.
+     */
     public boolean isRecheckingLocal(final int address)
     {
         return localAddresses.wasLocal(address) && isCandidate(address);
@@ -260,9 +270,9 @@ public final class PeerTable
         final Peer before = at(address);
         if (before != null && isCandidate(address))
         {
-            // An unknown node is sending from a live peer's address, so a probe must determine which of the two owns
-            // the address. Credit the received bytes to the address, so that the anti-amplification limit does not
-            // block that probe.
+            // An unknown node is sending from a live peer's address, so this node must probe the address to find out
+            // which node owns it. The anti-amplification limit allows sending only in proportion to the bytes received.
+            // Count this packet's bytes as received, so that the probe can be sent.
             before.addCredit(length);
             counters.increment(CounterDescriptor.PEERS_CONTESTED);
             return null;
@@ -370,9 +380,12 @@ public final class PeerTable
     }
 
     /**
-     * Returns true if this node should send an ACK to the unexpected address from which a probe arrived. The address
-     * must be verified or listed by discovery. In addition, the probe's sender must either be unknown (null) or have
-     * stopped responding at its previously known address.
+     * Returns true if this node should acknowledge a probe that arrived from an unexpected address. Both of these
+     * conditions must hold:
+     * <ul>
+     * <li>The address belongs to a verified peer, or has no peer yet but was returned by discovery.</li>
+     * <li>The sender is unknown ({@code sender} is null), or has stopped responding at its usual address.</li>
+     * </ul>
      */
     public boolean shouldAckProbeAt(final Peer sender, final int address)
     {

@@ -9,10 +9,11 @@ import io.hearsay.internal.core.spi.PacketTransport;
 import static io.hearsay.internal.core.config.EngineOption.PROBE_INTERVAL;
 
 /**
- * Selects the next address to probe, subject to a rate limit. Four queues are served round-robin so that a long queue
- * cannot starve the others: the healthy, suspect and failed peers of the {@link FailureDetector}, and discovered
- * addresses that have never responded. A discovered address is probed immediately and then every
- * <code>probeInterval</code>.
+ * Selects the next address to probe, subject to a rate limit. There are four queues: one each for the healthy, suspect
+ * and failed peers of the {@link FailureDetector}, and one for discovered addresses that have never responded. The
+ * queues are served round-robin, so that a long queue cannot starve the others.
+ * <p>
+ * A newly discovered address is probed immediately and then every <code>probeInterval</code>.
  */
 final class ProbeSchedule
 {
@@ -71,8 +72,8 @@ final class ProbeSchedule
         addresses.unackedProbes(address, 0);
         if (isDueNow && !unseen.get(address))
         {
-            // Start probing at the address that was added first. Each node adds a long address list from a different
-            // starting point, which keeps the nodes from all probing the same address at the same time.
+            // Start probing at the address that was added first. If discovery returns many addresses, each node adds
+            // them in a different order, so the nodes do not all probe the same address at the same time.
             cursor = fresh.isEmpty() ? address : cursor;
             fresh.set(address);
         }
@@ -142,9 +143,9 @@ final class ProbeSchedule
         int address = pollUnseen(fresh);
         if (address != PacketTransport.NULL_ADDRESS)
         {
-            // Each probe round treats the previous probe to an address as timed out. If rounds are already running for
-            // other addresses, the next round may start before this new address can respond. In that case, exclude this
-            // first probe from the count of unacknowledged probes.
+            // Count the first probe to a new address as unacknowledged only if no other addresses are being probed. All
+            // addresses share one retry timer. If that timer is already running, it may expire before the new address
+            // has had time to respond.
             final boolean isOnlyAddress = unseen.isEmpty();
             addresses.unackedProbes(address, isOnlyAddress ? 1 : 0);
             roundStartNs = isOnlyAddress ? nowNs : roundStartNs;

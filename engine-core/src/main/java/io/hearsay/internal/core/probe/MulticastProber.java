@@ -79,7 +79,10 @@ public final class MulticastProber
         return 1;
     }
 
-    /** Handles a probe ACK. Returns false if the ACK is not for the latest multicast probe. */
+    /**
+     * Marks a peer as reachable by multicast if its ACK is for the latest multicast probe. Returns false if the ACK is
+     * for any other packet.
+     */
     public boolean onAck(final Peer peer, final long number)
     {
         if (number != packetNumber)
@@ -88,9 +91,9 @@ public final class MulticastProber
         }
 
         peer.onMulticastProbeAck();
-        // The peer is reachable by multicast, so reset its count of consecutive ACK timeouts. This node falls back to
-        // unicast only when the count equals a threshold. A count left above the threshold would never trigger that
-        // fallback.
+        // Reset the peer's count of consecutive ACK timeouts, now that multicast reaches the peer. The fallback to
+        // unicast triggers only at the moment when this count reaches a threshold. Without the reset, the count could
+        // stay above the threshold, and the next multicast failure would go unnoticed.
         peer.onPushAck(Integer.MAX_VALUE);
         intervalNs = minIntervalNs;
         return true;

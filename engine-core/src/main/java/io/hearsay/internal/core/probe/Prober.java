@@ -54,9 +54,9 @@ public final class Prober
                 keyExchange.offer(address);
                 if (keyExchange.mayRespondFromOtherAddress(address))
                 {
-                    // Send a probe along with the invitation to exchange keys. A multi-homed peer may respond from a
-                    // different address. Its ACK identifies the probe, and so shows which address this node used to
-                    // reach the peer.
+                    // A multi-homed peer may respond to the key exchange from a different address than this node
+                    // contacted. Send a probe as well: the peer's ACK identifies the probe, which lets this node match
+                    // the peer to the contacted address.
                     probe(address, null, 0);
                 }
             }
@@ -87,10 +87,11 @@ public final class Prober
     }
 
     /**
-     * Sends a probe to an address, unless the packet sender is back pressured.
+     * Sends a probe to an address. Does nothing if an earlier packet is still waiting for space in the socket buffer.
      *
      * @param toVerify the peer whose address is being verified, or null for a scheduled probe.
-     * @param id the ID of the node expected at the address, or 0 for the currently known peer.
+     * @param id the ID of the node expected at the address, or 0 to expect the peer that is already known at that
+     *     address.
      */
     public void probe(final int address, final Peer toVerify, final long id)
     {

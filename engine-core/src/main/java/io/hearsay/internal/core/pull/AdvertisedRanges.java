@@ -60,7 +60,10 @@ public final class AdvertisedRanges
         insertAfter(origin, null, address, first, last, 0);
     }
 
-    /** Removes sequences from a peer's advertised ranges after the peer has reported that it cannot provide them. */
+    /**
+     * Removes messages from the ranges that a peer has advertised, after the peer has reported that it cannot provide
+     * those messages.
+     */
     public void retract(final Origin origin, final int address, final long first, final long last)
     {
         AdvertisedRange before = null;
@@ -84,7 +87,8 @@ public final class AdvertisedRanges
 
     /**
      * Removes the sequence numbers from <code>first</code> to <code>last</code> from a range that a peer advertised.
-     * This may split the range in two. If no more ranges can be stored, only the lower part is kept.
+     * Removing the middle of the range splits it in two. If there is no capacity to store an additional range, the part
+     * above <code>last</code> is discarded.
      */
     private void cut(final Origin origin, final AdvertisedRange range, final long first, final long last)
     {
@@ -117,8 +121,8 @@ public final class AdvertisedRanges
     }
 
     /**
-     * Returns true if at least one advertised range of an origin may still be requested. Requests for a range stop
-     * after three timeouts.
+     * Returns true if this node may still request any of the message ranges that peers have advertised for the given
+     * publisher. This node stops requesting a range after three requests for it have timed out.
      */
     boolean isAnyRequestable(final Origin origin)
     {
@@ -148,9 +152,13 @@ public final class AdvertisedRanges
     }
 
     /**
-     * Removes an origin's advertised ranges that are no longer useful, because all their messages have arrived or the
-     * advertising peer has left. If the origin's receive window has no holes, also removes the ranges for which pull
-     * requests have timed out repeatedly.
+     * Removes obsolete entries from the list of message ranges that peers have advertised for one publisher. A range is
+     * obsolete in any of these cases:
+     * <ul>
+     * <li>All its messages have arrived.</li>
+     * <li>The peer that advertised it has left.</li>
+     * <li>Requests for it have timed out repeatedly, and none of the publisher's messages are known to be missing.</li>
+     * </ul>
      */
     void purge(final Origin origin)
     {
@@ -172,8 +180,8 @@ public final class AdvertisedRanges
     }
 
     /**
-     * Records that a pull request to a peer timed out. The timeout counts against every range of the origin's messages
-     * that the peer has advertised.
+     * Records that a request to a peer for one publisher's messages timed out. Increments the timeout count of every
+     * message range that the peer has advertised for that publisher.
      */
     void onTimeout(final Origin origin, final int address)
     {
@@ -197,7 +205,10 @@ public final class AdvertisedRanges
         }
     }
 
-    /** Returns true if a request has timed out for any range that the given peer advertises for an origin. */
+    /**
+     * Returns true if a request to the given peer has timed out. Only requests for messages that belong to the given
+     * stream and that the peer still advertises are considered.
+     */
     boolean hasTimedOut(final Origin origin, final int address)
     {
         AdvertisedRange range = origin.firstAdvertisedRange();
@@ -209,7 +220,10 @@ public final class AdvertisedRanges
         return range != null;
     }
 
-    /** Returns true if a live peer has advertised any message of a range. */
+    /**
+     * Returns true if a live peer has advertised that it has at least one message in the given range of sequence
+     * numbers.
+     */
     boolean isAdvertised(final Origin origin, final long first, final long last)
     {
         for (AdvertisedRange range = origin.firstAdvertisedRange(); range != null; range = range.next())
@@ -270,7 +284,10 @@ public final class AdvertisedRanges
         free = range;
     }
 
-    /** Returns the range that follows <code>before</code>, or the origin's first range if that argument is null. */
+    /**
+     * Returns the successor of the element <code>before</code> in the origin's linked list of advertised message
+     * ranges. If <code>before</code> is null, returns the head of the list.
+     */
     private static AdvertisedRange successor(final Origin origin, final AdvertisedRange before)
     {
         return before == null ? origin.firstAdvertisedRange() : before.next();

@@ -15,18 +15,22 @@ import org.agrona.collections.IntArrayList;
 import org.agrona.collections.IntArrayQueue;
 
 /**
- * Advertises new messages that pushing may not have delivered to every node. An origin (publisher) with such messages
- * is called <em>hot</em>. The messages are advertised in syncs, which are packets that list the available sequence
- * ranges. One sync can cover several hot origins.
+ * Advertises new messages, so that nodes that missed them can request them. An advertisement is a <em>sync</em> packet,
+ * which lists the available sequence numbers of one or more publishers. A publisher whose new messages are being
+ * advertised is called <em>hot</em>.
  * <p>
- * A few peers receive a sync immediately. One random peer then receives a sync in each of the next <code>⌈ln n⌉ +
- * 3</code> sync intervals, where <code>n</code> is the cluster size. Intervals are shorter while no new messages
- * arrive.
+ * When new messages arrive, this node immediately sends a sync to a few peers. It then sends a sync to one random peer
+ * per interval, for <code>⌈ln n⌉ + 3</code> intervals in a cluster of <code>n</code> nodes. The intervals are shorter
+ * while no further messages arrive.
  * <p>
- * Syncs are normally limited to <code>fanout</code> per interval, and by a token bucket to an average of
- * <code>fanout</code> per millisecond. The bucket holds enough tokens to advertise a single message without delay.
- * Under load, every {@value #UPDATES_PER_BUDGET} calls to {@link #onNewMessages} within an interval allow
- * <code>fanout</code> more syncs, regardless of both limits.
+ * The <code>fanout</code> option determines the rate limits:
+ * <ul>
+ * <li>At most <code>fanout</code> syncs are sent per interval.</li>
+ * <li>A token bucket limits the average rate to <code>fanout</code> syncs per millisecond. The bucket is large enough
+ * to advertise a single message without delay.</li>
+ * <li>Under load, both limits can be exceeded. Every {@value #UPDATES_PER_BUDGET} calls to {@link #onNewMessages}
+ * within one interval allow <code>fanout</code> extra syncs.</li>
+ * </ul>
  */
 public final class HotOrigins
 {
@@ -48,8 +52,8 @@ public final class HotOrigins
     private final long syncCostNs;
     private long intervalStartNs;
     /**
-     * The time at which the token bucket that rate-limits sync packets is considered to have been empty. The bucket has
-     * gained one token every {@link #syncCostNs} since then.
+     * The state of the token bucket that rate-limits anti-entropy packets, stored as a timestamp. The number of
+     * available tokens is the time elapsed since this timestamp, divided by {@link #syncCostNs}.
      */
     private long allowanceUsedNs = Long.MIN_VALUE / 2;
     private int budget;
@@ -81,8 +85,8 @@ public final class HotOrigins
     }
 
     /**
-     * Schedules anti-entropy syncs that advertise an origin's new messages. Called when this node does not forward the
-     * messages by push, or when too few peers acknowledged the push.
+     * Schedules sync packets that advertise a publisher's new messages, so that peers can request them. Called when
+     * this node does not push the messages to peers, or when it pushed them but received too few ACKs.
      *
      * @param source the address from which the messages arrived, or {@link PacketTransport#NULL_ADDRESS}.
      */
@@ -109,9 +113,9 @@ public final class HotOrigins
     }
 
     /**
-     * Sends the given peers a sync that lists the available messages of a stream that this node publishes. Each peer
-     * can then request the messages that it is missing or confirm that it has them. Skips peers that were already sent
-     * a sync in the current sync interval.
+     * Sends the given peers a sync packet, which lists the available messages of a stream that this node publishes.
+     * Each peer can then request missing messages or confirm that it has received everything. A peer is skipped if it
+     * was sent a sync packet less than one sync interval ago.
      *
      * @return the number of datagrams sent.
      */
@@ -167,9 +171,9 @@ public final class HotOrigins
     }
 
     /**
-     * Returns the number of sync packets that the rate limit currently allows. A new message is advertised in several
-     * rounds of sync packets. The maximum burst covers all rounds for one message and the first round for the next
-     * message.
+     * Returns how many sync packets the rate limit allows this node to send now. Sync packets advertise each new
+     * message to peers over several rounds. Unused allowance accumulates until it is enough to advertise one message
+     * fully and to start advertising a second message.
      */
     private int allowance()
     {
@@ -256,8 +260,8 @@ public final class HotOrigins
             }
         }
         budget -= selected;
-        // Take one token from the rate limiter for each sync packet sent. A burst can send more packets than there are
-        // tokens, so keep the token count from going negative.
+        // Deduct one rate limiter token for each sync packet sent. Stop at zero, because a burst can contain more
+        // packets than there are tokens.
         allowanceUsedNs = Math.min(clock.nowNs(), allowanceUsedNs + selected * syncCostNs);
         return selected;
     }

@@ -14,21 +14,24 @@ import io.hearsay.internal.core.wire.PacketValidator;
 import org.agrona.DirectBuffer;
 
 /**
- * Serves pull requests for messages that have been evicted from the log, by reading the messages asynchronously from
- * the journal. Each pending response has at most one read in progress. A slow journal delays only the responses that
- * are waiting for a read.
+ * Serves peers' requests for messages that have been evicted from the in-memory log, by reading the messages
+ * asynchronously from the journal. Each request has at most one read in progress. A slow journal delays only the
+ * requests that need it.
  * <p>
- * A read expires if the journal makes no progress for a quarter of <code>gapTimeout</code>, or if the journal skips the
- * read and completes a later read (counter <code>journal-reads-expired</code>). The requesting peer is then sent the
- * list of available ranges and can request the messages again. Late results of an expired read are ignored.
+ * A read expires if the journal makes no progress for a quarter of <code>gapTimeout</code>. It also expires if the
+ * journal skips it and completes a later read.
+ * <p>
+ * When a read expires, this node sends the peer a list of the available messages, so that the peer can request them
+ * again. The read is counted in <code>journal-reads-expired</code>, and its late results are ignored.
  */
 final class JournalResponder implements MessageJournal.ReadHandler
 {
     static final int NONE = -1;
 
     /**
-     * The maximum number of pending journal reads, a power of two. Each read fetches messages for a response to a peer.
-     * Canceling a response leaves its read pending, so this limit is higher than the limit on concurrent responses.
+     * The maximum number of pending journal reads, which must be a power of two. Each read fetches messages for a
+     * response to a peer. A read stays pending even if its response is canceled, so there can be more reads than
+     * responses.
      */
     private static final int MAX_READS = 128;
     private static final int MAX_POLLED_PER_CYCLE = 256;
@@ -38,8 +41,9 @@ final class JournalResponder implements MessageJournal.ReadHandler
      */
     private static final int MAX_SEQUENCES = 1_024;
     /**
-     * The journal read timeout is <code>gapTimeout</code> divided by this value. A requesting peer declares missing
-     * messages lost after <code>gapTimeout</code>, so the shorter timeout leaves the peer time to retry.
+     * The divisor that is applied to <code>gapTimeout</code> to get the timeout for journal reads. A peer that requests
+     * missing messages declares them lost after <code>gapTimeout</code>. Reads must time out sooner, so that the peer
+     * has time to retry.
      */
     private static final int READ_TIMEOUTS_PER_GAP_TIMEOUT = 4;
 
@@ -56,8 +60,9 @@ final class JournalResponder implements MessageJournal.ReadHandler
     private long nextToken;
     private long completedToken = NONE;
     /**
-     * The time at which a journal read last returned data or completed, used to detect a stalled journal. It is also
-     * updated while socket back pressure prevents polling the journal, so that this wait does not count as a stall.
+     * The time at which the journal last returned data or finished a read. It is used to detect a stalled journal.
+     * While the socket's send buffer is full, the journal is not polled, so this time is advanced to avoid a false
+     * alarm.
      */
     private long progressNs;
     /** True after a journal read has timed out. Reads are then rate limited until the journal responds again. */
@@ -65,7 +70,9 @@ final class JournalResponder implements MessageJournal.ReadHandler
     private long triedNs;
     private int packetsLeft;
 
-    /** The journal read whose messages are in the packet being assembled, or null. */
+    /**
+     * The read request that fetched the current outgoing packet's messages from the journal, or null if there is none.
+     */
     private Read inPacket;
 
     JournalResponder(
@@ -88,8 +95,8 @@ final class JournalResponder implements MessageJournal.ReadHandler
     }
 
     /**
-     * Starts reading the messages for a pull response from the journal. The response pauses until the read completes.
-     * If the journal is too busy to accept the read, the read is attempted again later.
+     * Starts reading messages from the journal to answer a peer's pull request. The response to the peer pauses until
+     * the messages have been read. If the journal is too busy, this node tries again later.
      */
     void startRead(final PendingResponse response, final long origin, final long first, final long endOfStored)
     {
@@ -151,8 +158,8 @@ final class JournalResponder implements MessageJournal.ReadHandler
     }
 
     /**
-     * Stops a pull response from waiting for its pending journal read, if it has one. Any messages that the read later
-     * returns are discarded.
+     * Stops waiting for messages that are being read from the journal to answer a peer's pull request. If the journal
+     * returns those messages later, they are discarded.
      */
     void abandon(final PendingResponse response)
     {
@@ -163,7 +170,10 @@ final class JournalResponder implements MessageJournal.ReadHandler
         }
     }
 
-    /** Sends the messages that the journal has read, and returns the number of datagrams sent. */
+    /**
+     * Sends messages that were read from the journal to the peers that requested them. Returns the number of datagrams
+     * sent.
+     */
     int onCycle(final int maxPackets)
     {
         if (completedToken == nextToken - 1)
@@ -172,7 +182,8 @@ final class JournalResponder implements MessageJournal.ReadHandler
         }
         if (!sender.isReady(clock.nowNs()))
         {
-            // The socket cannot send, which is not the journal's fault. Restart the timeout for journal reads.
+            // The journal is not polled while the socket cannot send. Restart the journal's read timeout, so that this
+            // pause is not mistaken for a stalled journal.
             progressNs = clock.nowNs();
             return 0;
         }
@@ -256,7 +267,7 @@ final class JournalResponder implements MessageJournal.ReadHandler
             final int added = writer.add(buffer, offset, from, to);
             if (added == 0)
             {
-                flush(); // The packet is full.
+                flush(); // No more messages fit, so send the packet.
             }
             read.passedCount += added;
             read.foundCount += added;
@@ -281,8 +292,8 @@ final class JournalResponder implements MessageJournal.ReadHandler
         flush();
         while (firstToken < token)
         {
-            // The journal completes reads in order. Any earlier read that is still pending was skipped and will never
-            // complete.
+            // Expire the pending reads that were requested before the read that just completed. The journal processes
+            // reads in order, so it has skipped them.
             expireFirst();
         }
         final PendingResponse response = read.response;
@@ -344,7 +355,7 @@ final class JournalResponder implements MessageJournal.ReadHandler
         inPacket = null;
     }
 
-    /** Returns the pending journal read with the given token, or null. */
+    /** Looks up a pending request to read from the journal. Returns null if no pending request has the given token. */
     private Read find(final long token)
     {
         return token >= firstToken && token < nextToken ? reads[slotOf(token)] : null;
@@ -358,7 +369,10 @@ final class JournalResponder implements MessageJournal.ReadHandler
     private static final class Read
     {
         private long startedNs;
-        /** The pull response that needs the messages from this journal read, or null if the read was abandoned. */
+        /**
+         * The response in which the messages will be sent to the requesting peer once they are loaded from the journal.
+         * Null if the messages are no longer needed.
+         */
         private PendingResponse response;
         private long origin;
         private long first;

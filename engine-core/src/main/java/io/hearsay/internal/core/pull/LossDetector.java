@@ -20,12 +20,16 @@ import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Decides when missing messages can no longer be recovered, and reports them to clients as gap records in the log.
- * Messages are lost when <code>gapTimeout</code> expires, or earlier if enough peers report them as unavailable.
+ * Decides when missing messages can no longer be recovered, and notifies clients by appending a gap record to the log.
+ * A message is declared lost after it has been missing for <code>gapTimeout</code>. It can be declared lost sooner if
+ * peers report that they cannot supply it.
  */
 public final class LossDetector
 {
-    /** Number of periodic sync intervals to wait for a peer to advertise a missing message before declaring it lost. */
+    /**
+     * The time to wait for some peer to list a missing message as available, before the message is declared lost. The
+     * time is given as a multiple of the interval between periodic anti-entropy exchanges.
+     */
     private static final int ADVERTISEMENT_INTERVALS = 5;
     private static final long NO_POSITION = -1;
 
@@ -71,8 +75,8 @@ public final class LossDetector
     }
 
     /**
-     * Declares an origin's missing messages lost if they can no longer be recovered. Returns the number of sequence
-     * ranges that were declared lost.
+     * Declares a stream's missing messages lost if they can no longer be recovered. Returns how many ranges of sequence
+     * numbers were declared lost.
      */
     int declareGaps(final Origin origin, final OriginHandler originHandler)
     {
@@ -85,9 +89,9 @@ public final class LossDetector
             {
                 if (authenticatesOrigins && origin.window.isAdvertisedOnly(hole))
                 {
-                    // Do not declare these messages lost, because they are known only from a peer's advertisement,
-                    // which may be forged. If the publisher later used the same sequence numbers, this node would
-                    // discard the real messages.
+                    // Do not declare the missing messages lost: the only evidence that they exist is a peer's
+                    // advertisement, which may be forged. Declaring them lost would make this node discard any real
+                    // messages that are later published with the same sequence numbers.
                     origin.window.retract(hole);
                     return declared;
                 }
@@ -125,9 +129,9 @@ public final class LossDetector
             return false;
         }
 
-        // In a full mesh, a live publisher keeps each message until all peers have it, so declare a loss only if the
-        // publisher reports the message as unavailable. Without a full mesh or a live publisher, other peers may have
-        // the only copies. Give those peers time to advertise the message before declaring it lost.
+        // If the publisher is live and sends directly to every node (a full mesh), it keeps each message until all
+        // peers have it. The message is then lost only if the publisher reports it as unavailable. In all other cases,
+        // any peer may have the last copy, so give peers time to advertise the message before declaring it lost.
         final boolean isOriginLive = peers.isCandidate(peers.addressOf(origin.publisher()));
         if (isOriginLive && topology.isFullMesh())
         {
@@ -139,8 +143,9 @@ public final class LossDetector
     }
 
     /**
-     * Returns true if a range of missing messages is still likely to be recovered: a live peer advertises the range,
-     * and other missing messages of the same origin have arrived within <code>gapTimeout</code>.
+     * Returns true if a range of missing messages is still likely to be recovered. A live peer must be advertising the
+     * range. In addition, this node must have recovered another message from the same publisher during the last
+     * <code>gapTimeout</code>.
      */
     private boolean isRepairInProgress(final Origin origin, final Hole hole)
     {
@@ -162,8 +167,8 @@ public final class LossDetector
         {
             counters.add(CounterDescriptor.HISTORY_SKIPPED, origin.dropHistory());
             originHandler.onBaseMoved(origin);
-            // The missing range may also contain messages published after this node joined. Those messages were not
-            // skipped, and the next loss detection pass checks them.
+            // Only the missing messages published before this node joined have been skipped. If the range also contains
+            // newer messages, the next round of loss detection handles them.
             return true;
         }
 

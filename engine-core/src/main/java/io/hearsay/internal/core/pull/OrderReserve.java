@@ -15,19 +15,19 @@ import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 
 /**
- * Reserves log space for missing messages while any client uses ordered delivery. A message that arrives out of order
- * stays in the log until all earlier messages have arrived. Without a reserve, waiting messages could fill the log and
- * leave no space for the missing messages.
+ * Reserves a quarter of the message log for missing messages while any client uses ordered delivery. A message that
+ * arrives out of order stays in the log until all earlier messages have arrived. Without a reserve, waiting messages
+ * could fill the log and leave no space for the missing messages.
  * <p>
- * The reserve is a quarter of the log. A second rule avoids further missing ranges: after the full log has rejected a
- * message, that publisher's messages are accepted only in sequence number order. This rule is lifted if the publisher's
- * next message appears to be {@linkplain #isUnobtainable unobtainable}.
+ * After rejecting a message because the log is full, this node also rejects that publisher's out-of-order messages.
+ * Storing them would create more ranges of missing messages. The node accepts them again if the publisher's next
+ * expected message appears to be {@linkplain #isUnobtainable unobtainable}.
  */
 public final class OrderReserve
 {
     /**
-     * Returned by {@link #reserveForOutOfOrder} if the messages must be rejected regardless of the free space in the
-     * log.
+     * The sentinel value that {@link #reserveForOutOfOrder} returns if out-of-order messages must be rejected, however
+     * much free space the log has.
      */
     public static final int UNREACHABLE = Integer.MAX_VALUE;
 
@@ -85,9 +85,9 @@ public final class OrderReserve
     }
 
     /**
-     * Returns the number of log bytes that an origin's next in-order message must leave free. This space is reserved
-     * for missing messages that block ordered delivery. Returns 0 if the message is itself one of those missing
-     * messages.
+     * Returns the number of log bytes that must stay free when a publisher's next message in sequence is stored. The
+     * space is reserved for missing messages that block ordered delivery. Returns 0 if the message to be stored is
+     * itself blocking ordered delivery, and may therefore use the reserved space.
      */
     public int reserveForNext(final Origin origin)
     {
@@ -95,14 +95,14 @@ public final class OrderReserve
     }
 
     /**
-     * Returns the number of log bytes that out-of-order messages must leave free, so that the missing earlier messages
-     * will still fit. This reserve is a quarter of the log plus the estimated size of the missing messages. It is
-     * capped at three quarters of the log.
+     * Returns the number of log bytes that must stay free when out-of-order messages are stored. This reserve leaves
+     * space for the earlier messages that are still missing. It is a quarter of the log plus the estimated size of the
+     * missing messages, capped at three quarters of the log.
      * <p>
-     * A restarted node may be missing more messages than the reserve can hold. It then rejects out-of-order messages,
-     * because they would occupy the log until all missing messages had been delivered.
+     * If a restarted node needs a reserve above the cap, it rejects the out-of-order messages. Storing them would tie
+     * up log space until all missing messages had been delivered.
      *
-     * @param entriesLength the length of the received messages, used to estimate the length of the missing messages.
+     * @param entriesLength the length of the out-of-order messages, used to estimate the size of the missing messages.
      * @return the reserve in bytes, or {@link #UNREACHABLE} if the out-of-order messages must be rejected.
      */
     public int reserveForOutOfOrder(final Origin origin, final long first, final int count, final int entriesLength)
@@ -127,9 +127,9 @@ public final class OrderReserve
     }
 
     /**
-     * Returns true if this node currently accepts a publisher's messages only in order. The restriction starts when one
-     * of the publisher's messages is rejected because the log is full. It ends when that message is no longer missing
-     * or cannot be recovered.
+     * Returns true if this node currently rejects out-of-order messages from the given publisher. This restriction
+     * starts when a full message log forces this node to reject one of the publisher's messages. It ends when the
+     * rejected message is recovered or becomes unrecoverable.
      */
     public boolean isInOrderOnly(final Origin origin)
     {
@@ -137,8 +137,8 @@ public final class OrderReserve
     }
 
     /**
-     * Records that a range of messages was rejected because the log is full. Any earlier messages from the same
-     * publisher that have not arrived are marked as missing.
+     * Records that this node rejected a range of received messages because its message log is full. Also marks the
+     * publisher's earlier messages as missing if they have not arrived.
      */
     public void onRejected(final Origin origin, final long first, final long last)
     {
@@ -151,8 +151,9 @@ public final class OrderReserve
     }
 
     /**
-     * Handles a pull request that this node postponed because its log is full. If a peer advertises the next message
-     * that ordered delivery needs, restarts the timeout for declaring that message lost.
+     * Prevents a missing message from being declared lost merely because this node's log is too full to request it.
+     * Restarts the loss timeout of the stream's first missing message, provided that a client needs ordered delivery
+     * and a peer advertises the message.
      */
     void onRequestDeferred(final Origin origin)
     {
@@ -164,9 +165,14 @@ public final class OrderReserve
     }
 
     /**
-     * Returns true if no live peer can supply an origin's next in-order message, and this node has stopped expecting a
-     * peer to advertise it. If a later message has already arrived, the node waits for an advertisement until a timeout
-     * expires. If no later message has arrived, the node waits only until peers advertise later messages.
+     * Returns true if this node should stop waiting for the first missing message of a stream. Two conditions must
+     * hold:
+     * <ul>
+     * <li>No live peer advertises that it has the message.</li>
+     * <li>An advertisement is no longer expected. If this node has received later messages of the stream, this
+     * condition holds after a timeout. If it has received none, the condition holds as soon as a peer advertises later
+     * messages.</li>
+     * </ul>
      */
     public boolean isUnobtainable(final Origin origin)
     {
@@ -178,8 +184,8 @@ public final class OrderReserve
     }
 
     /**
-     * Returns true if the log is so short of space that, of this origin's messages, it accepts only the next one in
-     * sequence number order.
+     * Returns true if this node must reject the given stream's out-of-order messages because the message log is short
+     * of space.
      */
     boolean acceptsOnlyNext(final Origin origin)
     {
@@ -188,9 +194,12 @@ public final class OrderReserve
     }
 
     /**
-     * Returns true if log space must be reserved for an origin's missing messages because a client uses ordered
-     * delivery. Returns false while this node is still fetching messages that the origin published before this node
-     * joined.
+     * Returns true if log space must be reserved for the missing messages of a stream. Space is reserved when both of
+     * these conditions hold:
+     * <ul>
+     * <li>At least one client uses ordered delivery.</li>
+     * <li>This node has finished fetching the stream's history (messages published before this node joined).</li>
+     * </ul>
      */
     private boolean isOrdered(final Origin origin)
     {

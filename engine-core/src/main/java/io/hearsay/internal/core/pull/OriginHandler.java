@@ -12,8 +12,8 @@ public interface OriginHandler
     void onBaseMoved(Origin origin);
 
     /**
-     * Called when an origin is reset or its index in the origin table is assigned to another origin. The handler must
-     * discard any state that it stores for the index.
+     * Notifies the handler that it must discard its state for the message stream at <code>originIndex</code>. Called
+     * when that stream is reset, or when the index is reused for another stream.
      */
     void onReset(int originIndex);
 }

@@ -17,16 +17,17 @@ import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 
 /**
- * Creates origins (per-publisher message streams), runs loss detection on their missing messages, and evicts idle
- * origins. A few origins are checked each millisecond in round-robin order.
+ * Manages the life cycle of origins (per-publisher message streams). This class creates origins, decides when their
+ * missing messages count as lost, and evicts idle origins. It checks a few origins each millisecond in round-robin
+ * order.
  */
 public final class OriginLifecycle
 {
     private static final int ORIGINS_PER_SCAN = 64;
 
     /**
-     * The minimum number of earlier messages that a new receive window covers, counting back from the first message
-     * received. The network can reorder packets, so those earlier messages may still be in flight.
+     * The minimum number of sequence numbers by which a new receive window extends below the first message received
+     * from a publisher. The network can reorder packets, so messages with those lower numbers may still be in flight.
      */
     private static final long MIN_HISTORY = 64;
 
@@ -101,8 +102,8 @@ public final class OriginLifecycle
     }
 
     /**
-     * Resets the delivery state for this node's messages after the node ID has changed. The new ID may reuse the table
-     * slot of an evicted publisher, and must not inherit that publisher's state.
+     * Resets the state that tracks delivery of this node's messages to clients. Called after the node ID has changed,
+     * because the new ID may be assigned a table slot that still has an evicted publisher's delivery state.
      */
     public void onRenewal()
     {
@@ -110,9 +111,9 @@ public final class OriginLifecycle
     }
 
     /**
-     * Stops this node from skipping old messages as a newly joined node would. Called after the node has restored its
-     * state from the journal. A restarted node must recover everything published during its downtime, including the
-     * messages of publishers that it has never seen.
+     * Marks this node as restarted rather than newly joined. Called after the node has restored its state from the
+     * journal. A newly joined node may skip old messages. A restarted node must instead recover all messages published
+     * during its downtime, even from publishers that it has never seen.
      */
     public void onRestored()
     {
@@ -142,9 +143,9 @@ public final class OriginLifecycle
     }
 
     /**
-     * Finds or creates the state of a publisher whose messages a peer has advertised, like {@link #findOrAdd}. Also
-     * marks the advertised messages as required, so that clients are notified of a gap if the messages cannot be
-     * recovered.
+     * Finds or creates the receive state for a publisher, like {@link #findOrAdd}, when a peer advertises that
+     * publisher's messages. If this node later fails to fetch the advertised messages, their loss is reported to
+     * clients.
      */
     public Origin findOrAddAdvertised(final long id, final long first, final long last)
     {
@@ -171,8 +172,9 @@ public final class OriginLifecycle
     /**
      * Returns a point-to-point stream from or to this node, creating the stream if necessary.
      *
-     * @return the stream, or null if the origin table has no space for it. Also returns null instead of recreating an
-     *     evicted stream that had already reached sequence number <code>last</code>.
+     * @param last the highest sequence number of the messages for which the stream is needed.
+     * @return the stream, or null if there is no space for a new stream. Also returns null if the stream was evicted
+     *     after it had already reached <code>last</code>.
      */
     public Origin findOrAddPointToPoint(final long from, final long to, final long last)
     {
@@ -189,9 +191,9 @@ public final class OriginLifecycle
     }
 
     /**
-     * Returns true if a receive window probably starts at too high a sequence number. Two conditions must hold. First,
-     * the window's start was based only on messages that a peer advertised but that never arrived. Second, the messages
-     * now being advertised all lie below that start.
+     * Returns true if a receive window probably starts at too high a sequence number. This can happen if the start was
+     * chosen from messages that a peer listed as available but that never arrived. That start is considered wrong when
+     * a peer later lists only messages below it.
      */
     private boolean isBaseImplausible(final Origin origin, final long last)
     {
@@ -200,11 +202,13 @@ public final class OriginLifecycle
     }
 
     /**
-     * Handles a pushed message whose sequence number is below the receive window.
+     * Handles a received message whose sequence number is below the receive window for its publisher.
      * <p>
-     * If the window's start is based only on peers' advertisements, the window is reset to include the message. Any
-     * other window is extended backward, but only for a message that came directly from its publisher and is therefore
-     * known to be recent.
+     * If none of the publisher's messages has arrived before, the window may be based only on sequence numbers that
+     * peers advertised. Such a window is unreliable, and is reset to include the message.
+     * <p>
+     * An established window is extended backward only if the message came directly from the publisher, which shows that
+     * the message is recent.
      */
     public void onPushedBelow(final Origin origin, final long first, final boolean isFromOrigin)
     {
@@ -239,9 +243,9 @@ public final class OriginLifecycle
     }
 
     /**
-     * Handles messages that were published before this node was added to the trust list. Such messages carry no MAC for
-     * this node and cannot be authenticated. If this node has joined recently, it skips these messages and all earlier
-     * messages of the same origin.
+     * Handles messages that were published before this node became a trusted member. A publisher attaches one MAC per
+     * trusted member, so these messages have no MAC that this node can verify. If this node joined the cluster
+     * recently, it skips these messages and all earlier messages from the same publisher.
      */
     public void onTooOld(final Origin origin, final long first, final long last, final boolean isFromOrigin)
     {
@@ -259,8 +263,8 @@ public final class OriginLifecycle
             counters.add(CounterDescriptor.HISTORY_SKIPPED, origin.skipHistory(last));
             if (isFromOrigin)
             {
-                // Make the start of the receive window final. If a later advertisement could reset the window, this
-                // node would again request the messages that it has just skipped.
+                // Prevent later advertisements from moving the start of the receive window back. Moving it back would
+                // make this node request the old messages that it has just skipped.
                 window.confirmBase();
             }
             originHandler.onBaseMoved(origin);
@@ -288,8 +292,8 @@ public final class OriginLifecycle
     private void resetWindow(
         final Origin origin, final long first, final long known, final long history, final boolean isAdvertised)
     {
-        // The receive window is about to be reset, so subtract the messages that it skipped from the history-skipped
-        // counter.
+        // Undo this receive window's contribution to the count of skipped messages, because the window is about to be
+        // initialized again.
         counters.add(CounterDescriptor.HISTORY_SKIPPED, -origin.window.base());
         originHandler.onReset(origin.index());
         begin(origin, first, known, history, isAdvertised);
@@ -297,8 +301,9 @@ public final class OriginLifecycle
 
     /**
      * Initializes the receive window for a publisher. Normally, every message from sequence number 1 onward must be
-     * received or reported as lost. If this node has joined recently, the window covers only recent messages, and
-     * messages before <code>first</code> may be skipped without a loss report.
+     * received or reported as lost. If this node has only just joined the cluster, it tries to recover at most
+     * <code>history</code> earlier messages. It then does not report missing messages before <code>first</code> as
+     * lost.
      *
      * @param first the lowest sequence number that this node has received or seen advertised.
      * @param known the sequence number that the publisher is known to have reached.
@@ -354,9 +359,11 @@ public final class OriginLifecycle
     }
 
     /**
-     * Requests messages directly from their publisher if they have been missing for at least a millisecond and no peer
-     * has advertised them. In a point-to-point stream, this applies to all missing messages. In a broadcast stream, it
-     * applies only to missing messages at the very start of the receive window.
+     * Requests missing messages directly from their publisher when no peer has advertised them. The messages must have
+     * been missing for at least a millisecond.
+     * <p>
+     * For a point-to-point stream, the request covers all missing messages. For a broadcast stream, the request covers
+     * only a range that is missing at the very start of the receive window.
      */
     private void requestFromPublisher(final Origin origin)
     {

@@ -11,8 +11,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class PendingResponse
 {
     /**
-     * Buffer length for 64 sequence ranges, the most that this implementation sends in one pull request. Any further
-     * ranges in a received request are ignored.
+     * The length in bytes of the buffer that holds the sequence number ranges requested by a peer. The buffer fits 64
+     * ranges, the most that this implementation sends in one request. Any further ranges in a received request are
+     * ignored.
      */
     private static final int MAX_LENGTH = 64 * RangeFlyweight.LENGTH;
 
@@ -26,8 +27,8 @@ final class PendingResponse
     int at;
 
     /**
-     * The sequence number of the next message to send from the requested range that is being served, or 0 if that range
-     * has not been started.
+     * The sequence number of the next message to send to the requesting peer. The value 0 means that sending starts at
+     * the beginning of the current requested range.
      */
     long sequence;
     boolean hasMissing;
@@ -35,7 +36,7 @@ final class PendingResponse
     /** The peer that sent the pull request, or null if this pooled instance is not in use. */
     Peer peer;
 
-    /** The number of bytes sent to {@link #peer} since that field was assigned. */
+    /** The number of bytes sent in this response since it was assigned to {@link #peer}. */
     long sentLength;
 
     /**
@@ -44,7 +45,10 @@ final class PendingResponse
      */
     int turnLength;
 
-    /** ID of the journal read that must complete before this pull response can continue. */
+    /**
+     * The ID of the asynchronous operation that is reading this response's messages from the journal. The response is
+     * paused until the operation completes.
+     */
     long readToken = JournalResponder.NONE;
 
     /** True if the journal was too busy to read the messages for this pull response, so the read must be retried. */
@@ -64,9 +68,9 @@ final class PendingResponse
     }
 
     /**
-     * Switches this response to a newer pull request from the same peer, without restarting the journal read in
-     * progress. The response continues with the requested range that overlaps the messages being read. Ranges listed
-     * earlier in the request are served last.
+     * Makes this response serve a newer request from the same peer, while continuing to read the same messages from the
+     * journal. The request is a list of message ranges. The response starts at the range that overlaps the messages
+     * being read, and wraps around at the end of the list.
      *
      * @return false, without changing anything, if the new request includes none of the messages being read.
      */

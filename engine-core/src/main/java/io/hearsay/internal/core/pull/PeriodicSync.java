@@ -29,8 +29,8 @@ public final class PeriodicSync
     private static final int MAX_CHECKED = 1_024;
 
     /**
-     * The minimum interval between anti-entropy packets that carry only the digest of the replicated table. The limit
-     * applies once the initial table sync is complete.
+     * The minimum interval between anti-entropy packets that carry only the digest of the replicated table. This
+     * interval applies only after this node has obtained its first complete copy of the table.
      */
     private static final long TABLE_INTERVAL_NS = 1_000_000_000L;
 
@@ -71,7 +71,8 @@ public final class PeriodicSync
         this.counters = counters;
         this.writer = writer;
         intervalNs = settings.get(EngineOption.SYNC_INTERVAL);
-        // A random initial delay prevents nodes that start together from sending their syncs in lockstep.
+        // A random initial delay prevents nodes that start together from all sending their anti-entropy packets at the
+        // same time.
         dueNs = startNs + 1 + (long)(random.nextDouble() * intervalNs);
     }
 
@@ -138,11 +139,12 @@ public final class PeriodicSync
     }
 
     /**
-     * Adds the available message ranges of each origin that satisfies <code>condition</code> to the sync packet.
-     * Origins are checked in round-robin order until the packet is full.
+     * Fills a sync packet, which advertises the message ranges that this node can provide. Visits the publishers in
+     * round-robin order until the packet is full, and adds the ranges of each publisher that satisfies
+     * <code>condition</code>.
      *
-     * @param from the index of the last origin that the previous call checked.
-     * @return the index of the last origin that this call checked.
+     * @param from the index of the last publisher that the previous call visited.
+     * @return the index of the last publisher that this call visited.
      */
     private int add(final int from, final Predicate<Origin> condition)
     {

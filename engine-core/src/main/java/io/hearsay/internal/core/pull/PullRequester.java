@@ -23,13 +23,15 @@ import io.hearsay.internal.core.wire.RangeFlyweight;
 import org.agrona.collections.IntArrayQueue;
 
 /**
- * Requests missing messages from the peers that advertised them. To avoid duplicate responses, each origin and each
- * peer has at most one pending request. {@link #PULL_BUDGET} limits the estimated size of all pending responses.
+ * Requests missing messages from the peers that advertised them. To avoid duplicate responses, at most one request is
+ * pending per publisher, and at most one per peer. {@link #PULL_BUDGET} limits the estimated total size of the expected
+ * responses.
  * <p>
- * A request ends when all its messages have arrived, the peer reports them as unavailable, or it times out. Each
- * response datagram restarts the timeout. After the final message of the request arrives, the timeout drops to half an
- * RTT, because only reordered datagrams can still follow. Consecutive timeouts cause exponential backoff
- * ({@link Formulas#backOffNs}).
+ * A request ends when all requested messages have arrived, the peer reports them as unavailable, or the request times
+ * out. Consecutive timeouts cause exponential backoff ({@link Formulas#backOffNs}).
+ * <p>
+ * Each response datagram restarts the request's timer. Once the message at the end of the request has arrived, only
+ * reordered datagrams can still follow, so the timeout drops to half an RTT.
  */
 public final class PullRequester
 {
@@ -85,7 +87,10 @@ public final class PullRequester
         receiveWindow = settings.getInt(EngineOption.RECEIVE_WINDOW);
     }
 
-    /** Queues an origin for a pull request after a peer advertised messages that this node has not received. */
+    /**
+     * Schedules a pull request for missing messages of the given origin (message stream). Called when a peer advertises
+     * messages that this node has not received.
+     */
     public void onAdvertised(final Origin origin)
     {
         if (!origin.isPullQueued())
@@ -96,10 +101,11 @@ public final class PullRequester
     }
 
     /**
-     * Updates the pending request and the message size estimate after a pull response has arrived.
+     * Handles the arrival of a pull response. Records the progress of the matching pull request, and updates the
+     * estimate of the average message length.
      *
      * @param peer the sender of the response, or null if the sender is unknown.
-     * @param originId the origin of the first message in the response.
+     * @param originId the ID of the stream to which the first message in the response belongs.
      */
     public void onResponse(final Peer peer, final long originId, final int bodyLength, final int messageCount)
     {
@@ -126,8 +132,8 @@ public final class PullRequester
     }
 
     /**
-     * Handles a pull response that arrived after its request timed out. Increases the request timeout for the
-     * responding peer and resumes requests to that peer.
+     * Handles a peer's response to a pull request that has already timed out. Increases the timeout for future requests
+     * to the peer. If repeated timeouts had stopped this node from sending requests to the peer, allows requests again.
      */
     private void onLateResponse(final Peer peer, final long originId)
     {
@@ -151,7 +157,10 @@ public final class PullRequester
             peer.minRequestTimeoutNs(), Formulas.requestTimeoutNs(rtt.rttNs(peer), isShort, ackTimeoutNs));
     }
 
-    /** Ends the pending pull request to a peer if the peer no longer advertises any of the outstanding messages. */
+    /**
+     * Abandons this node's request to a peer for missing messages if the peer no longer lists any of those messages as
+     * available.
+     */
     public void onSyncRead(final Peer peer)
     {
         if (peer.session() == Peer.NONE)
@@ -245,7 +254,8 @@ public final class PullRequester
         }
         if (session.count == 0)
         {
-            return 0; // All advertised ranges are beyond the receive window.
+            // Send no pull request, because the peer advertised no missing message that fits into the receive window.
+            return 0;
         }
 
         start(session, peer);
@@ -299,8 +309,8 @@ public final class PullRequester
     }
 
     /**
-     * Returns true if an advertised range may be requested from a peer. If an earlier request for the range timed out,
-     * the backoff delay for that peer must have elapsed.
+     * Returns true if this node may now request a range of messages from the peer that advertised it. If an earlier
+     * request for the range timed out, this node must first wait for the peer's backoff delay to end.
      */
     private boolean isRequestableNow(final AdvertisedRange range, final Peer peer)
     {
@@ -325,9 +335,9 @@ public final class PullRequester
             {
                 continue;
             }
-            // If the peer has only messages beyond the receive window, request one of them to unblock the window. This
-            // node will reject that message, but its arrival proves that all messages with lower sequence numbers
-            // exist. This node can then declare the missing messages lost and advance the window.
+            // If the peer has only messages beyond the end of the receive window, request one of them anyway. This node
+            // cannot store that message, but its arrival proves that the messages within the window were published.
+            // With that proof, this node can declare the missing messages lost and advance the window.
             final boolean isBeyond = missing > windowEnd && origin.window.highest() < windowEnd;
             final long end = isBeyond && missing <= range.last() ?
                 missing : Math.min(range.last(), windowEnd);

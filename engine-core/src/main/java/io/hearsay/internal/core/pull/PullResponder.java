@@ -19,26 +19,30 @@ import io.hearsay.internal.core.wire.RangeFlyweight;
 import org.agrona.DirectBuffer;
 
 /**
- * Serves pull requests from the log, or from the journal for evicted messages ({@link JournalResponder}). A peer's new
- * request replaces its previous request. If some messages are unavailable, the peer also receives a sync that lists the
- * available ranges.
+ * Responds to peers' requests for missing messages. Messages are read from the in-memory log, or from the journal if
+ * the log has evicted them ({@link JournalResponder}). If some messages are unavailable, this node also sends the peer
+ * a list of the available ranges.
  * <p>
  * Peers are served round-robin, {@link #QUANTUM_LENGTH} bytes at a time, so small requests do not wait for large
- * requests. At most {@link #MAX_RESPONSES} responses can be in progress. At that limit, a new request cancels the
- * response that has sent the most data. Responses to peers that are not listed by discovery are canceled first. If no
- * response can be canceled, the new request is dropped (counter <code>requests-rejected</code>).
+ * requests. A peer's new request replaces its previous request.
+ * <p>
+ * At most {@link #MAX_RESPONSES} responses can be in progress. At that limit, one response is canceled to admit a new
+ * request. Responses to peers that discovery does not list are chosen first. Among the candidates, the response that
+ * has sent the most data is canceled. If no response can be canceled, the new request is dropped and counted in
+ * <code>requests-rejected</code>.
  */
 public final class PullResponder
 {
     private static final int MAX_RESPONSES = 64;
     /**
-     * Maximum number of response datagrams per duty cycle. A typical pull request is served within one cycle, which
-     * lets a peer fetch missing messages as fast as new messages are pushed.
+     * The maximum number of datagrams that this node sends per duty cycle in response to pull requests. The limit is
+     * high enough to serve a typical request in one cycle, so that recovery of missing messages can keep up with new
+     * traffic.
      */
     private static final int MAX_PACKETS_PER_CYCLE = 16;
     /**
-     * The maximum number of response datagrams per duty cycle that are served from the journal. The limit leaves
-     * capacity for responses from the in-memory log.
+     * The maximum number of datagrams per duty cycle that serve peers' requests from the on-disk journal. The limit
+     * leaves send capacity for requests that are served from the in-memory log.
      */
     private static final int MAX_STORED_PACKETS_PER_CYCLE = 8;
     private static final int MAX_SCANS_PER_CYCLE = 256;
@@ -90,7 +94,10 @@ public final class PullResponder
             new JournalResponder(clock, store.journal(), peers, sender, settings, counters, responseWriter);
     }
 
-    /** Queues the response to a pull request, given the buffer region that contains the requested ranges. */
+    /**
+     * Queues the response to a peer's request for missing messages. The buffer contains the requested ranges of
+     * sequence numbers.
+     */
     public void onRequest(final Peer peer, final DirectBuffer buffer, final int offset, final int length)
     {
         final PendingResponse response = peer.responseSlot() != Peer.NONE ? responses[peer.responseSlot()] : open(peer);
@@ -149,8 +156,8 @@ public final class PullResponder
                 response.sentLength += length;
                 if (!responseWriter.sendTo(response.peer))
                 {
-                    // The peer's address is unverified and has reached its anti-amplification limit. Drop the response;
-                    // the peer will send its request again.
+                    // Drop the response, because this node has already sent as many bytes as it may send to an
+                    // unverified address. The peer will repeat its request.
                     close(response);
                     break;
                 }
@@ -232,8 +239,8 @@ public final class PullResponder
     }
 
     /**
-     * Returns the message stream to which a requested range belongs. Returns null if the stream is unknown, or if it is
-     * a point-to-point stream to a node other than the requester.
+     * Returns the stream from which a peer has requested a range of messages. Returns null if the stream is unknown, or
+     * if it is a point-to-point stream to a different node.
      */
     private Origin originOf(final PendingResponse response, final int at)
     {
@@ -293,12 +300,12 @@ public final class PullResponder
     }
 
     /**
-     * Tries to cancel a pull response in progress, so that a new request can be served. Peers returned by discovery
-     * have high priority, and all other peers have low priority. Among the responses with the lowest priority, the
-     * method selects the response that has sent the most data.
+     * Tries to make space for a new pull request by canceling a response in progress. Peers that discovery lists have
+     * priority over unlisted peers. The candidate for cancellation is the response that has sent the most data among
+     * those with the lowest priority.
      * <p>
-     * The selected response is canceled if the new request has a higher priority. With equal priorities, it is canceled
-     * only if it has already sent some data.
+     * The candidate is canceled if the new requester has a higher priority. If the priorities are equal, the candidate
+     * is canceled only if it has already sent some data.
      */
     private boolean freeSlot(final boolean isForDiscovered)
     {

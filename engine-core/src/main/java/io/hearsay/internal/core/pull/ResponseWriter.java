@@ -21,8 +21,8 @@ final class ResponseWriter
 {
     private static final long UNLISTED_NS_PER_BYTE = 60;
     /**
-     * The maximum idle time for which the response rate limiter accumulates credit. At 16 MB/s, this allows a burst of
-     * about 256 KB.
+     * The burst allowance of the rate limiter for pull responses, expressed as sending time. At the limit of 16 MB/s,
+     * this time corresponds to about 256 KB.
      */
     private static final long MAX_SAVED_NS = 16_000_000;
 
@@ -48,7 +48,10 @@ final class ResponseWriter
         unlistedDueNs = clock.nowNs();
     }
 
-    /** Returns true if the rate limit allows a pull response to a peer. Peers listed by discovery are exempt. */
+    /**
+     * Returns true if the rate limit allows this node to respond to a peer's request for missing messages. The limit
+     * does not apply to peers whose addresses were returned by peer discovery.
+     */
     boolean isWithinRateLimit(final Peer peer)
     {
         return unlistedDueNs - clock.nowNs() <= 0 || peers.isDiscovered(peer.address());
@@ -67,12 +70,12 @@ final class ResponseWriter
     }
 
     /**
-     * Copies requested messages from a batch into the response packet until the packet is full. A batch that carries
-     * origin authentication MACs is copied whole or not at all.
+     * Copies the messages that a peer requested from a batch into the response packet, until the packet is full. If the
+     * batch carries its publisher's MACs, it is copied whole or not at all.
      *
      * @param from the first requested sequence number, which must be in the batch.
      * @param to the last requested sequence number, which may be beyond the batch.
-     * @return the number of requested messages that were added.
+     * @return the number of requested messages that were copied.
      */
     int add(final DirectBuffer buffer, final int batch, final long from, final long to)
     {

@@ -14,9 +14,9 @@ import io.hearsay.internal.core.wire.RangeFlyweight;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Writes PullSync packets, which advertise the messages available from this node's log and journal. A packet lists each
- * origin's sequence ranges in ascending order, and always includes the lowest range. If space is short, ranges are
- * omitted in only two places: between the first two listed ranges, and after the last listed range.
+ * Writes PullSync packets, which advertise the messages available from this node's log and journal. For each publisher,
+ * a packet lists ranges of sequence numbers in ascending order. If the ranges do not all fit, the packet lists the
+ * lowest range, followed by a consecutive selection of the other ranges.
  */
 public final class SyncWriter
 {
@@ -53,7 +53,8 @@ public final class SyncWriter
     }
 
     /**
-     * Starts writing a sync packet into the shared send buffer. {@link PacketSender#isReady} must have returned true.
+     * Starts writing an anti-entropy sync packet into the shared send buffer. The caller must first check that
+     * {@link PacketSender#isReady} returns true.
      */
     public void begin()
     {
@@ -69,7 +70,10 @@ public final class SyncWriter
         share = Math.max(2, capacity / RangeFlyweight.LENGTH / 2);
     }
 
-    /** Returns true if the sync packet has space for the sequence ranges of another origin. */
+    /**
+     * Returns true if the anti-entropy packet has space to advertise the sequence number ranges of one more message
+     * stream.
+     */
     public boolean hasCapacity()
     {
         return end - at >= 2 * RangeFlyweight.LENGTH;
@@ -80,7 +84,7 @@ public final class SyncWriter
         return at - start;
     }
 
-    /** Returns true if the sync packet being written already lists the given origin. */
+    /** Returns true if the sync packet being written already advertises messages from the given publisher. */
     boolean contains(final Origin origin)
     {
         for (int i = start; i < at; i += RangeFlyweight.LENGTH)
@@ -96,13 +100,13 @@ public final class SyncWriter
     }
 
     /**
-     * Adds ranges of an origin's available messages to the sync packet. The caller must check {@link #hasCapacity}
-     * first.
+     * Advertises one stream's available messages by adding their sequence number ranges to the sync packet being built.
+     * The caller must check {@link #hasCapacity} first.
      *
-     * @param isNewest true to list the newest ranges, or false to list the ranges that follow those in the previous
-     *     periodic sync.
-     * @param isOnlyOrigin true if no other origin needs space in the packet.
-     * @return false if no message of the origin is available.
+     * @param isNewest true to list the newest ranges, or false to continue where the previous periodic sync packet
+     *     stopped.
+     * @param isOnlyOrigin true if no other stream needs space in the packet.
+     * @return false if no message of the stream is available.
      */
     public boolean add(final Origin origin, final boolean isNewest, final boolean isOnlyOrigin)
     {
@@ -127,9 +131,9 @@ public final class SyncWriter
         if (count > 0 && count < max && lowest < lowestEnd &&
             retainedRanges.next(origin, lowestEnd + 1, firsts[from]) == firsts[from])
         {
-            // Split the lowest range in two, so that the receiver learns that the messages just above it are
-            // unavailable. Receivers ignore a gap between the first two listed ranges, but treat every later gap as
-            // unavailable messages. The split moves the first gap to after the second range.
+            // The packet lists the ranges of messages that this node can supply. Receivers treat messages between two
+            // listed ranges as unavailable, except between the first and second range. List the lowest range as two
+            // adjacent ranges, so that this exception does not hide the real gap after it.
             put(origin.wireId(), lowest, lowest);
             put(origin.wireId(), lowest + 1, lowestEnd);
         }
@@ -152,9 +156,9 @@ public final class SyncWriter
     }
 
     /**
-     * Adds a digest of part of the replicated table to the sync packet. Table keys are hashed into buckets, and the
-     * digest covers the buckets from <code>first</code> to <code>last</code>. The packet must have space for the
-     * digest.
+     * Adds a digest of part of the replicated table to the anti-entropy packet that is being built. Table keys are
+     * hashed into buckets, and the digest covers buckets <code>first</code> to <code>last</code>. The packet must have
+     * space for the digest.
      */
     public void addBuckets(final int first, final int last)
     {

@@ -34,7 +34,7 @@ final class LocalBatch
     private final PacketSender sender;
     private final OriginAuthenticator authenticator;
     private final OrderReserve reserve;
-    /** The stream that the open batch belongs to, or null if no batch is open. */
+    /** The message stream for which a batch is currently being built, or null if no batch is being built. */
     private Origin stream;
     private long position = NONE;
     private int flags;
@@ -63,13 +63,16 @@ final class LocalBatch
         this.reserve = reserve;
     }
 
-    /** Returns the log offset of the batch, or -1 if no message of the batch has been published. */
+    /**
+     * Returns the offset of this batch's record in the log, or -1 if none of the batch's messages has been committed to
+     * the log yet.
+     */
     int publishedOffset()
     {
         return publishedCount > 0 ? offset : -1;
     }
 
-    /** Returns the number of bytes that the unpublished messages of this batch will occupy in a push. */
+    /** Returns the number of bytes that this batch's unpublished messages will occupy in an outgoing packet. */
     int unpublishedLength()
     {
         return count == publishedCount ? 0 :
@@ -87,8 +90,10 @@ final class LocalBatch
     }
 
     /**
-     * Returns true if a message fits into the open batch and has the same stream, topic and flags as the batch.
-     * <code>entryLength</code> is the length of the message plus its per-message header.
+     * Returns true if a message can be added to this batch. The message must fit, and must have the same stream, topic
+     * and flags as the batch.
+     *
+     * @param entryLength the length of the message in bytes, including its per-message header.
      */
     boolean canAdd(final Origin messageStream, final int messageTopic, final int recordFlags, final int entryLength)
     {
@@ -108,16 +113,16 @@ final class LocalBatch
     }
 
     /**
-     * Opens a batch with space for its first message. Returns false if the log is full. The previous batch must have
-     * been published.
+     * Starts a new batch of messages in the log, and reserves space for the batch's first message. Returns false if the
+     * log is full. The previous batch must have been published.
      */
     boolean open(final Origin messageStream, final int messageTopic, final int recordFlags, final int entryLength)
     {
         close();
         final int firstLength = ENTRIES_OFFSET + entryLength + authenticatorLength();
         final int wantedLength = Math.max(firstLength, longest());
-        // Free log space for a full batch now, as a side effect of hasCapacity(). Freeing space may require moving
-        // unacknowledged records, which is impossible once the batch is open.
+        // Call hasCapacity() only for its side effect: it frees log space for a full batch. This must happen before the
+        // batch is opened, because freeing space may move records, and records cannot move while a batch is open.
         log.hasCapacity(wantedLength, 0);
         final int claimed = store.claim(
             firstLength, wantedLength / BatchFlyweight.ENTRY_HEADER_LENGTH, reserve.length());
@@ -236,9 +241,14 @@ final class LocalBatch
     }
 
     /**
-     * Closes the batch if it can no longer be extended. A batch cannot be extended once it has been read from the log,
-     * has left the retransmit buffer, or is followed by another log record. All messages of a batch share one
-     * timestamp, so the batch is also closed when the clock advances to the next millisecond.
+     * Closes the current message batch if no more messages may be added to it. Any of these conditions closes the
+     * batch:
+     * <ul>
+     * <li>The batch has been read from the log.</li>
+     * <li>The batch has been removed from the retransmit buffer.</li>
+     * <li>Another record follows the batch in the log.</li>
+     * <li>The clock has advanced past the millisecond timestamp that all messages in the batch share.</li>
+     * </ul>
      */
     void closeIfPassed()
     {
@@ -248,8 +258,8 @@ final class LocalBatch
         {
             close();
         }
-        // Invalidate the batch's cached capacity. The capacity excludes the log space that is reserved for missing
-        // messages, and that reservation may have changed.
+        // Force the batch's maximum length to be recomputed. That length depends on how much log space is reserved for
+        // messages that have yet to arrive, and the reservation may have changed.
         capacity = 0;
     }
 
@@ -282,7 +292,10 @@ final class LocalBatch
         return capacity;
     }
 
-    /** Returns the length of a batch's authenticator including its header, or 0 without origin authentication. */
+    /**
+     * Returns the number of bytes added to a message batch to authenticate its publisher: a list of MACs and the list's
+     * header. Returns 0 if publisher authentication is disabled.
+     */
     int authenticatorLength()
     {
         return authenticator == null ? 0 : BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH + authenticator.length();

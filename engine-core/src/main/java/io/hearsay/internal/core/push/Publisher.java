@@ -52,10 +52,16 @@ public final class Publisher
     private final LocalBatch batch;
     private final TableWriter tableWriter;
 
-    /** The client that published the open batch. Point-to-point batches never mix messages of different clients. */
+    /**
+     * The ID of the client that published into the message batch currently being filled. A point-to-point batch
+     * contains messages from only one client.
+     */
     private long batchClientId;
 
-    /** Number of bytes in the send queue, up to and including the last fragment of a large message. */
+    /**
+     * The number of bytes from the front of the send queue to the end of the most recently queued message fragment. The
+     * value is zero or negative if no fragment is queued.
+     */
     private long lengthUntilLastFragment;
     private long queuedFragmentsLength;
     private long unsentLength;
@@ -179,7 +185,9 @@ public final class Publisher
         return MemberEntry.isMemberEntry(log.buffer(), payload + (isFragment ? FragmentFlyweight.HEADER_LENGTH : 0));
     }
 
-    /** Withdraws the last appended message before it is published. */
+    /**
+     * Removes the most recently appended message from the current batch. The message must not have been published yet.
+     */
     public void removeLast(final int length)
     {
         batch.removeLast(length);
@@ -198,8 +206,8 @@ public final class Publisher
     }
 
     /**
-     * Returns the number that identifies the most recent broadcast in delivery confirmations; see
-     * {@link Receipts#numberOf}.
+     * Returns the receipt number of this node's most recent broadcast. Receipt numbers identify messages in delivery
+     * confirmations; see {@link Receipts#numberOf}.
      */
     public long lastNumber()
     {
@@ -257,7 +265,10 @@ public final class Publisher
         batch.closeIfPassed();
     }
 
-    /** Publishes and closes the open batch, so that other records can be appended to the log. */
+    /**
+     * Publishes and closes the message batch that is currently being filled, so that other records can be appended to
+     * the log.
+     */
     private void closeBatch()
     {
         publish();
@@ -272,15 +283,18 @@ public final class Publisher
     }
 
     /**
-     * Returns true if all local messages have been pushed, or if there are no live peers and no unacknowledged
-     * messages.
+     * Returns true if all locally published messages have been sent to peers. Also returns true if no peer is live and
+     * no message is awaiting an ACK.
      */
     public boolean isSent()
     {
         return unsentLength == 0 || peers.livePeerCount() == 0 && log.unackedLength() == 0;
     }
 
-    /** Returns the number of bytes that origin authentication adds to each batch, or 0 if it is disabled. */
+    /**
+     * Returns the number of bytes added to each message batch to authenticate its publisher, or 0 if publishers are not
+     * authenticated.
+     */
     public int authenticatorLength()
     {
         return batch.authenticatorLength();

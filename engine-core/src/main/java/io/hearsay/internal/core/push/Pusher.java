@@ -63,7 +63,10 @@ public final class Pusher
     private int commonSource;
     private int commonOrigin;
 
-    /** Origin index of the packet's point-to-point stream, or {@link Origin#NONE} for a broadcast packet. */
+    /**
+     * The point-to-point stream whose messages the current packet carries, as an index into the {@link OriginTable}.
+     * The value is {@link Origin#NONE} for a broadcast packet.
+     */
     private int pointToPointStream;
 
     public Pusher(
@@ -129,9 +132,9 @@ public final class Pusher
     /**
      * Retransmits locally published messages whose ACKs are overdue.
      * <p>
-     * Retransmission is needed even if only the ACK was lost. A peer's anti-entropy packets can replace a lost ACK,
-     * because they list the messages that the peer stores. However, once the peer has evicted a message, only a
-     * retransmission makes it confirm that message again.
+     * Retransmission also recovers from lost ACKs, because the peer acknowledges the duplicate. The peer's periodic
+     * advertisements of its stored messages confirm receipt too, but they are not sufficient: they omit messages that
+     * the peer has already evicted.
      */
     private int retransmitOverdue()
     {
@@ -160,8 +163,9 @@ public final class Pusher
             final int bodyLength = slice.length();
             if (content.messageCount() > 1 && bodyLength > sender.bodyLength(minPathMtu(count)))
             {
-                // The message batch exceeds the path MTU. Advertise its messages instead of retransmitting them, so
-                // that the peers can pull them in smaller datagrams.
+                // The message batch exceeds the path MTU, so do not retransmit it. Instead, notify the peers that its
+                // messages are available. The peers can then request the messages and receive them in smaller
+                // datagrams.
                 packets += hotOrigins.advertiseLocal(originAt(logBuffer, record), targets, count);
             }
             else
@@ -215,7 +219,7 @@ public final class Pusher
     {
         if (passedCount > 0)
         {
-            return true; // Always finish a partially pushed batch, even if the set of peers has changed.
+            return true; // Push the rest of a partly sent batch, even if the set of peers has changed.
         }
         if (RecordDescriptor.kind(logBuffer, record) != RecordDescriptor.BATCH ||
             RecordDescriptor.is(logBuffer, record, RecordDescriptor.MOVED))
@@ -274,9 +278,10 @@ public final class Pusher
     }
 
     /**
-     * Adds the unsent messages of the current batch to the packet, and returns the number of bytes added. A batch that
-     * does not fit waits for the next packet. A batch that is too large even for an empty packet is split. The
-     * exception is a batch that carries the publisher's MACs, because the MACs are valid only for the whole batch.
+     * Adds the unsent messages of the current batch to the packet, and returns the number of bytes added.
+     * <p>
+     * If the batch does not fit, it is left for the next packet. If it would not even fit into an empty packet, it is
+     * split. However, a batch that carries the publisher's MACs is never split, because the MACs cover the whole batch.
      */
     private int addBatch(final UnsafeBuffer logBuffer, final int record, final int length)
     {
@@ -309,7 +314,10 @@ public final class Pusher
         return slice.length();
     }
 
-    /** Copies the selected slice of a batch into the packet, after the first <code>length</code> bytes of the body. */
+    /**
+     * Appends the messages that {@code slice} selects to the outgoing packet. The <code>length</code> argument is the
+     * number of bytes already in the packet body.
+     */
     private void appendSlice(final UnsafeBuffer logBuffer, final int record, final int length)
     {
         final int hops = Math.min(BatchFlyweight.hops(logBuffer, record + RecordDescriptor.BODY_OFFSET) + 1, 255);
@@ -346,7 +354,7 @@ public final class Pusher
     {
         if (count == 0)
         {
-            return; // No live peer needs these messages.
+            return; // Skip sending, because no live peer needs the messages in this packet.
         }
 
         final long packetNumber = sender.seal(PacketFlyweight.PUSH_MESSAGE, bodyLength, clock.nowUs());
@@ -378,7 +386,7 @@ public final class Pusher
         }
     }
 
-    /** Returns the number of destinations that a single multicast datagram would reach. */
+    /** Returns how many of the peers selected for the current push are reachable by multicast. */
     private int multicastReachableCount(final int count)
     {
         int reachable = 0;
@@ -404,9 +412,8 @@ public final class Pusher
     }
 
     /**
-     * Removes the selected destinations that do not need a retransmission of the record, and returns the number of
-     * remaining destinations. Destinations are removed only in a full mesh, where the publisher pushes directly to
-     * every peer.
+     * Filters the destination list for a retransmission, and returns the number of destinations left. In a full-mesh
+     * cluster, only the peers that need the log record again are kept. In any other topology, the list is unchanged.
      */
     private int retainUnacked(final int count, final int record)
     {

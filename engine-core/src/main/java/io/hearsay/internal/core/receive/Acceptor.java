@@ -24,9 +24,9 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Deduplicates received messages and appends the new messages to the log. Each batch of messages is checked against the
- * receive window of its origin. A batch without duplicates is copied in one piece. From any other batch, only the new
- * messages are copied. Rejected messages are counted by cause.
+ * Appends received messages to the log and filters out duplicates. Duplicates are detected with a receive window, which
+ * tracks the sequence numbers received from one publisher. A message batch without duplicates is copied to the log in
+ * one piece. If a batch contains duplicates, only its new messages are copied. Rejected messages are counted by cause.
  */
 public final class Acceptor
 {
@@ -76,8 +76,8 @@ public final class Acceptor
     }
 
     /**
-     * Appends the new messages of a packet to the log. Returns their number, or {@link AckFlyweight#BACK_PRESSURE} if
-     * any message was rejected.
+     * Appends the messages of a received packet to the log, skipping duplicates. Returns the number of messages
+     * appended, or {@link AckFlyweight#BACK_PRESSURE} if this node rejected any message.
      */
     int accept(final Packet received)
     {

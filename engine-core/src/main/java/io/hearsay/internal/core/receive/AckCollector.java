@@ -14,36 +14,37 @@ import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Implements delayed ACKs, which acknowledge several pushed packets in one datagram. An ACK normally waits for up to
- * <code>ackDelay</code>. The first ACK after an idle period waits only until a duty cycle passes without another push
- * from the peer.
- * <p>
- * If a peer pushes nothing during the second half of <code>ackDelay</code>, it has probably stalled while waiting for
- * the ACK. The next few ACKs to that peer are then sent without delay.
- * <p>
- * Each peer's pending ACKs are collected in a buffer from a shared pool. If no buffer is free, the ACK is sent
- * immediately. ACKs that cannot be sent are dropped (counter <code>acks-dropped</code>), and the peer recovers through
- * its retransmission timeout.
+ * Implements delayed ACKs, which acknowledge several received packets in one datagram. An ACK normally waits for up to
+ * <code>ackDelay</code>, but is sent earlier in cases such as these:
+ * <ul>
+ * <li>The peer has just resumed sending after an idle period. The first ACK is sent as soon as a duty cycle passes
+ * without more data from the peer.</li>
+ * <li>The peer sent no data during the second half of an ACK's delay, so it was probably waiting for that ACK. The next
+ * few ACKs to the peer are sent immediately.</li>
+ * <li>No buffer is free to store the pending ACK. The ACK is sent immediately.</li>
+ * </ul>
+ * ACKs that cannot be sent are dropped and counted in <code>acks-dropped</code>. The peer then recovers through its
+ * retransmission timeout.
  */
 public final class AckCollector
 {
     private static final int MAX_RECORDS = 16;
 
     /**
-     * If at least this many ACKs are pending for a peer, they are sent as soon as a duty cycle passes without another
-     * push from that peer.
+     * The minimum number of pending ACKs that are sent early when a peer pauses. A peer has paused if it pushes no
+     * messages to this node for one duty cycle.
      */
     private static final int MIN_RECORDS = 4;
 
     /**
-     * If at least this many ACKs are pending for a peer, they are sent at the end of the duty cycle, even if pushes
-     * from that peer are still arriving.
+     * The number of ACKs waiting to be sent to a peer at which this node stops delaying them. The ACKs are then sent at
+     * the end of the duty cycle, even if more packets from that peer are arriving.
      */
     private static final int MIN_RECORDS_BUSY = 8;
 
     /**
-     * Number of ACK packets that are sent to a peer without the usual delay, once the peer appears to have stalled
-     * while waiting for a delayed ACK.
+     * The number of ACK packets that are sent without delay in quick-ACK mode. This node enters that mode for a peer
+     * that appears to have stopped sending because it is waiting for a delayed ACK.
      */
     private static final int QUICK_ACK_COUNT = 16;
 

@@ -16,8 +16,8 @@ import io.hearsay.internal.core.wire.AckFlyweight;
 import org.agrona.DirectBuffer;
 
 /**
- * Processes ACK packets. Push ACKs are passed to {@link AckWindows}, and probe ACKs verify the sender's address, path
- * MTU or multicast reachability.
+ * Processes ACK packets. An ACK for pushed messages is passed to {@link AckWindows}. An ACK for a probe confirms what
+ * the probe tested: the peer's address, the path MTU or multicast reachability.
  */
 public final class AckReceiver
 {

@@ -20,15 +20,20 @@ import io.hearsay.internal.core.spi.SenderKeys;
 import org.agrona.ErrorHandler;
 
 /**
- * Changes this node's ID to prevent the reuse of a nonce or a message sequence number. The ID changes in three cases.
- * Another node has the same ID; the clock has jumped, which suggests a restored VM snapshot; or the packet numbers or
- * sequence numbers are running out. Once any of these cases is detected, no packet is sent until the ID has changed.
+ * Changes this node's ID to prevent the reuse of a nonce or a message sequence number. In each of these cases, the node
+ * stops sending packets until its ID has changed:
+ * <ul>
+ * <li>Another node has the same ID.</li>
+ * <li>The clock has jumped, which suggests that a VM snapshot was restored.</li>
+ * <li>The packet numbers or sequence numbers are running out.</li>
+ * </ul>
  */
 public final class IdRenewal
 {
     /**
-     * The number of unused message sequence numbers below which this node switches to a new node ID. The threshold is
-     * checked only once per duty cycle, so it must exceed the number of messages that one cycle can publish.
+     * The safety margin against running out of message sequence numbers. When fewer than this many numbers remain, this
+     * node switches to a new node ID. The check runs once per duty cycle, so the margin must exceed the number of
+     * messages that one cycle can publish.
      */
     private static final long SEQUENCE_MARGIN = 1L << 31;
 
@@ -56,7 +61,10 @@ public final class IdRenewal
     private final RetransmitBuffer retransmitBuffer;
     private final OriginLifecycle lifecycle;
     private final HotOrigins hotOrigins;
-    /** Exchanges per-node encryption keys with peers. Null if all nodes encrypt with the shared cluster key. */
+    /**
+     * The component that exchanges per-node encryption keys with peers, or null if all nodes encrypt with the shared
+     * cluster key.
+     */
     private final KeyExchange keyExchange;
     private final PacketTransport transport;
     private long clockOffsetUs;
@@ -96,9 +104,9 @@ public final class IdRenewal
     }
 
     /**
-     * Handles a received packet whose sender ID equals this node's ID. Either a packet from this node came back, or
-     * another node uses the same ID and this node must change its ID. If node identities are enabled, the ID is changed
-     * only after an authenticated handshake confirms the conflict.
+     * Handles a received packet whose sender ID equals this node's ID. The packet is either an echo of this node's own
+     * packet or comes from another node with the same ID. If another node has the ID, this node changes its own ID.
+     * When nodes have cryptographic identities, an authenticated handshake must first confirm the conflict.
      */
     void onPacketWithLocalId(final int address, final long packetNumber)
     {
@@ -129,7 +137,10 @@ public final class IdRenewal
             "Unless this machine was cloned, the cluster key may be compromised and should be rotated.");
     }
 
-    /** Changes the node ID if necessary. Must run at the start of each duty cycle, before any packet is sent. */
+    /**
+     * Gives this node a new ID if another node uses the same ID, the system clock has jumped, or the packet or sequence
+     * numbers have run out. Must run at the start of each duty cycle, before any packet is sent.
+     */
     public void onCycle()
     {
         final String cloneAddress = keyExchange == null ? null : keyExchange.pollCloneAddress();
@@ -182,11 +193,10 @@ public final class IdRenewal
     }
 
     /**
-     * Switches to an unused node ID and adds the new ID's message stream to the origin table, even if the table is
-     * full.
+     * Switches this node to an unused node ID, and adds a message stream for that ID to the table of streams.
      * <p>
-     * Waiting for free space could deadlock. A stream may have to fetch its missing messages before it can be evicted,
-     * but this node cannot send requests until its ID has changed.
+     * The stream is added even if the table is full, because waiting for space could deadlock. Evicting another stream
+     * may require requesting its missing messages first, and this node cannot send requests until its ID has changed.
      */
     private void changeId()
     {

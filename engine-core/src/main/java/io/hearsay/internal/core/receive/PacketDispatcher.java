@@ -85,7 +85,7 @@ public final class PacketDispatcher
             default:
                 counters.increment(CounterDescriptor.RESPONSES_RECEIVED);
                 acceptor.accept(packet);
-                // A forged response is ignored, so that the request times out and is sent to another peer.
+                // Ignore a forged response. The request then times out, and this node retries it with another peer.
                 if (!packet.isForged)
                 {
                     requester.onResponse(
@@ -103,9 +103,9 @@ public final class PacketDispatcher
         final int newCount = acceptor.accept(packet);
         if (packet.bodyLength == 0 && peers.shouldAckProbeAt(packet.peer, packet.address))
         {
-            // Send the ACK to the probe's source address, even though the peer table does not list the sender at that
-            // address. Two nodes that restart or move at the same time both have outdated peer tables. If they sent
-            // ACKs only to the listed addresses, neither node could verify the other's address.
+            // Send the ACK to the address that the probe came from, even though this node has not recorded that address
+            // for the sender. If two nodes restart or move at the same time, each has outdated address information
+            // about the other. ACKs sent only to recorded addresses would then never arrive.
             ackCollector.ackImmediately(packet.sender, packet.address, packet.number, AckFlyweight.PROBE);
         }
         else if (packet.peer != null)

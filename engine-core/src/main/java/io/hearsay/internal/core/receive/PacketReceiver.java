@@ -47,7 +47,10 @@ public final class PacketReceiver implements PacketHandler
     private final UnsafeBuffer hash = new UnsafeBuffer(new byte[OriginAuthenticator.HASH_LENGTH]);
     private final PacketDispatcher dispatcher;
     private final IdRenewal idRenewal;
-    /** Exchanges per-node encryption keys with peers. Null if all nodes encrypt with the shared cluster key. */
+    /**
+     * The component that exchanges per-node encryption keys with peers, or null if all nodes encrypt with the shared
+     * cluster key.
+     */
     private final KeyExchange keyExchange;
     private final Prober prober;
     private final HotOrigins hotOrigins;

@@ -12,10 +12,11 @@ import org.agrona.ErrorHandler;
 import org.agrona.collections.Long2LongCounterMap;
 
 /**
- * Counts rejected packets by cause, and logs likely misconfigurations. An error is logged if packets are repeatedly
- * rejected from an address that belongs to no live peer. For addresses returned by discovery, each cause is logged once
- * per address. For all other addresses together, each cause is logged only once, so that unknown senders cannot fill
- * the error log.
+ * Counts rejected packets by cause, and logs likely misconfigurations. An error is logged if this node repeatedly
+ * rejects packets from an address that is not a live peer's address.
+ * <p>
+ * Each address that discovery returned gets at most one error per cause. All other addresses share a single error per
+ * cause, so that unknown senders cannot fill the error log.
  */
 public final class Rejections
 {
@@ -79,7 +80,7 @@ public final class Rejections
         }
     }
 
-    /** Records an authenticated packet with unsupported flags or a malformed body. */
+    /** Counts a packet that passed authentication but was rejected because of unsupported flags or a malformed body. */
     void onBody(final int address, final CounterDescriptor cause)
     {
         counters.increment(cause);

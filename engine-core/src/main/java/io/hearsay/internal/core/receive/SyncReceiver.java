@@ -189,8 +189,9 @@ public final class SyncReceiver
         final boolean isOrigin = peer.id() == origin.publisher();
         if (isOrigin)
         {
-            // The publisher's advertisement proves that all messages up to its highest sequence number exist, so mark
-            // the unreceived messages as missing. Other peers could advertise messages that were never published.
+            // The publisher itself advertised this highest sequence number, so all messages up to it exist. Mark any
+            // that have not arrived as missing. Only the publisher is trusted for this, because other peers could
+            // advertise messages that were never published.
             origin.window.missingUpTo(
                 Math.min(highest, origin.window.start() + receiveWindow), clock.nowNs(), gapStepNs);
         }
@@ -220,9 +221,8 @@ public final class SyncReceiver
     {
         if (first <= last)
         {
-            // Record that the peer cannot supply these messages, but only if the peer is live. These records are
-            // cleared at the moment a peer fails. A record added after the failure would wrongly remain when the peer
-            // recovers.
+            // Mark the messages as unavailable from this peer only if the peer is live. A peer's marks are cleared
+            // once, when it fails. A mark added after the failure would wrongly still apply when the peer recovers.
             if (peers.isCandidate(peer.address()))
             {
                 origin.window.holes().markUnavailable(first, last, peer.bit(), isOrigin);

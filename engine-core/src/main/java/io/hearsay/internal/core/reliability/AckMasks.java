@@ -13,9 +13,11 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * Tracks which peers have acknowledged each locally published broadcast, using a bit mask in the message's log record.
  * <p>
- * In a full mesh, a message needs an ACK from every peer that was live when the message was published. In a larger
- * cluster, a message is pushed to only <code>fanout</code> peers and needs ACKs from a majority of them. In addition,
- * enough time must have passed for those peers to forward the message through the cluster.
+ * In a small cluster (a full mesh), a message is sent directly to all peers. It needs an ACK from every peer that was
+ * live when the message was published.
+ * <p>
+ * In a larger cluster, a message is sent to only <code>fanout</code> peers, which forward it. The message counts as
+ * acknowledged once a majority of those peers have sent an ACK and it has had time to spread through the cluster.
  */
 final class AckMasks
 {
@@ -82,8 +84,9 @@ final class AckMasks
     }
 
     /**
-     * Returns true if enough peers have acknowledged a record. Normally, ACKs are not required from unresponsive peers.
-     * If all peers are unresponsive, this node itself may be partitioned, so it keeps waiting for ACKs.
+     * Returns true if enough peers have acknowledged a log record. ACKs from unresponsive peers are not required,
+     * unless all peers are unresponsive. In that case, this node itself may be partitioned from the cluster, so it
+     * keeps waiting for ACKs.
      */
     boolean isEnough(final int record)
     {
@@ -115,8 +118,8 @@ final class AckMasks
     }
 
     /**
-     * Returns the peers that have not acknowledged a log record, as a bit mask. Returns a mask with all bits set if no
-     * peer has acknowledged the record, or if the record needs ACKs from only a majority of its recipients.
+     * Returns a bit mask of the peers that may not have acknowledged a log record. The mask identifies individual peers
+     * only if the record needs an ACK from every peer and has at least one ACK. In all other cases, every bit is set.
      */
     long unackedPeers(final int record)
     {
@@ -124,7 +127,10 @@ final class AckMasks
         return isForAll(record) && isAny(record) ? bits(record) : ALL_PEERS;
     }
 
-    /** Returns the sequence number up to which a peer has confirmed receiving all messages in the retransmit buffer. */
+    /**
+     * Returns a peer's cumulative acknowledgment as a sequence number. The peer has confirmed receiving every message
+     * in the retransmit buffer up to that number.
+     */
     long confirmedTo(final Peer peer)
     {
         clearStaleBits();

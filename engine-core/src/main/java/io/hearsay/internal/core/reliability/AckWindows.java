@@ -8,13 +8,15 @@ import org.agrona.BitUtil;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
- * Tracks pushed packets that are waiting for ACKs. The tracking state of one packet is called an ACK window. The
- * <code>ackWindows</code> option limits the number of open windows. At the limit, further pushes wait (counter
- * <code>pushes-delayed</code>).
+ * Tracks sent packets that are waiting for ACKs. The tracking state of one packet is called an ACK window. Windows are
+ * stored in ring buffers, and are opened and freed in packet number order.
  * <p>
- * Windows are stored in ring buffers, and are opened and freed in packet number order. A window completes exactly once,
- * when enough peers have responded or its deadline expires. Late ACKs still confirm messages, so a completed window is
- * kept until all ACKs arrive, <code>ackTimeout</code> expires, or a new push needs the space.
+ * The <code>ackWindows</code> option limits the number of open windows. At the limit, further packets must wait, and
+ * the <code>pushes-delayed</code> counter increases.
+ * <p>
+ * A window completes exactly once, when enough peers have responded or its deadline expires. A completed window is kept
+ * so that late ACKs can still confirm messages. It is freed when all ACKs have arrived, <code>ackTimeout</code>
+ * expires, or a new packet needs the space.
  */
 public final class AckWindows
 {
@@ -58,11 +60,11 @@ public final class AckWindows
     private static final byte RETRANSMISSION = 16;
 
     /**
-     * Allocates the ring buffers for the ACK windows. Each window tracks the ACKs for one pushed packet.
+     * Allocates the ring buffers that track which peers have acknowledged each sent packet.
      *
-     * @param capacity the maximum number of open windows.
+     * @param capacity the maximum number of packets that are tracked at the same time.
      * @param stride the maximum number of peers that are expected to acknowledge one packet.
-     * @param bodyLength the maximum body length of a packet with several messages.
+     * @param bodyLength the maximum body length in bytes of a packet that carries several messages.
      * @param lingerNs how long to keep processing a packet's ACKs after sending the packet.
      */
     public AckWindows(
@@ -103,8 +105,8 @@ public final class AckWindows
     }
 
     /**
-     * Returns true if there is space to track the ACKs of another push of any size. If necessary, frees space by
-     * discarding the state of pushes whose ACK deadline has passed.
+     * Returns true if there is space to track the ACKs of one more outgoing packet, whatever its size. If necessary,
+     * frees space by no longer tracking packets whose ACK deadline has passed.
      */
     public boolean hasCapacity()
     {
@@ -178,7 +180,7 @@ public final class AckWindows
     }
 
     /**
-     * Handles the ACK of a push.
+     * Handles a peer's ACK for a packet of messages that this node pushed.
      *
      * @param count the number of messages that were new to the peer, or {@link AckFlyweight#BACK_PRESSURE}.
      * @return false if the ACK is for an unknown packet, comes from an unexpected peer, is a duplicate, or has an
@@ -199,8 +201,8 @@ public final class AckWindows
         }
         if (!isBackPressure)
         {
-            // An ACK proves that the peer has the messages, even if that peer was not expected to acknowledge this
-            // push.
+            // Record that the peer has the packet's messages, even if this node was not waiting for an ACK from that
+            // peer.
             reportAcked(slot, address);
         }
         if (peerIndex < 0)
@@ -228,7 +230,7 @@ public final class AckWindows
     }
 
     /**
-     * Times out pushes whose ACKs are overdue, and discards the tracking state of old pushes. Returns the number of ACK
+     * Times out sent packets whose ACKs are overdue, and stops tracking old packets. Returns the number of ACK
      * deadlines that expired.
      */
     public int onCycle(final long nowNs)

@@ -11,9 +11,9 @@ import io.hearsay.internal.core.peer.PeerTable;
  * Computes the set of peers that must acknowledge the messages in the retransmit buffer. The set is a bit mask indexed
  * by {@link Peer#bit()}. It is refreshed every millisecond and when the peer count changes.
  * <p>
- * With more than {@value #MAX_PEERS} peers, the mask cannot identify individual peers, so all its bits are set. A
- * failed peer then stays in the set, and the retransmit buffer waits for that peer's ACK until
- * <code>deliveryTimeout</code> expires.
+ * The mask can distinguish at most {@value #MAX_PEERS} peers. In a larger cluster all bits are set, so failed peers
+ * cannot be excluded. The retransmit buffer then waits for a failed peer's ACK until <code>deliveryTimeout</code>
+ * expires.
  */
 final class AwaitedPeers
 {
@@ -54,9 +54,11 @@ final class AwaitedPeers
     }
 
     /**
-     * Returns a bit mask of the live peers that are expected to acknowledge a push of the given body length. The length
-     * matters because a network path may drop only large packets. A peer is excluded once it has missed three
-     * consecutive ACKs and <code>ackTimeout</code> has passed since the first miss.
+     * Returns a bit mask of the live peers that are expected to acknowledge a packet with the given body length. The
+     * length matters because a network path may drop only large packets.
+     * <p>
+     * A peer is excluded if it has failed to acknowledge three consecutive packets, and <code>ackTimeout</code> has
+     * passed since the first failure.
      */
     long responsive(final int bodyLength)
     {

@@ -77,9 +77,9 @@ public final class CongestionWindow
     }
 
     /**
-     * Returns true if the window admits more data in addition to the given unsent bytes. A full window reopens only
-     * when an eighth of it is free. This avoids silly window syndrome, in which each ACK releases a nearly empty
-     * datagram.
+     * Returns true if the congestion window has space left, after counting the bytes in flight and the {@code unsent}
+     * bytes. Once the window has filled up, this method returns false until an eighth of the window is free. This
+     * avoids silly window syndrome, in which each ACK releases a nearly empty datagram.
      */
     public boolean admits(final long unsent)
     {
@@ -95,11 +95,11 @@ public final class CongestionWindow
     }
 
     /**
-     * Removes a completed or timed-out push from the bytes in flight.
+     * Reduces the count of bytes in flight after a sent packet has been acknowledged or has timed out.
      *
-     * @param length the number of bytes of local messages in the push.
-     * @param isExpired true if the push timed out.
-     * @param elapsedNs the time since the push was sent.
+     * @param length the total length in bytes of the packet's messages that this node published.
+     * @param isExpired true if the packet timed out.
+     * @param elapsedNs the time since the packet was sent.
      */
     public void onCompleted(final int length, final boolean isExpired, final long elapsedNs)
     {
@@ -129,13 +129,13 @@ public final class CongestionWindow
     }
 
     /**
-     * Adjusts the congestion window if new ACKs, timeouts or back pressure signals have occurred. Adjustments are at
-     * least one round trip apart.
+     * Adjusts the congestion window if ACKs, timeouts or back pressure signals have occurred since the last adjustment.
+     * Adjustments are at least one round trip apart.
      *
      * @param rttNs the recent minimum RTT, or 0 if unknown.
-     * @param pullBudget the number of bytes that a peer can fetch with pull requests per RTT. The window is capped at
-     *     this value or the minimum window size, whichever is larger. The cap lets peers that rely on pull requests
-     *     fetch messages before all other nodes evict them.
+     * @param pullBudget the number of bytes of missing messages that a peer can fetch per RTT. This value caps the
+     *     window, so that peers can fetch messages before the other nodes evict them. The cap never reduces the window
+     *     below its minimum size.
      */
     public void onCycle(final long cycleNs, final long rttNs, final long pullBudget)
     {

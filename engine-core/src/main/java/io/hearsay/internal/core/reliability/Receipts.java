@@ -7,12 +7,14 @@ import io.hearsay.internal.core.node.Formulas;
 import io.hearsay.internal.core.node.StalePeerBits;
 
 /**
- * Tracks delivery confirmation for reliable broadcasts. A message is <em>settled</em> once it is either confirmed or
- * reported as unconfirmed. Each message is identified by a <em>receipt number</em>. Unlike sequence numbers, receipt
- * numbers keep increasing when this node changes its ID.
+ * Tracks whether peers have acknowledged this node's reliable broadcasts. A message is <em>settled</em> once its
+ * outcome is final: delivery is either confirmed or reported as unconfirmed.
  * <p>
  * A message may leave the retransmit buffer before an unresponsive peer has acknowledged it. The message then stays
  * unsettled until the peer acknowledges it, the peer fails, or <code>deliveryTimeout</code> expires.
+ * <p>
+ * Each message is identified by a <em>receipt number</em>. Unlike sequence numbers, receipt numbers keep increasing
+ * when this node changes its ID.
  */
 public final class Receipts
 {
@@ -33,8 +35,8 @@ public final class Receipts
     private long lastUnconfirmed;
 
     /**
-     * The bit mask of live peers that have yet to acknowledge messages that this node no longer retransmits. For each
-     * of these peers, <code>firstUnacked</code> and <code>lastUnacked</code> delimit the unacknowledged messages.
+     * The bit mask of live peers whose ACKs are still outstanding after this node has stopped retransmitting. The
+     * arrays <code>firstUnacked</code> and <code>lastUnacked</code> hold each peer's range of unacknowledged messages.
      */
     private long unackedPeers;
     private final long[] firstUnacked = new long[Long.SIZE];
@@ -68,8 +70,8 @@ public final class Receipts
     }
 
     /**
-     * Returns the number that {@link #numberOf} assigned to the last message whose delivery could not be confirmed, or
-     * 0 if there is no such message.
+     * Identifies this node's last broadcast message whose delivery could not be confirmed. Returns the message's
+     * sequence number as converted by {@link #numberOf}, or 0 if there is no such message.
      */
     public long lastUnconfirmed()
     {
@@ -77,9 +79,9 @@ public final class Receipts
     }
 
     /**
-     * Returns the number of the last local broadcast up to which no delivery confirmation is pending. Each message up
-     * to that point has either been confirmed or been marked as unconfirmed. Messages are numbered by
-     * {@link #numberOf}.
+     * Returns the highest message number up to which all of this node's broadcasts have a final delivery outcome. An
+     * outcome is final once peers have confirmed delivery or this node has stopped waiting for their confirmation.
+     * Message numbers are defined by {@link #numberOf}.
      */
     public long settled()
     {
@@ -155,7 +157,10 @@ public final class Receipts
         }
     }
 
-    /** Reports all pending messages as unconfirmed after this node has changed its ID. */
+    /**
+     * Handles a change of this node's ID. Delivery confirmation fails for all broadcasts that are still waiting for
+     * ACKs.
+     */
     void onRenewal(final long last, final boolean isSettled)
     {
         if (!isSettled || unackedPeers != 0)

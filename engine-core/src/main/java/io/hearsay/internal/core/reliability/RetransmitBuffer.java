@@ -23,12 +23,14 @@ import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.ErrorHandler;
 
 /**
- * Keeps reliable, locally published messages in the log until enough peers acknowledge them or
- * <code>deliveryTimeout</code> expires. An undeliverable point-to-point message is reported to the client that sent it.
+ * Keeps this node's reliable messages in the log until enough peers acknowledge them or <code>deliveryTimeout</code>
+ * expires. If a point-to-point message cannot be delivered, the client that sent it is notified.
  * <p>
- * Unacknowledged records may fill half of the log. Within that half, point-to-point records share a quota of a quarter
- * of the log. Each destination may use about half of the quota that other destinations leave unused, so one stalled
- * destination cannot exhaust the quota.
+ * Unacknowledged messages may fill at most half of the log.
+ * <p>
+ * Unacknowledged point-to-point messages are further limited to a quota of a quarter of the log. To keep a stalled
+ * destination from exhausting this quota, each destination may use only about half of the space that the other
+ * destinations leave free.
  */
 public final class RetransmitBuffer
 {
@@ -59,8 +61,8 @@ public final class RetransmitBuffer
     private long lastBackPressureNs = Long.MIN_VALUE / 2;
     private boolean isIsolated;
     /**
-     * The number of reliable messages that were published while no peer was live, and were therefore not kept for
-     * retransmission. The count is reset when a peer reports that it has received the newest of these messages.
+     * The number of reliable messages that this node did not keep for retransmission, because no peer was live when
+     * they were published. The count returns to 0 when a peer reports that it has the newest of these messages.
      */
     private long unbufferedCount;
     private long lastUnbuffered;
@@ -150,9 +152,10 @@ public final class RetransmitBuffer
     }
 
     /**
-     * Returns true if this node is the only cluster member, so that its messages need no ACK. Always returns false
-     * while this node is leaving the cluster. A leaving node stops counting the peers that it has notified, although
-     * those peers are still members.
+     * Returns true if this node is the only cluster member, so that its messages need no ACK.
+     * <p>
+     * Always returns false while this node is leaving the cluster. During departure, the peer count excludes peers that
+     * already know of the departure, so a count of zero does not prove that this node is alone.
      */
     private boolean isOnlyMember()
     {
@@ -165,8 +168,8 @@ public final class RetransmitBuffer
     }
 
     /**
-     * Returns the number of reliable local messages that could be lost if this node stopped now. Scans every
-     * unacknowledged record.
+     * Returns the number of messages that this node published in reliable mode and that could be lost if it stopped
+     * now. Each call scans all unacknowledged log records.
      */
     public long unconfirmedCount()
     {
@@ -174,8 +177,9 @@ public final class RetransmitBuffer
     }
 
     /**
-     * Handles a peer's ACK for a range of messages. The ACK confirms a log record only if it covers the whole record. A
-     * record that was split across packets is confirmed later, when the peer advertises that it has the messages.
+     * Handles a peer's ACK for a range of messages. A log record can contain several messages, and is marked as
+     * received by the peer only if this ACK covers all of them. A record that was sent in several packets is instead
+     * marked when the peer later advertises that it has the messages.
      */
     public void onAckedBy(final Peer peer, final int originIndex, final long first, final int count)
     {
@@ -268,9 +272,10 @@ public final class RetransmitBuffer
     }
 
     /**
-     * Returns the log offset of the next record to retransmit, or {@link UnackedStream#NONE}.
+     * Returns the log offset of the next record to retransmit, or {@link UnackedStream#NONE} if no retransmission is
+     * due.
      *
-     * @param pushed the log position up to which all records have been pushed once.
+     * @param pushed the log position up to which all records have been sent at least once.
      */
     public int nextOverdue(final long pushed)
     {
@@ -278,9 +283,9 @@ public final class RetransmitBuffer
     }
 
     /**
-     * Returns true if a peer has not acknowledged a record and should be sent the record again. While the record is
-     * younger than <code>ackTimeout</code>, returns false for a peer that has been silent since the record was
-     * published, because that peer may have failed.
+     * Returns true if a log record should be retransmitted to a peer that has yet to acknowledge it. A peer that has
+     * been silent since the record was published may have failed. Retransmission to a silent peer is therefore
+     * postponed until <code>ackTimeout</code> after publication.
      */
     public boolean shouldRetransmitTo(final Peer peer, final int record)
     {
@@ -334,7 +339,8 @@ public final class RetransmitBuffer
         for (int record = pending.recordFrom(pending.from); record != NONE && work < MAX_VISITED;)
         {
             final long last = last(record);
-            // Check the ACKs again, because a peer whose ACK was outstanding may have failed or left.
+            // Check again whether the record has enough ACKs. A peer that has failed or left since the last check no
+            // longer needs to acknowledge the record.
             if (needsAck(record) && !(pending == broadcast && releaseIfEnough(record)) &&
                 (isAwaited && !isExpired(record) || !abandon(pending, record, last)))
             {
@@ -354,8 +360,8 @@ public final class RetransmitBuffer
     }
 
     /**
-     * Stops retransmitting the messages in a log record. Returns false if the log has no space for the report that
-     * notifies the publishing client of the failed delivery.
+     * Stops retransmitting the messages in a log record, and reports the failed delivery to the client that published
+     * them. The report is queued in the log. Returns false if the log has no space for the report.
      */
     private boolean abandon(final UnackedStream pending, final int record, final long last)
     {
@@ -388,7 +394,8 @@ public final class RetransmitBuffer
     }
 
     /**
-     * Notifies a client that some of its point-to-point messages are undeliverable. Returns false if the log is full.
+     * Notifies a client that some point-to-point messages that it sent are undeliverable. The notification is queued in
+     * the message log. Returns false if that log is full.
      */
     public boolean reportUndeliverable(final long clientId, final long to, final int count)
     {
@@ -405,15 +412,15 @@ public final class RetransmitBuffer
     }
 
     /**
-     * Marks this node as isolated until it next receives an ACK. An isolated node that knows no peer does not keep new
-     * broadcasts for retransmission.
+     * Marks this node as isolated from the cluster until the next ACK arrives. While the node is isolated and has no
+     * known peers, new broadcasts are not kept for retransmission.
      */
     public void markIsolated()
     {
         isIsolated = true;
     }
 
-    /** Releases all unacknowledged broadcasts after this node has changed its ID. */
+    /** Removes all unacknowledged broadcasts from the retransmit buffer. Called after this node has changed its ID. */
     public void onRenewal()
     {
         receipts.onRenewal(broadcast.stream.window.highest(), broadcast.length == 0);

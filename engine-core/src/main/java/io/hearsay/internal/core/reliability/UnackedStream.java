@@ -23,7 +23,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class UnackedStream
 {
-    /** Returned instead of a log offset if there is no matching record. */
+    /** The sentinel value that a lookup returns instead of a log offset when it finds no record. */
     static final int NONE = -1;
 
     /** Maximum number of records that are retransmitted in one burst. */
@@ -32,8 +32,8 @@ final class UnackedStream
     private static final long NO_DESTINATION = -1;
 
     /**
-     * Number of retransmission timeouts (RTOs) to wait before retransmitting a broadcast. Anti-entropy starts after one
-     * RTO and usually delivers the lost message within this wait.
+     * The delay before an unacknowledged broadcast is retransmitted, as a multiple of the retransmission timeout (RTO).
+     * Anti-entropy repair starts after only one RTO, so it usually makes the retransmission unnecessary.
      */
     private static final int RETRANSMIT_RTOS = 4;
 
@@ -115,8 +115,9 @@ final class UnackedStream
     }
 
     /**
-     * Returns the offset of the log record that contains the message with the given sequence number. If that record was
-     * evicted, returns the offset of the stream's next record. Returns {@link #NONE} if neither record exists.
+     * Returns the offset of the log record that contains this stream's message with the given sequence number. If that
+     * message is no longer in the log, returns the offset of this stream's next record, or {@link #NONE} if there is no
+     * later record.
      */
     int recordFrom(final long sequence)
     {
@@ -126,8 +127,8 @@ final class UnackedStream
     }
 
     /**
-     * Counts the messages of a record that have not yet been reported as undeliverable. A fragmented message counts
-     * only once.
+     * Counts the messages in a log record, excluding messages that were already reported as undeliverable. All
+     * fragments of a message together count as one message.
      */
     int countUnreported(final int record)
     {
@@ -154,11 +155,11 @@ final class UnackedStream
     }
 
     /**
-     * Returns the log offset of the next record to retransmit, or {@link #NONE}. Overdue records are retransmitted in
-     * bursts, oldest first. Each burst is retried with exponential backoff until it is acknowledged. Only then does the
-     * next burst start.
+     * Returns the log offset of the next record to retransmit, or {@link #NONE}. Records whose ACKs are overdue are
+     * retransmitted in bursts, oldest first. A burst is retried with exponential backoff, and must be acknowledged
+     * before the next burst starts.
      *
-     * @param pushed the log position up to which all records have been pushed once.
+     * @param pushed the log position up to which all records have been sent at least once.
      */
     int nextOverdue(final long pushed)
     {
@@ -212,9 +213,9 @@ final class UnackedStream
     }
 
     /**
-     * Returns the delay before a retransmission, in nanoseconds. Broadcasts wait longer in a cluster that is too large
-     * for a full mesh. Retransmitting is less useful there, because it targets random peers, most of which already have
-     * the message.
+     * Returns the delay before a retransmission, in nanoseconds. For broadcasts, the delay is longer if the cluster is
+     * too large for a full mesh. In a large cluster, retransmissions are less useful because they go to random peers,
+     * most of which already have the message.
      */
     private long retransmitDelayNs()
     {

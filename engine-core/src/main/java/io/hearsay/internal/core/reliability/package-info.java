@@ -1,5 +1,5 @@
 /**
- * Reliable delivery of locally published messages: ACK tracking, retransmission, congestion control and delivery
- * receipts.
+ * Implements reliable delivery of the messages that this node publishes: ACK tracking, retransmission, congestion
+ * control and delivery confirmation.
  */
 package io.hearsay.internal.core.reliability;

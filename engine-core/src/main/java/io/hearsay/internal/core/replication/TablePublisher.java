@@ -149,8 +149,8 @@ public final class TablePublisher implements ClientPort
     }
 
     /**
-     * Queues a table entry for the requesting peer. Returns false if the ring buffer is full or the limit per duty
-     * cycle is reached.
+     * Queues a table entry for sending to the peer that requested it. Returns false if the queue is full or no more
+     * entries may be queued in this duty cycle.
      */
     private boolean transfer(final DirectBuffer buffer, final int offset, final int length)
     {
@@ -177,8 +177,8 @@ public final class TablePublisher implements ClientPort
 
         ring.buffer().putInt(index + PublicationDescriptor.TOPIC_OFFSET, BatchFlyweight.TABLE_TOPIC);
         ring.buffer().putInt(index + PublicationDescriptor.FLAGS_OFFSET, flags);
-        // Only point-to-point messages have a destination node ID. Writing the ID for a broadcast is harmless, because
-        // the next statement overwrites it with the payload.
+        // Write the destination node ID. A broadcast has no destination field, so for a broadcast the next statement
+        // overwrites these bytes with the payload.
         ring.buffer().putLong(index + PublicationDescriptor.PAYLOAD_OFFSET, to);
         ring.buffer().putBytes(index + payloadOffset, buffer, offset, length);
         ring.commit(index);
@@ -200,8 +200,8 @@ public final class TablePublisher implements ClientPort
     @Override
     public RingBuffer delivery()
     {
-        // This client needs no delivery ring, because it subscribes to no topics. Return its publication ring as a
-        // placeholder.
+        // Return the publication ring as a placeholder. This client subscribes to no topics, so it needs no ring for
+        // incoming messages.
         return ring;
     }
 
@@ -249,8 +249,8 @@ public final class TablePublisher implements ClientPort
                 Arrays.fill(requested, 0);
                 hasRequest = false;
             }
-            // Restart the table scan for each new request. Also restart if compaction has overtaken the scan.
-            // Compaction moves entries to the head of the log, where the current scan would miss them.
+            // Restart the table scan for each new request. Also restart it if compaction has moved entries that were
+            // not scanned yet, because those entries now lie beyond the position at which the scan ends.
             if (isNext || position < table.tail())
             {
                 position = table.tail();

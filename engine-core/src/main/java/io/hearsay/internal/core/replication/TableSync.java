@@ -31,15 +31,16 @@ public final class TableSync
     private static final int LAST_BUCKET = TableStore.BUCKET_COUNT - 1;
 
     /**
-     * A node syncs its replicated table with one peer at a time. After this long without sync activity, the node may
-     * switch to another peer.
+     * The idle timeout for synchronizing the replicated table with a peer. A node synchronizes with one peer at a time,
+     * and may switch to another peer when this timeout expires.
      */
     private static final long IDLE_TIMEOUT_NS = 200 * CycleClock.MS_NS;
 
     /**
-     * The number of points at which a hash bucket of the replicated table counts as synced after startup. A bucket
-     * earns three points when its digest matches a peer's digest. It earns one point each time this node requests its
-     * entries from a peer. Requests earn points because the digest of a continuously updated bucket might never match.
+     * The score that each hash bucket of the replicated table must reach to complete its initial sync. A bucket reaches
+     * this score immediately when its digest matches a peer's digest. However, the digest of a continuously updated
+     * bucket might never match. The score therefore also increases by one each time this node requests the bucket's
+     * entries from a peer.
      */
     private static final int COMPARED = 3;
 
@@ -61,9 +62,9 @@ public final class TableSync
     private long receivedCount;
 
     /**
-     * The progress of the initial table sync, or null if that sync is not in progress. Each hash bucket of the table
-     * has a score, which increases as the bucket is compared with a peer's copy. A bucket is synced when its score
-     * reaches {@link #COMPARED}.
+     * The progress of the initial table sync, with one counter for each hash bucket of the table. A counter increases
+     * when this node compares the bucket with a peer's copy. The bucket is synced once its counter reaches
+     * {@link #COMPARED}. The array is null when no initial sync is in progress.
      */
     private byte[] comparisons;
     private int comparedCount;
@@ -108,9 +109,9 @@ public final class TableSync
         {
             if ((first == last || table.digest(first, last) == 0) && !table.isFull())
             {
-                // Count this request as progress of the initial table sync, because the peer will respond with table
-                // entries rather than more digests. A peer sends entries if a request covers only one hash bucket, or
-                // only buckets that are empty on this node.
+                // This node is about to request either a single hash bucket or buckets that are empty locally. The peer
+                // responds to both kinds of request with table entries rather than more digests, so record progress in
+                // the initial table sync.
                 onCompared(peer, first, last, 1);
             }
             RangeFlyweight.put(
@@ -124,9 +125,9 @@ public final class TableSync
     }
 
     /**
-     * Records that a range of the table's hash buckets was compared with a peer's copy during the initial table sync.
-     * Each bucket is tracked separately, because concurrent writes might keep the two tables from ever matching as a
-     * whole.
+     * Records that hash buckets <code>first</code> to <code>last</code> of the replicated table have been compared with
+     * a peer's copy. This node's initial sync of the table is complete once every bucket has been compared. The sync
+     * does not wait for the entire copies to match at one moment, because continuous writes could prevent that forever.
      */
     private void onCompared(final Peer peer, final int first, final int last, final int weight)
     {
@@ -168,9 +169,9 @@ public final class TableSync
     }
 
     /**
-     * Returns true if this node may request a range of the replicated table's hash buckets from a peer. Any request is
-     * allowed if no table sync is in progress. During a sync, the request must go to the peer that this node is already
-     * syncing with, and must cover less than the whole table.
+     * Returns true if this node may request the table entries in hash buckets <code>first</code> to <code>last</code>
+     * from the given peer. While a transfer of entries is in progress, this node may send requests only to the peer
+     * that serves the transfer, and only for part of the table. At other times, any request is allowed.
      */
     private boolean mayRequest(final Peer peer, final int first, final int last)
     {
@@ -184,8 +185,8 @@ public final class TableSync
     }
 
     /**
-     * Called after a peer's sync packet has been processed. Requests the ranges of the replicated table for which the
-     * digests in the packet differed from the local digests.
+     * Requests the parts of the replicated table whose digests differ between a peer and this node. Called after this
+     * node has compared all digests in the peer's sync packet.
      */
     public void onSyncRead(final Peer peer)
     {
@@ -225,9 +226,13 @@ public final class TableSync
     }
 
     /**
-     * Handles a peer's request for ranges of the table's hash buckets. Ranges with the same digest on both nodes are
-     * skipped. If a range is a single bucket or is empty on the peer, this node sends its entries. For any other range,
-     * this node sends the digests of smaller subranges.
+     * Handles a peer's request to synchronize parts of the replicated table. Each part is a range of hash buckets, and
+     * is handled by the first rule that applies:
+     * <ol>
+     * <li>If both nodes have the same digest for the range, send nothing.</li>
+     * <li>If the range is a single bucket or is empty on the peer, send the local entries in the range.</li>
+     * <li>In all other cases, split the range and send the digests of the subranges.</li>
+     * </ol>
      */
     public void onRequest(final Peer peer, final DirectBuffer buffer, final int offset, final int length)
     {

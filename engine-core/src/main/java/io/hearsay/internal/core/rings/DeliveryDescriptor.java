@@ -26,16 +26,22 @@ import org.agrona.MutableDirectBuffer;
  */
 public final class DeliveryDescriptor
 {
-    /** Record type of a message batch. The flags {@link #LOCAL} and {@link #HISTORY} can be added to this value. */
+    /**
+     * The type code of a record that contains a batch of messages. It can be combined with the flags {@link #LOCAL} and
+     * {@link #HISTORY}.
+     */
     public static final int BATCH_TYPE_ID = 1;
 
     /** Record type flag: the messages were published on this node. */
     public static final int LOCAL = 2;
 
-    /** Record type flag: the engine accepted the batch before the client attached. */
+    /**
+     * The flag in a record's type ID that marks a message batch as history. The engine already had these messages when
+     * the client attached.
+     */
     public static final int HISTORY = 4;
 
-    /** Record type of a gap, which reports messages that will not be delivered. */
+    /** The type code of a gap record, which reports messages that will not be delivered. */
     public static final int GAP_TYPE_ID = 2;
 
     public static final int GAP_ORIGIN_OFFSET = 0;
@@ -44,28 +50,30 @@ public final class DeliveryDescriptor
     public static final int GAP_CAUSE_OFFSET = GAP_LAST_OFFSET + Long.BYTES;
     public static final int GAP_LENGTH = GAP_CAUSE_OFFSET + Integer.BYTES;
 
-    /** Gap cause: no live peer retains the messages. */
+    /** The cause code for messages that are reported as lost because no live peer still stores them. */
     public static final int GAP_CAUSE_LOST = 1;
 
-    /** Gap cause: in-order delivery stopped waiting for the missing messages, because later messages filled the log. */
+    /** The cause code for missing messages that in-order delivery skipped because later messages had filled the log. */
     public static final int GAP_CAUSE_ORDER = 2;
 
     /**
-     * Gap cause: messages were not journaled because the disk was full. Only the number of lost messages is known. In
-     * the gap record, the origin is 0, the first sequence number is 1, and the last sequence number is the number of
-     * lost messages.
+     * The cause code for messages that are missing from the journal because the disk was full. Only the number of lost
+     * messages, n, is known. The record that reports the loss therefore uses the placeholder publisher ID 0 and the
+     * sequence numbers 1 to n.
      */
     public static final int GAP_CAUSE_JOURNAL_FULL = 3;
 
     /**
-     * Gap cause: a section of the journal was deleted before the client read it. The gap record has origin 0, and
-     * contains journal positions instead of sequence numbers.
+     * The cause code for messages that were deleted from the journal before the client read them. In a loss
+     * notification with this cause, the origin (publisher ID) field is 0, and the range consists of journal positions
+     * instead of sequence numbers.
      */
     public static final int GAP_CAUSE_JOURNAL_REMOVED = 4;
 
     /**
-     * Gap cause: a section of the journal is corrupt. The gap record has origin 0, and contains journal positions
-     * instead of sequence numbers.
+     * The cause code for messages that were lost because a section of the journal is corrupt. In a loss notification
+     * with this cause, the origin (publisher ID) field is 0, and the range consists of journal positions instead of
+     * sequence numbers.
      */
     public static final int GAP_CAUSE_JOURNAL_CORRUPT = 5;
 
@@ -77,9 +85,11 @@ public final class DeliveryDescriptor
     public static final int GAP_CAUSE_SLOW_CONSUMER = 6;
 
     /**
-     * The gap cause for point-to-point messages that this client sent but that were not delivered. The destination node
-     * terminated, left or did not acknowledge them. In the gap record, the origin field contains the destination's node
-     * ID. The first sequence number is always 1, and the last is the number of undelivered messages.
+     * The cause code in a gap record (a loss notification) for point-to-point messages that this client sent but that
+     * were not delivered. The destination node terminated, left the cluster or did not acknowledge the messages.
+     * <p>
+     * With this code, the record's <code>origin</code> field holds the destination's node ID, <code>first</code> is
+     * always 1, and <code>last</code> is the number of undelivered messages.
      */
     public static final int GAP_CAUSE_UNDELIVERABLE = 7;
 
@@ -101,27 +111,31 @@ public final class DeliveryDescriptor
     public static final int MEMBER_EVENT_OFFSET = MEMBER_LAST_SEEN_OFFSET + Long.BYTES;
     public static final int MEMBER_ENTRY_OFFSET = MEMBER_EVENT_OFFSET + Integer.BYTES;
 
-    /** The member joined. This event always precedes the member's first message in the ring. */
+    /**
+     * Membership event: a member joined the cluster. A client always receives this event before the member's first
+     * message.
+     */
     public static final int MEMBER_JOINED = 1;
 
-    /** The member's name, address or metadata changed. */
+    /** Membership event: a member's name, address or metadata changed. */
     public static final int MEMBER_UPDATED = 2;
 
-    /** The member left gracefully. */
+    /** The event code for a member that left the cluster gracefully. */
     public static final int MEMBER_LEFT = 3;
 
-    /** The member is unreachable. */
+    /** Membership event type: a member has become unreachable. */
     public static final int MEMBER_FAILED = 4;
 
     /**
-     * Membership event: the client can discard its state for a departed member. If another message from that member
-     * arrives, the client first receives a new join event.
+     * The code of the membership event that allows a client to discard everything it has stored about a departed
+     * member. If another message from that member arrives later, the client receives a new join event before the
+     * message.
      */
     public static final int MEMBER_EXPIRED = 5;
 
     /**
-     * All current members have been reported. This event has node ID 0 and is only sent to clients that reattach or
-     * replay the journal.
+     * The membership event that marks the end of the initial list of members that the engine sends to a client. The
+     * event's node ID field is 0. A client receives this event only if it is reattaching or if it replays the journal.
      */
     public static final int MEMBER_SNAPSHOT_END = 6;
 

@@ -148,7 +148,8 @@ public final class Fragmenter
             final int recordLength = bytesOffset + bytesLength(i, length);
             if (buffer.getIntVolatile(lengthOffset(record)) != -recordLength)
             {
-                // The engine considers this client dead and has already skipped these records. Do not commit them.
+                // Do not commit the remaining fragments. The engine considers this client dead and has already skipped
+                // them.
                 break;
             }
             buffer.putIntRelease(lengthOffset(record), recordLength);

@@ -28,9 +28,9 @@ public final class MessageAssembler
     public static final int MAX_CAPACITY = 128 * 1024 * 1024;
 
     /**
-     * The time without a new fragment after which a partially received message may be evicted. By then the missing
-     * fragments are unlikely to arrive: the engine stops requesting them after {@code gapTimeout}, which by default is
-     * much shorter.
+     * The time that a partially received message is protected from eviction, measured from the arrival of its latest
+     * fragment. After this time, the missing fragments are unlikely to arrive, because the engine requests them only
+     * until {@code gapTimeout} expires. The default {@code gapTimeout} is much shorter than this time.
      */
     static final long IDLE_TIMEOUT_NS = 60_000_000_000L;
 
@@ -69,10 +69,11 @@ public final class MessageAssembler
     public interface GapConsumer
     {
         /**
-         * Reports a message that exceeded a memory limit or whose fragments were inconsistent.
+         * Reports a message that could not be reassembled, because it exceeded a memory limit or its fragments were
+         * inconsistent.
          *
-         * @param first the sequence of the first fragment.
-         * @param last the highest sequence among the received fragments.
+         * @param first the sequence number of the first fragment.
+         * @param last the highest sequence number among the received fragments.
          */
         void onIncomplete(long origin, long first, long last);
     }
@@ -148,8 +149,9 @@ public final class MessageAssembler
     }
 
     /**
-     * Sets the caller's current position in its input, such as a journal. Each new message is tagged with this position
-     * for {@link #firstMark}. Positions must not decrease.
+     * Sets the position from which the caller is currently reading fragments, such as a journal position. The assembler
+     * remembers the position at which each message began, so that {@link #firstMark} can report it. Positions must not
+     * decrease.
      */
     public void mark(final long position)
     {
@@ -158,8 +160,9 @@ public final class MessageAssembler
     }
 
     /**
-     * Returns the input position (see {@link #mark}) at which the oldest partially received message began. Ignores
-     * messages whose first fragment appears to precede the position at which the caller started reading.
+     * Returns the position in the caller's input at which the oldest incomplete message began. The caller supplies
+     * these positions through {@link #mark}. A message is ignored if the caller apparently started reading in the
+     * middle of that message.
      *
      * @param limit the lowest position to consider. Messages that began earlier are ignored.
      * @param otherwise the value to return if no message qualifies.
@@ -231,9 +234,9 @@ public final class MessageAssembler
     }
 
     /**
-     * Reserves heap memory for the buffer that receives a reassembled message. This buffer shares a heap budget with
-     * the pooled pages that store fragments. If the budget is exhausted, unused pages are freed so that they cannot
-     * block delivery permanently.
+     * Reserves heap memory for the buffer that holds a reassembled message. This buffer shares a heap budget with a
+     * pool of pages that store fragments. If the budget is exhausted, this method frees unused pages. Without that
+     * step, the pool could keep the whole budget, and the message could never be delivered.
      */
     private boolean reserveOutput(final int length)
     {
@@ -374,8 +377,8 @@ public final class MessageAssembler
     }
 
     /**
-     * Reports a dropped message to the {@link GapConsumer}, at most once. The callback can throw, so finish updating
-     * the assembler's state before calling this method.
+     * Reports a dropped message to the {@link GapConsumer}, unless that message has already been reported. The consumer
+     * can throw, so finish updating the assembler's state before calling this method.
      */
     private void report(final PartialMessage message)
     {
@@ -421,7 +424,10 @@ public final class MessageAssembler
         return usageByOrigin.get(SecretHash.mix(origin));
     }
 
-    /** The incomplete messages from one publisher, and the number of buffer pages that they occupy. */
+    /**
+     * The fragmented messages from one publisher that are still being reassembled, and the number of buffer pages that
+     * they occupy.
+     */
     private static final class OriginUsage
     {
         private PartialMessage newest;

@@ -28,13 +28,16 @@ final class PartialMessage
     int receivedLength;
     boolean hasFirst;
 
-    /** True if reassembly was abandoned. The message stays tracked so that later fragments are discarded silently. */
+    /**
+     * True if reassembly of this message was abandoned. The message's state is kept so that its remaining fragments can
+     * be recognized and silently discarded.
+     */
     boolean isDropped;
 
-    /** Index in the assembler's list of partial messages. */
+    /** The index of this message in the {@link MessageAssembler}'s list of partially received messages. */
     int index;
 
-    /** The next older partial message from the same origin. */
+    /** The next older message in the list of one publisher's partially reassembled messages. */
     PartialMessage older;
 
     private Page firstPage;

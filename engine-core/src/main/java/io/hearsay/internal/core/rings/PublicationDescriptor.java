@@ -24,10 +24,16 @@ public final class PublicationDescriptor
     public static final int FLAGS_OFFSET = TOPIC_OFFSET + Integer.BYTES;
     public static final int PAYLOAD_OFFSET = FLAGS_OFFSET + Integer.BYTES;
 
-    /** Default flags: the message waits for log capacity and is retained until enough peers have acknowledged it. */
+    /**
+     * The value of the flags field for a reliable message, which is the default. If the log is full, a reliable message
+     * waits instead of being dropped. The engine keeps the message until enough peers have acknowledged it.
+     */
     public static final int RELIABLE = 0;
 
-    /** Flag: the message is dropped and counted if the engine has no capacity for it. */
+    /**
+     * The flag that marks a message as best effort. If the engine has no capacity for the message, the message is
+     * dropped and the drop is counted.
+     */
     public static final int BEST_EFFORT = 1;
 
     /** Flag: the message is point-to-point, and the 8-byte destination node ID precedes its payload. */

@@ -33,7 +33,10 @@ public final class RingReader
     private long head;
     private boolean isCorrupt;
 
-    /** Creates a reader that resumes at the ring's head position. It must be the ring's only reader. */
+    /**
+     * Creates a reader that starts at the ring buffer's first unconsumed record. The ring buffer must have no other
+     * reader.
+     */
     public RingReader(final RingBuffer ring)
     {
         buffer = ring.buffer();
@@ -124,7 +127,10 @@ public final class RingReader
         return (int)Math.max(0, Math.min(length, capacity));
     }
 
-    /** Returns true if all claimed bytes have been read. Returns false if the tail position is invalid. */
+    /**
+     * Returns true if the ring buffer is empty, which means that the read position equals the producers' write
+     * position. A ring buffer with a corrupt write position counts as non-empty.
+     */
     public boolean isEmpty()
     {
         return buffer.getLongVolatile(capacity + TAIL_POSITION_OFFSET) == head;
@@ -137,10 +143,12 @@ public final class RingReader
     }
 
     /**
-     * Skips the next record if its producer died between claiming and committing it. If the record length was never
-     * written, scans for the following record, at most 64 KiB per call.
+     * Skips the next ring buffer record if its producer died after claiming space but before committing the record. If
+     * the producer never wrote the record's length, this method searches for the start of the following record. Each
+     * call searches at most 64 KiB.
      *
-     * @return the number of bytes skipped, 0 if the ring is empty or the next record is committed, or {@link #CORRUPT}.
+     * @return the number of bytes skipped, or {@link #CORRUPT} if the ring buffer is corrupt. The number is 0 if the
+     *     ring buffer is empty or the next record is committed.
      */
     public int skipClaim()
     {
@@ -182,8 +190,8 @@ public final class RingReader
     }
 
     /**
-     * Returns the length of a region that a producer claimed but never wrote. Such a region contains only zeros, so it
-     * ends at the next nonzero record length field.
+     * Returns the length of a ring buffer region that a producer reserved but never wrote. The region contains only
+     * zeros, so its end is found by scanning for the next record's nonzero length field.
      */
     private int holeLength(final int index, final int limit)
     {

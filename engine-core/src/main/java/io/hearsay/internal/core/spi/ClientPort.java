@@ -3,15 +3,19 @@ package io.hearsay.internal.core.spi;
 import org.agrona.concurrent.ringbuffer.RingBuffer;
 
 /**
- * The engine's view of one client: its publication ring, its delivery ring and its options. Only the agent thread calls
- * these methods. The options are read once when the client attaches, whereas {@link #isLiveRequested()} is polled.
+ * The engine's interface to one client. It exposes the client's options and the two ring buffers that carry messages to
+ * and from the client. Only the engine's agent thread calls these methods. The engine reads the options once, when the
+ * client attaches, but calls {@link #isLiveRequested()} repeatedly.
  */
 public interface ClientPort
 {
-    /** Close reason: the client consumed so slowly that the log filled up and rejected messages. */
+    /**
+     * Close reason: the client read messages so slowly that the engine's log filled up and the engine had to reject new
+     * messages.
+     */
     int CLOSED_TOO_SLOW = 1;
 
-    /** Close reason: one of the client's rings is corrupt. */
+    /** The reason code for a client that was closed because one of its ring buffers is corrupt. */
     int CLOSED_CORRUPT = 2;
 
     /** Close reason: the engine is shutting down. */
@@ -20,7 +24,10 @@ public interface ClientPort
     /** Close reason: the client detached, and all messages that it offered have been published. */
     int CLOSED_BY_CLIENT = 4;
 
-    /** Close reason: the client's heartbeat timed out. Its committed messages have been published. */
+    /**
+     * Close reason: the client's heartbeat timed out. The engine has published all messages that the client had
+     * finished writing.
+     */
     int CLOSED_TIMED_OUT = 5;
 
     /** Returns the client ID, which is unique for the lifetime of the engine. */
@@ -52,13 +59,19 @@ public interface ClientPort
         return false;
     }
 
-    /** Returns true to also deliver messages that were published through this engine. */
+    /**
+     * Returns true if the client wants messages that were published on the local node, in addition to messages from
+     * other nodes.
+     */
     default boolean deliversLocal()
     {
         return false;
     }
 
-    /** Returns true to start with the messages retained in the log, or false to deliver only new messages. */
+    /**
+     * Returns true if the client first receives the older messages that are still in the log, or false if it receives
+     * only new messages.
+     */
     default boolean fromRetained()
     {
         return false;
@@ -74,16 +87,21 @@ public interface ClientPort
     }
 
     /**
-     * Returns true if the client reads past messages from the journal before it receives live messages. The engine
-     * starts live delivery once {@link #isLiveRequested()} returns true, and passes the starting position to
-     * {@link #onLive}. Journaling must be enabled, and the client must receive messages in arrival order.
+     * Returns true if the client reads past messages from the journal before it receives live messages. This requires
+     * an engine with a journal, and a client that receives messages in arrival order.
+     * <p>
+     * The engine starts live delivery once {@link #isLiveRequested()} returns true. It calls {@link #onLive} with the
+     * journal position at which live delivery starts.
      */
     default boolean replays()
     {
         return false;
     }
 
-    /** Returns true if the client is reconnecting, and must bring its existing cluster member list up to date. */
+    /**
+     * Returns true if the client is reconnecting. A reconnecting client already has a list of cluster members, which
+     * must be brought up to date.
+     */
     default boolean isReattaching()
     {
         return false;
@@ -98,7 +116,10 @@ public interface ClientPort
         return false;
     }
 
-    /** Returns true once a replaying client has reached the end of the journal and requests live delivery. */
+    /**
+     * Returns true once the client has finished replaying the journal and has requested new messages directly from the
+     * engine.
+     */
     default boolean isLiveRequested()
     {
         return false;
@@ -123,21 +144,24 @@ public interface ClientPort
     }
 
     /**
-     * Reports the delivery outcome of the client's messages as positions in its publication ring.
+     * Notifies the client of whether its published messages have reached all live nodes. Both arguments are positions
+     * in the ring buffer to which the client writes its messages.
      *
-     * @param confirmed the position up to which every live node has received the messages, except for messages reported
-     *     as unconfirmed.
-     * @param unconfirmed the end position of the latest message that a live node may not have received.
+     * @param confirmed the end position of the latest message that every live node has received. All earlier messages
+     *     were also received, unless they were reported as unconfirmed.
+     * @param unconfirmed the end position of the latest message for which confirmation failed. A live node may have
+     *     missed that message.
      */
     default void onSettled(final long confirmed, final long unconfirmed)
     {
     }
 
     /**
-     * Notifies the client that it must stop publishing, because its session is about to close. The engine next counts
-     * the unpublished messages as dropped, and then calls {@link #onClosed}. The notification must be visible to the
-     * client before this method returns. Otherwise the client could write more messages, whose loss would not be
-     * counted.
+     * Notifies the client that it must stop publishing, because its session is about to close.
+     * <p>
+     * The notification must be visible to the client before this method returns. Afterwards, the engine counts the
+     * client's queued messages as dropped and calls {@link #onClosed}. A message written after that count would be lost
+     * without being counted.
      */
     default void onClosing(final int reason)
     {

@@ -3,11 +3,13 @@ package io.hearsay.internal.core.spi;
 import org.agrona.DirectBuffer;
 
 /**
- * Persistent storage that retains accepted messages for longer than the in-memory log. Only the agent thread calls
- * these methods. They do not block or allocate, except for {@link #restore}, which runs before the first duty cycle.
- * Disk I/O happens in the background, and its results are polled.
+ * Persistent storage that retains a node's messages for longer than the in-memory log does.
  * <p>
- * A position is a byte count since the journal was created. Positions increase monotonically, even across restarts.
+ * Only the agent thread calls these methods. They do not block or allocate, except for {@link #restore}, which runs at
+ * startup. Disk I/O happens in the background, and the agent thread polls for the results.
+ * <p>
+ * A journal position is a byte offset, counted from the first byte ever written to the journal. Positions increase
+ * monotonically, even across restarts.
  */
 public interface MessageJournal
 {
@@ -31,8 +33,8 @@ public interface MessageJournal
     long append(DirectBuffer buffer, int offset, int length, boolean isLocal, long timeMs);
 
     /**
-     * Records that {@code count} accepted messages were skipped because the journal was full for too long. Returns the
-     * position after the record, or {@link #FULL}.
+     * Appends a record stating that {@code count} messages were left out of the journal because it was full for too
+     * long. Returns the journal position after the record, or {@link #FULL} if the record does not fit.
      */
     long appendGap(long count, long timeMs);
 
@@ -56,25 +58,34 @@ public interface MessageJournal
     long storedFrom(long origin);
 
     /**
-     * Starts an asynchronous read of one publisher's messages in an inclusive sequence number range. {@link #poll}
-     * returns the messages that are still stored, and completes reads in request order. The caller must treat a read as
-     * failed if it times out or if data for a later read arrives first.
+     * Starts an asynchronous read of one publisher's messages in an inclusive range of sequence numbers. {@link #poll}
+     * delivers the requested messages that are still stored.
+     * <p>
+     * Reads complete in request order. The caller must therefore treat an unfinished read as failed if data for a later
+     * read arrives. A read that times out has also failed.
      *
-     * @param token the request ID, which must be higher than all previous tokens.
+     * @param token the request ID, which must be higher than the IDs of all previous requests.
      * @return false if too many reads are pending, in which case the caller should retry later.
      */
     boolean requestRead(long token, long origin, long first, long last);
 
     /**
-     * Passes up to {@code limit} read events (a message batch or the end of a read) to the handler. Returns the count.
+     * Passes up to {@code limit} results of asynchronous journal reads to the handler. Each result is either a batch of
+     * messages or a notice that a read has finished. Returns the number of results passed.
      */
     int poll(ReadHandler handler, int limit);
 
-    /** Receives the sequence ranges that are restored from the journal at startup. */
+    /**
+     * Callback that receives, at startup, the sequence number ranges of the messages that were journaled before the
+     * restart.
+     */
     @FunctionalInterface
     interface RangeHandler
     {
-        /** Reports an inclusive sequence number range of messages that were journaled before this node restarted. */
+        /**
+         * Receives one inclusive range of sequence numbers. The messages in the range were written to the journal
+         * before this node restarted.
+         */
         void onRange(long origin, long first, long last);
     }
 
@@ -82,14 +93,16 @@ public interface MessageJournal
     interface ReadHandler
     {
         /**
-         * Handles a stored batch, which may extend beyond the requested range. The buffer is only valid during the
-         * call.
+         * Handles a batch of messages that was read from the journal. The batch may include messages outside the
+         * requested sequence number range. The buffer is only valid during the call.
          *
          * @return false to stop this {@link #poll} and receive the same batch again in the next poll.
          */
         boolean onBatch(long token, DirectBuffer buffer, int offset, int length);
 
-        /** Signals that all batches of a read request have been delivered. */
+        /**
+         * Signals the end of a request to read the journal. No more message batches will be delivered for the request.
+         */
         void onEnd(long token);
     }
 }

@@ -4,26 +4,37 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Authenticates the sender of a datagram and the original publisher (origin) of a message batch, which may have been
- * relayed. Only the agent thread calls these methods. They do not allocate or throw on network input.
+ * Uses MACs to authenticate the sender of a datagram and the publisher (origin) of a message batch. The sender and the
+ * publisher differ if the batch was relayed.
  * <p>
- * An authenticator is a list of MACs, one per member, appended to a
- * {@linkplain io.hearsay.internal.core.wire.BatchFlyweight batch} of at most 1,152 bytes. The MACs cover the
- * publisher's node ID and the whole batch except for the hop count, which relays change. The lowest byte of the node ID
- * identifies the publisher in the list of trusted members.
+ * The publisher appends one MAC per member to each {@linkplain io.hearsay.internal.core.wire.BatchFlyweight batch},
+ * which can be at most 1,152 bytes long. This list of MACs is called the authenticator. The MACs cover the publisher's
+ * node ID and the batch, except for the hop count, which relays change. The receiver finds the publisher in the list of
+ * trusted members by the lowest byte of the node ID.
+ * <p>
+ * Only the agent thread calls these methods. Network input never makes them allocate or throw.
  */
 public interface OriginAuthenticator
 {
-    /** Maximum authenticator length: an 8-byte MAC for each of 32 members. */
+    /**
+     * The maximum total length in bytes of the MACs on a message batch: one 8-byte MAC for each of up to 32 cluster
+     * members.
+     */
     int MAX_LENGTH = 256;
 
-    /** Result of {@link #verify}: the batch was published by its stated origin. */
+    /**
+     * The result code that {@link #verify} returns if a message batch really comes from the publisher named in the
+     * batch.
+     */
     int VALID = 1;
 
-    /** Result of {@link #verify}: the batch is forged or its origin is unknown. */
+    /** The result code that {@link #verify} returns if a message batch is forged or its publisher is unknown. */
     int INVALID = -1;
 
-    /** Result of {@link #verify}: the batch has no MAC for this node, which was not a member at publication time. */
+    /**
+     * The result of {@link #verify} for a batch that was published before this node became a member, and therefore has
+     * no MAC for this node.
+     */
     int TOO_OLD = -2;
 
     /** Length of the output of {@link #hash}. */
@@ -40,7 +51,11 @@ public interface OriginAuthenticator
      */
     void authenticate(long origin, MutableDirectBuffer buffer, int offset, int length);
 
-    /** Verifies the authenticator that follows a received batch. The authenticator length is untrusted and may be 0. */
+    /**
+     * Verifies that a received message batch comes from its stated publisher, using the MACs appended to the batch.
+     *
+     * @param authenticatorLength the length of the MACs in bytes. This value is untrusted and may be 0.
+     */
     int verify(long origin, DirectBuffer buffer, int offset, int length, int authenticatorLength);
 
     /**

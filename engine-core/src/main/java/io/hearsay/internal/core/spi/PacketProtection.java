@@ -12,37 +12,55 @@ import org.agrona.MutableDirectBuffer;
  */
 public interface PacketProtection extends AutoCloseable
 {
-    /** This node has no key with the packet's key ID. */
+    /** The result code for a received packet whose key ID matches none of this node's keys. */
     int UNKNOWN_KEY = -1;
 
-    /** This node does not accept the packet's encryption algorithm. */
+    /** The result code for a packet that is encrypted with an algorithm that this node does not accept. */
     int ALGORITHM_NOT_ACCEPTED = -2;
 
-    /** The sender is unknown, and the packet's timestamp is more than {@code maxClockSkew} from the local clock. */
+    /**
+     * Result code for a rejected packet: the sender is unknown, and the packet's timestamp differs from the local clock
+     * by more than {@code maxClockSkew}.
+     */
     int STALE = -3;
 
-    /** A packet with the same sender and packet number has already been accepted. */
+    /**
+     * Result code: the packet is a replay. This node has already accepted a packet with the same sender and packet
+     * number.
+     */
     int REPLAYED = -4;
 
-    /** The packet is too old: its number is below the sender's replay window, or its encryption key has expired. */
+    /**
+     * Result of {@link #open}: the packet was rejected as too old. Its packet number is below the sender's replay
+     * window, or its encryption key has expired.
+     */
     int TOO_OLD = -5;
 
-    /** The packet's authentication tag is invalid. */
+    /** The result code for a packet that is rejected because its authentication tag is invalid. */
     int NOT_AUTHENTIC = -6;
 
-    /** The sender is unknown, and the sender table is full. */
+    /**
+     * The result code for a packet that is rejected because it comes from a new sender and this node cannot track any
+     * more senders.
+     */
     int SENDERS_FULL = -7;
 
-    /** The packet is from a new sender whose key must be derived, but the rate limit on key derivations is reached. */
+    /**
+     * The error code for a packet that was rejected because of the rate limit on key derivations. The packet is from a
+     * new sender, so decrypting it would have required deriving that sender's key.
+     */
     int DERIVATIONS_EXHAUSTED = -8;
 
-    /** The body length is not valid for the packet's algorithm. */
+    /** The result code for a packet whose body length is invalid for its encryption algorithm. */
     int MALFORMED = -9;
 
-    /** Returns the wire ID of the algorithm with which this node seals packets. */
+    /** Returns the ID of the algorithm with which this node encrypts packets, as written in the packet header. */
     int algorithm();
 
-    /** Returns the maximum number of bytes that sealing adds for the tag and padding, which is at most 32. */
+    /**
+     * Returns the maximum number of bytes that encryption adds to a packet for the authentication tag and padding. The
+     * value never exceeds 32.
+     */
     int overheadLength();
 
     /**
@@ -59,7 +77,10 @@ public interface PacketProtection extends AutoCloseable
         boolean isFromSender(DirectBuffer packet, int offset, int bodyLength);
     }
 
-    /** Sets the sender check that {@link #open} applies before accepting any packet other than a KeyExchange. */
+    /**
+     * Sets the callback that verifies that a packet comes from the sender named in its header. {@link #open} uses the
+     * callback for every packet type except KeyExchange.
+     */
     void senderCheck(SenderCheck check);
 
     /** Updates the current time at the start of a duty cycle, and resets the per-cycle limits on key derivations. */

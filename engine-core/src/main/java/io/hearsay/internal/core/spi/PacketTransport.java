@@ -3,17 +3,21 @@ package io.hearsay.internal.core.spi;
 import org.agrona.DirectBuffer;
 
 /**
- * Sends and receives datagrams. Only the agent thread calls these methods. They do not block or throw on network input.
+ * Sends and receives datagrams. Only the agent thread may use a transport. Its methods never block, and received data
+ * never causes them to throw.
  * <p>
  * Addresses are represented by handles: small non-negative integers that the transport assigns, and reuses after
- * {@link #release(int)}. The handle of a new source address expires when the {@link PacketHandler} returns, unless the
- * handler calls {@link #retain(int)}. Unknown senders therefore consume no memory.
+ * {@link #release(int)}. A datagram from an unknown address gets a temporary handle, so unknown senders consume no
+ * memory. That handle expires when the {@link PacketHandler} returns, unless the handler calls {@link #retain(int)}.
  */
 public interface PacketTransport extends AutoCloseable
 {
     int NULL_ADDRESS = -1;
 
-    /** Destination handle for the multicast group. It is never the source address of a datagram. */
+    /**
+     * The special address handle that sends a datagram to the multicast group. A received datagram never has this
+     * handle as its source.
+     */
     int MULTICAST = -2;
 
     /** Result of {@link #send}: nothing was sent, because the send buffer is full. Try again in a later cycle. */

@@ -3,16 +3,19 @@ package io.hearsay.internal.core.spi;
 import org.agrona.DirectBuffer;
 
 /**
- * Manages the per-node keys that seal datagrams, and the handshakes that exchange these keys (PROTOCOL.md, "Node
- * identities"). Only the agent thread calls these methods. A handshake takes several milliseconds, so its steps run in
- * the background and {@link #poll} returns their results.
+ * Manages the per-node keys that encrypt datagrams, and the handshakes that exchange these keys (PROTOCOL.md, "Node
+ * identities"). Only the agent thread may use this interface. A handshake takes several milliseconds, so its steps run
+ * in the background and {@link #poll} returns their results.
  */
 public interface SenderKeys extends AutoCloseable
 {
-    /** Mask of the node ID bits that contain the member number, which identifies the node among the trusted members. */
+    /**
+     * The bit mask that extracts the member number from a node ID. The member number identifies the node in the list of
+     * trusted members.
+     */
     long MEMBER_MASK = 0xFF;
 
-    /** The key ID that denotes a missing key. */
+    /** The sentinel value that is used in place of a key ID when there is no key. */
     int NO_KEY = 0;
 
     /** Result of {@link #pollList}: this node has adopted a newer trust list. */
@@ -42,7 +45,8 @@ public interface SenderKeys extends AutoCloseable
     }
 
     /**
-     * Creates a node ID from a random value. The lowest byte is set to this node's number in the trusted member list.
+     * Creates a node ID from a random value. The lowest byte of the ID is replaced with the number that identifies this
+     * node in the list of trusted members.
      */
     long nodeId(long random);
 
@@ -52,17 +56,23 @@ public interface SenderKeys extends AutoCloseable
     /** Returns the ID of this node's newest encryption key. Peers need that key to decrypt this node's packets. */
     int localKeyId();
 
-    /** Returns the ID of the newest sender key received from a node, or {@link #NO_KEY}. */
+    /**
+     * Returns the ID of the newest encryption key received from the given node, or {@link #NO_KEY} if there is none.
+     */
     int keyId(long nodeId);
 
-    /** Generates a new sender key, sets the local node ID, and aborts all handshakes in progress. */
+    /**
+     * Generates a new key for encrypting this node's packets. Also sets this node's ID to the given value, and aborts
+     * all handshakes in progress.
+     */
     void generateKey(long nodeId);
 
     /** Starts encrypting outgoing packets with this node's newest key, and erases the previous key. */
     void activateKey();
 
     /**
-     * Initiates a handshake to exchange sender keys with a peer, or retransmits the first handshake message.
+     * Starts a handshake in which this node and a peer exchange their encryption keys. If the handshake was already
+     * started, retransmits its first message.
      *
      * @param address the peer's address, which is passed back to the {@link StepHandler}.
      * @return true if {@link #poll} will report the outcome, or false if another handshake step is in progress.
@@ -80,19 +90,21 @@ public interface SenderKeys extends AutoCloseable
      */
     boolean respond(int kind, long peerId, int address, int clusterKeyId, DirectBuffer message, int offset);
 
-    /** Passes completed handshake steps to the handler and returns their number. */
+    /** Passes the results of completed handshake steps to the handler. Returns the number of steps handled. */
     int poll(StepHandler handler);
 
     /** Returns the current trust list, including the operator's signature. */
     byte[] list();
 
     /**
-     * Submits a received list of trusted members for verification. {@link #pollList} reports whether it was adopted.
+     * Starts verifying a received list of trusted members. {@link #pollList} later reports whether this node adopted
+     * the list.
      */
     void onList(byte[] list);
 
     /**
-     * Returns the outcome of a trust list update: {@link #LIST_ADOPTED}, {@link #LIST_REJECTED}, or 0 if none is ready.
+     * Polls for the result of verifying the trusted member list that was passed to {@link #onList}. Returns
+     * {@link #LIST_ADOPTED}, {@link #LIST_REJECTED}, or 0 if no result is available yet.
      */
     int pollList();
 

@@ -8,6 +8,6 @@ import org.agrona.DirectBuffer;
 @FunctionalInterface
 public interface EntryConsumer
 {
-    /** Handles an entry. Returns false to pause the scan without consuming the entry. */
+    /** Handles a table entry. Returns false to pause the table scan without consuming the entry. */
     boolean accept(DirectBuffer buffer, int offset, int length);
 }

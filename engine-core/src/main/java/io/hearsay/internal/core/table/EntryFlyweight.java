@@ -40,7 +40,7 @@ public final class EntryFlyweight
     /** Exclusive upper bound of entry versions, which ensures that incrementing a version cannot overflow. */
     public static final long VERSION_LIMIT = 1L << 62;
 
-    /** Flag: the entry is a tombstone. */
+    /** The flag that marks a table entry as a tombstone, which records the removal of a key. */
     public static final byte REMOVED = 1;
 
     private static final long FNV_BASIS = 0xcbf29ce484222325L;
@@ -50,7 +50,10 @@ public final class EntryFlyweight
     {
     }
 
-    /** Writes the header, table name and key, with the version and writer set to 0. Returns the offset of the value. */
+    /**
+     * Writes the header, table name and key of a table entry. The header's version and writer ID fields are set to 0.
+     * Returns the offset at which the caller should write the entry's value.
+     */
     public static int put(
         final MutableDirectBuffer buffer,
         final int offset,
@@ -115,7 +118,7 @@ public final class EntryFlyweight
         return buffer.getShort(offset + KEY_LENGTH_OFFSET, BIG_ENDIAN) & 0xFFFF;
     }
 
-    /** Returns the length of an entry without its value. */
+    /** Returns the combined length in bytes of a table entry's header, table name and key. */
     public static int keyEnd(final DirectBuffer buffer, final int offset)
     {
         return HEADER_LENGTH + nameLength(buffer, offset) + keyLength(buffer, offset);

@@ -11,7 +11,10 @@ import org.agrona.ErrorHandler;
 /** Reassembles the table entries that peers send, checks their versions, and stores them. */
 public final class EntryReceiver
 {
-    /** Reassembly memory in bytes, which is enough for about 120 entries of the maximum length. */
+    /**
+     * The memory limit in bytes for reassembling fragmented table entries. It is enough for about 120 entries of the
+     * maximum length.
+     */
     private static final int REASSEMBLY_CAPACITY = 8 * 1024 * 1024;
     private static final long REPORT_INTERVAL_US = 60_000_000L;
 
@@ -39,12 +42,12 @@ public final class EntryReceiver
     }
 
     /**
-     * Applies the table entries in consecutive received messages.
+     * Updates the local copy of the replicated table with the entries carried by a batch of received messages.
      *
      * @param originId the ID of the stream that the messages belong to.
-     * @param first the sequence of the first message.
+     * @param first the sequence number of the first message.
      * @param at the offset of the first message's length field.
-     * @param isPointToPoint true if the messages are a response to an anti-entropy request from this node.
+     * @param isPointToPoint true if a peer sent the messages in response to this node's request for table entries.
      */
     public void onMessages(
         final long originId,

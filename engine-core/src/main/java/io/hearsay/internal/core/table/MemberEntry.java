@@ -13,30 +13,35 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The immutable description that a node publishes about itself. It is stored under the node ID in the system table,
- * whose name is empty. The encoding consists of UTF-8 lines of the form <code>attribute=value</code>, an empty line,
- * and up to {@link #MAX_METADATA_LENGTH} bytes of application metadata.
+ * The immutable description that a node publishes about itself. It is stored in an internal replicated table, with the
+ * node ID as the key. That table's name is the empty string.
+ * <p>
+ * The encoding starts with UTF-8 lines of the form <code>attribute=value</code>. They are followed by an empty line and
+ * up to {@link #MAX_METADATA_LENGTH} bytes of application metadata.
  *
- * @param attributes the attributes in encoding order. They must not contain line breaks.
+ * @param attributes the attributes, in the order in which they are encoded. They must not contain line breaks.
  * @param metadata the application metadata, which callers must not modify.
  */
 public record MemberEntry(Map<String, String> attributes, byte[] metadata)
 {
     public static final String NAME = "name";
 
-    /** Attribute: the host and port at which peers can reach the node. */
+    /** The name of the member attribute that contains the host and port at which peers can reach the member. */
     public static final String ADDRESS = "address";
 
-    /** Attribute: the Hearsay version that the node runs. */
+    /** The name of the member attribute that contains the node's Hearsay version. */
     public static final String VERSION = "version";
 
-    /** Attribute: the node's start time in epoch milliseconds. */
+    /** The name of the member attribute that contains the member's start time in epoch milliseconds. */
     public static final String STARTED = "started";
 
-    /** Attribute: the comma-separated names of members that have not left but are unreachable from the node. */
+    /**
+     * The key of the attribute in which a node lists the members that it cannot reach. The value is a comma-separated
+     * list of member names. Members that have left the cluster are omitted.
+     */
     public static final String UNREACHABLE = "unheard";
 
-    /** Attribute that is present, with any value, once the node leaves the cluster. */
+    /** The name of the attribute that marks a node as having left the cluster. The attribute's value is ignored. */
     public static final String LEFT = "left";
 
     public static final int MAX_METADATA_LENGTH = 1_024;
@@ -47,7 +52,7 @@ public record MemberEntry(Map<String, String> attributes, byte[] metadata)
     /** Member state: this node has received no packet from the member recently, but has not declared it failed. */
     public static final int STATE_SUSPECT = 2;
 
-    /** Member state: the member left gracefully. */
+    /** The state code of a member that left the cluster gracefully. */
     public static final int STATE_LEFT = 3;
 
     /** Member state: this node's failure detector considers the member unreachable. */
@@ -56,13 +61,16 @@ public record MemberEntry(Map<String, String> attributes, byte[] metadata)
     /** Placeholder for a node whose attributes and metadata have not been received. */
     public static final MemberEntry UNKNOWN = new MemberEntry(Map.of(), new byte[0]);
 
-    /** Maximum length in bytes of the encoded attributes and metadata. Decoding ignores any further bytes. */
+    /**
+     * The maximum combined length in bytes of a member's encoded attributes and metadata. The decoder ignores bytes
+     * beyond this length.
+     */
     public static final int MAX_LENGTH = 4 * 1_024;
 
-    /** The system table, which contains the member entries, has an empty name. */
+    /** The empty table name identifies the internal system table, which stores an entry for each cluster member. */
     private static final byte[] NO_NAME = {};
 
-    /** Creates an entry from copies of the attributes and the metadata. */
+    /** Creates the table entry that describes a cluster member. Both arguments are copied. */
     public MemberEntry(final Map<String, String> attributes, final byte[] metadata)
     {
         this.attributes = Collections.unmodifiableMap(new LinkedHashMap<>(attributes));
@@ -107,13 +115,16 @@ public record MemberEntry(Map<String, String> attributes, byte[] metadata)
         return get(UNREACHABLE).isEmpty() ? List.of() : List.of(get(UNREACHABLE).split(","));
     }
 
-    /** Returns the metadata decoded as UTF-8. */
+    /** Returns the member's metadata, decoded as UTF-8. */
     public String text()
     {
         return new String(metadata, StandardCharsets.UTF_8);
     }
 
-    /** Returns the node's start time in epoch milliseconds, or 0 if the attribute is absent or malformed. */
+    /**
+     * Returns the node's start time in epoch milliseconds, or 0 if the {@link #STARTED} attribute is absent or
+     * malformed.
+     */
     public long startedMs()
     {
         return get(STARTED).matches("[0-9]{1,18}") ? Long.parseLong(get(STARTED)) : 0;
@@ -131,7 +142,10 @@ public record MemberEntry(Map<String, String> attributes, byte[] metadata)
         return buffer.getLong(entry + EntryFlyweight.HEADER_LENGTH, ByteOrder.BIG_ENDIAN);
     }
 
-    /** Writes the header and key of a member entry, and returns the number of bytes written. */
+    /**
+     * Writes the header and key of the table entry that describes a cluster member. Returns the number of bytes
+     * written.
+     */
     public static int putKey(final MutableDirectBuffer buffer, final int offset, final long nodeId, final int flags)
     {
         final UnsafeBuffer key = new UnsafeBuffer(new byte[Long.BYTES]);
@@ -148,7 +162,7 @@ public record MemberEntry(Map<String, String> attributes, byte[] metadata)
         return keyLength + value.length;
     }
 
-    /** Encodes the attributes and metadata in the format that {@link #read} decodes. */
+    /** Encodes this member's attributes and metadata in the format that {@link #read} decodes. */
     public byte[] value()
     {
         final StringBuilder text = new StringBuilder();
@@ -160,8 +174,8 @@ public record MemberEntry(Map<String, String> attributes, byte[] metadata)
     }
 
     /**
-     * Returns true if the member's name, address or metadata differs from an earlier entry. Changes to other attributes
-     * are not reported to applications.
+     * Returns true if this entry and the given earlier entry differ in the member's name, address or metadata. Only
+     * these changes are reported to applications.
      */
     public boolean isUpdateOf(final MemberEntry earlier)
     {

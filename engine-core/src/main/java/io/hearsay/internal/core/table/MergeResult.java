@@ -6,10 +6,11 @@ enum MergeResult
     STORED,
 
     /**
-     * The entry was ignored, because the table has the same or a newer version or the entry is an expired tombstone.
+     * The merge ignored the incoming entry as outdated. Either the table already has the same or a newer version, or
+     * the entry is an expired tombstone (deletion marker).
      */
     SUPERSEDED,
 
-    /** The entry is malformed or does not fit into the table. */
+    /** The result of a merge that was rejected because the entry is malformed or does not fit into the table. */
     REJECTED
 }

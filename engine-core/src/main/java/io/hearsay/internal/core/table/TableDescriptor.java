@@ -33,19 +33,29 @@ final class TableDescriptor
     static final int CHECKSUM_OFFSET = RecordDescriptor.SOURCE_OFFSET;
     static final int CHANGE_OFFSET = RecordDescriptor.HOLDERS_OFFSET;
 
-    /** Metadata field: the sequence lock, which is odd while the writer modifies the table. */
+    /**
+     * The offset of the seqlock counter in the table's metadata. The counter is odd while the table is being modified.
+     */
     static final int SEQUENCE_LOCK_OFFSET = 0;
 
-    /** Metadata field: the change counter, which is incremented each time an entry is stored. */
+    /**
+     * The offset of the change counter within the table's metadata. The counter is incremented each time an entry is
+     * stored.
+     */
     static final int LATEST_OFFSET = SEQUENCE_LOCK_OFFSET + Long.BYTES;
 
-    /** Metadata field: the total length of all records that have not been replaced. */
+    /**
+     * The offset of the metadata field that holds the table's used space in bytes. Records that a newer write has
+     * replaced do not count as used space.
+     */
     static final int USED_OFFSET = LATEST_OFFSET + Long.BYTES;
 
-    /** Metadata field: 1 once the initial table sync has finished, otherwise 0. */
+    /** The offset of the metadata field that shows whether the initial table sync has finished (1) or not (0). */
     static final int COMPLETE_OFFSET = USED_OFFSET + Long.BYTES;
 
-    /** Metadata field: the secret that seeds the hash function of the index. */
+    /**
+     * The offset of the secret hash seed within the table's metadata. The table's index uses this seed to hash keys.
+     */
     static final int SECRET_OFFSET = COMPLETE_OFFSET + Long.BYTES;
     static final int METADATA_LENGTH = 2 * BitUtil.CACHE_LINE_LENGTH;
 

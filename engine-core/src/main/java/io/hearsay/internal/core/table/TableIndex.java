@@ -29,8 +29,8 @@ final class TableIndex
     }
 
     /**
-     * Looks up the record with the same table name and key as the given entry. Returns the offset of the hash chain
-     * pointer to that record, or {@link #NONE}.
+     * Searches the hash index for the record with the same table name and key as the given entry. Returns the offset at
+     * which the pointer to that record is stored, or {@link #NONE} if no record matches.
      */
     int find(final DirectBuffer buffer, final int entry)
     {
@@ -63,7 +63,10 @@ final class TableIndex
         memory.putInt(link, memory.getInt(record(link) + TableDescriptor.NEXT_OFFSET));
     }
 
-    /** Points the hash chain link at offset {@code link} to the new offset of a record that has moved. */
+    /**
+     * Updates a hash chain after a record has moved. {@code link} is the offset of the pointer to update, and
+     * {@code record} is the record's new offset.
+     */
     void move(final int link, final int record)
     {
         memory.putInt(link, record + 1);

@@ -54,8 +54,8 @@ final class TableIntegrity
     }
 
     /**
-     * Passes the consumer the offset of each table record that has a valid checksum and has not been replaced. Returns
-     * the number of records for which the consumer returned true.
+     * Calls the consumer with the offset of each intact table record. A record is intact if its checksum is valid and
+     * no newer record has replaced it. Returns the number of records for which the consumer returned true.
      */
     int forEachIntact(final IntPredicate consumer)
     {

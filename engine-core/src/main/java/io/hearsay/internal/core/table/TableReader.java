@@ -19,7 +19,10 @@ public final class TableReader
     /** Result of {@link #get}: the key has no value. */
     public static final int NO_VALUE = -1;
 
-    /** Maximum attempts to get a consistent read. If all fail, the engine probably died in the middle of a write. */
+    /**
+     * The maximum number of attempts to read shared memory without overlapping a write by the engine. If every attempt
+     * fails, the engine probably died in the middle of a write.
+     */
     private static final int MAX_READ_ATTEMPTS = 100_000;
 
     private static final long NONE = -1;
@@ -37,7 +40,7 @@ public final class TableReader
     private long firstChange;
     private long position;
 
-    /** Table changes are numbered consecutively. All changes up to and including this number have been read. */
+    /** The value of the table's change counter up to which this reader has read every change, inclusive. */
     private long readChange;
 
     /**
@@ -54,8 +57,8 @@ public final class TableReader
     public interface EntryHandler
     {
         /**
-         * Handles an entry that changed or that existed when the reader was created. The buffer is only valid during
-         * the call.
+         * Handles a table entry. The reader calls this method for the table's initial entries, and then for entries
+         * that change. The buffer is valid only during the call.
          */
         void onEntry(DirectBuffer buffer, int offset, int length);
     }
@@ -92,7 +95,7 @@ public final class TableReader
         scanChange = previous.scanChange;
     }
 
-    /** Returns the number of bytes that the current entries occupy. */
+    /** Returns the number of bytes that the table's entries occupy, excluding old versions that have been replaced. */
     public long usedLength()
     {
         return memory.getLongVolatile(metadataOffset + TableDescriptor.USED_OFFSET);
@@ -115,9 +118,9 @@ public final class TableReader
     }
 
     /**
-     * Returns true if the table could be more than 9/16 full after the pending writes are applied. Clients may fill 1/2
-     * of the table, and the engine rejects entries when the table is 5/8 full. The threshold of 9/16 is midway between
-     * these two limits.
+     * Returns true if the pending writes could bring the table close to overflowing, which means more than 9/16 full.
+     * This threshold is midway between the level at which clients stop adding entries (8/16) and the level at which the
+     * engine rejects entries (10/16).
      */
     public boolean mayOverflow(final long pendingLength)
     {
@@ -130,7 +133,10 @@ public final class TableReader
         return RecordDescriptor.aligned(TableDescriptor.entry(entryLength));
     }
 
-    /** Returns true if the length is within the limit for a single entry, regardless of the free space. */
+    /**
+     * Returns true if the given length is at most the maximum length of a table entry. Does not check whether the table
+     * has enough free space.
+     */
     public boolean isLengthAllowed(final int entryLength)
     {
         return TableDescriptor.entry(entryLength) <= capacity / 32;
@@ -173,8 +179,8 @@ public final class TableReader
     }
 
     /**
-     * Looks up a key without retrying. The caller must check the sequence lock, and discard the value if the table was
-     * modified during the lookup.
+     * Makes one attempt to read a key's value. The caller must then check the table's seqlock, and discard the value if
+     * the table was modified during the read.
      */
     private int find(final DirectBuffer key, final int keyOffset)
     {
@@ -277,8 +283,8 @@ public final class TableReader
         VarHandle.loadLoadFence();
         if (tail() > position)
         {
-            // Discard the copy, because the engine may have overwritten the record during copying. The next read
-            // rescans the table.
+            // The engine may have overwritten the table entry while it was being copied, so discard the copy. The next
+            // read rescans the table.
             return 0;
         }
         if (recordLength < RecordDescriptor.ALIGNMENT || recordLength > capacity - record ||

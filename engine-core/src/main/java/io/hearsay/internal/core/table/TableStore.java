@@ -17,11 +17,12 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Stores the newest entry for each key in a compacting {@link MessageLog} with a {@link TableIndex}. Keys are hashed
- * into {@link #BUCKET_COUNT} buckets, and nodes compare a digest of each bucket to find differences.
+ * Stores this node's copy of the replicated table. The newest entry for each key is kept in a compacting
+ * {@link MessageLog} and located through a {@link TableIndex}. Keys are hashed into {@link #BUCKET_COUNT} buckets.
+ * Nodes compare a digest of each bucket to find differences between their copies.
  * <p>
- * Clients can add entries until the store is half full. Another eighth is reserved for concurrent writes on other
- * nodes. The remaining free space keeps compaction cheap.
+ * Local clients can add entries until the store is half full. Entries received from peers may fill it to five eighths,
+ * because several nodes can add entries at the same time. The remaining free space keeps compaction cheap.
  */
 public final class TableStore implements EvictionHandler
 {
@@ -30,12 +31,12 @@ public final class TableStore implements EvictionHandler
     private static final int NONE = TableIndex.NONE;
 
     /**
-     * The placeholder for the current time while the table is being restored. With this value, tombstones do not expire
-     * and future timestamps are accepted.
+     * The sentinel value that is passed instead of the current time while the table is being restored. It disables both
+     * the expiry of tombstones and the rejection of entries with future timestamps.
      */
     private static final long UNKNOWN_TIME = 0;
 
-    /** Maximum number of records that one step of an incremental scan examines. */
+    /** The maximum number of table records that a scan examines in one call. */
     private static final int MAX_RECORDS_PER_SCAN = 1_024;
 
     /**
@@ -64,10 +65,12 @@ public final class TableStore implements EvictionHandler
     private boolean isComplete;
 
     /**
-     * Creates a store and restores any entries that the memory contains.
+     * Creates the storage for a replicated table. If {@code memory} contains a persisted table, restores that table's
+     * entries.
      *
-     * @param length the length of the record section, which is a power of two.
-     * @param memory zeroed memory, a persisted table, or null to allocate memory when the first entry arrives.
+     * @param length the number of bytes available for entry records, which must be a power of two.
+     * @param memory a zeroed buffer, a buffer with a persisted table, or null to allocate a buffer when the first entry
+     *     arrives.
      */
     public TableStore(
         final int length, final UnsafeBuffer memory, final EngineCounters counters, final ErrorHandler errorHandler)
@@ -109,9 +112,9 @@ public final class TableStore implements EvictionHandler
     }
 
     /**
-     * Rebuilds the index of a persisted table from each key's latest record. Also recomputes which records are flagged
-     * as {@code REPLACED}, because a crash can leave the flags inconsistent. Entries that describe cluster members are
-     * outdated after a restart and are discarded.
+     * Rebuilds the index of a persisted table from each key's latest record. Also recomputes the {@code REPLACED} flags
+     * that mark a key's older records, because a crash can leave these flags inconsistent. Records that describe
+     * cluster members are discarded, because they are outdated after a restart.
      */
     private void restore()
     {
@@ -244,9 +247,11 @@ public final class TableStore implements EvictionHandler
     }
 
     /**
-     * Visits a limited number of table entries, including tombstones, starting at log position {@code from}. Between
-     * calls, compaction may advance the {@link #tail} past entries that have not been visited yet. It moves those
-     * entries to the end of the log, unless they are obsolete.
+     * Visits a limited number of table entries, including tombstones, starting at log position {@code from}. Call this
+     * method repeatedly to scan the whole table.
+     * <p>
+     * Between calls, compaction may move unvisited entries from the start of the log ({@link #tail}) to its end.
+     * Compaction discards only obsolete entries.
      *
      * @param buckets a bit set of the key hash buckets to visit, or null to visit all entries.
      * @return the log position at which the next call should resume.
@@ -271,7 +276,10 @@ public final class TableStore implements EvictionHandler
         return position;
     }
 
-    /** Returns the stored version of an entry's key, or 0 if there is none. */
+    /**
+     * Looks up the key of the given entry in the table. Returns the version of the stored entry, or 0 if the key is
+     * absent.
+     */
     long version(final DirectBuffer buffer, final int offset)
     {
         final int link = memory == null ? NONE : index.find(buffer, offset);
@@ -388,8 +396,8 @@ public final class TableStore implements EvictionHandler
         compact(alignedLength);
         final int known = index.find(source, offset);
         final int freed = known == NONE ? 0 : aligned(RecordDescriptor.length(memory, index.record(known)));
-        // Allow extra space for the list of trusted members. If a member fills the table, the operator must still be
-        // able to store a new list that excludes that member.
+        // Let the entry that lists the trusted members exceed the table's normal space limit. If a misbehaving member
+        // fills the table, the operator must still be able to store a new list that excludes that member.
         final int limit = capacity / 8 * (TrustEntry.isTrustEntry(source, offset) ? 6 : 5);
         if (recordLength > maxRecordLength || records.usedLength() - freed + alignedLength > limit)
         {

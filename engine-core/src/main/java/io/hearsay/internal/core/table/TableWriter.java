@@ -11,19 +11,25 @@ import org.agrona.MutableDirectBuffer;
  */
 public final class TableWriter
 {
-    /** The outcome of a table write, which determines whether the write is published and confirmed. */
+    /**
+     * The outcome of writing an entry to this node's copy of the replicated table. The outcome determines whether the
+     * entry is sent to peers, and whether its delivery can be confirmed to the client.
+     */
     public enum Result
     {
-        /** The write was accepted. The entry is stored, is already superseded, or awaits its remaining fragments. */
+        /**
+         * The result of a successful table write. It also applies if a newer write has already superseded the entry, or
+         * if more fragments of the entry are still to come.
+         */
         ACCEPTED,
 
         /**
-         * The entry is stored locally, but its timestamp is so far in the future that a peer whose clock is behind may
-         * reject it.
+         * The outcome of a write that is stored locally but that peers may reject. The write's timestamp may be too far
+         * in the future for a peer whose clock is behind.
          */
         UNCONFIRMABLE,
 
-        /** The entry is malformed or does not fit into the table. */
+        /** Write result: the entry was rejected because it is malformed or does not fit into the table. */
         REJECTED
     }
 
@@ -31,15 +37,16 @@ public final class TableWriter
     private final long clockMarginUs;
 
     /**
-     * Reassembles the fragmented table entries that this node writes. Entries from peers use a separate assembler, so
+     * The assembler for fragmented table entries that this node writes. Entries from peers use a separate assembler, so
      * they cannot exhaust the memory needed for local writes.
      */
     private final MessageAssembler assembler =
         new MessageAssembler(16 * EntryFlyweight.MAX_LENGTH, length -> true, () -> 0, (origin, first, last) -> {});
 
     /**
-     * Key hash and version of the fragmented entry that is being written. The table does not contain this entry yet, so
-     * these fields prevent another write to the same key from getting the same version.
+     * The key hash and the version of a table entry whose fragments are still being written. The entry is not in the
+     * table yet, so its version is remembered here. Without these fields, another write to the same key could be
+     * assigned the same version.
      */
     private long pendingKeyHash;
     private long pendingVersion;
@@ -51,12 +58,13 @@ public final class TableWriter
     }
 
     /**
-     * Processes a locally published message that contains a table entry or a fragment of an entry. Writes the entry's
-     * version and this node's ID into the buffer, and stores the entry once it is complete.
+     * Applies a locally published message to this node's copy of the table. The message contains a table entry or one
+     * fragment of an entry. This method fills in the entry's version and this node's ID, and stores the entry once it
+     * has all fragments.
      *
      * @param at the offset of the message's length field.
-     * @param number the count of messages that this node has broadcast. Unlike the sequence number, it is not reset
-     *     when the node ID changes.
+     * @param number the count of messages that this node has broadcast. Unlike a sequence number, this count is not
+     *     reset when the node ID changes.
      */
     public Result write(
         final MutableDirectBuffer buffer, final int at, final long number, final long nodeId, final long nowUs)

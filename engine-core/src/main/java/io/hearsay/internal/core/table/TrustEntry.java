@@ -7,8 +7,9 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Encodes the trust list (the signed list of admitted members) as an entry in the internal system table. That table
- * also has an entry per member, but those keys have a different length and cannot collide with the trust list's key.
+ * Encodes the trust list (the signed list of admitted members) as an entry in the internal key-value table that also
+ * describes each member. The trust list's table key cannot collide with a member's table key, because their lengths
+ * differ.
  */
 public final class TrustEntry
 {

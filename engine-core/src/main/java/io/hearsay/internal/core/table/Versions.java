@@ -12,15 +12,15 @@ final class Versions
     static final long MAX_AHEAD_US = 3_600_000_000L;
 
     /**
-     * Time for which a key's removal is remembered. A node that was disconnected for longer still has the old value,
-     * and may replicate the removed key again.
+     * The time for which the replicated table remembers that a key was removed. If a node is disconnected for longer
+     * than this time, its old copy of the key may reappear in the cluster when it reconnects.
      */
     static final long TOMBSTONE_LIFETIME_US = 86_400_000_000L;
 
     /**
-     * The extra time, beyond {@link #MAX_AHEAD_US}, by which a stored entry's version (a timestamp) may be ahead of the
-     * local clock. Overwriting an entry requires a higher version, so this margin is needed to overwrite an entry that
-     * is already at the limit. The margin also absorbs small clock adjustments.
+     * The margin that is added to {@link #MAX_AHEAD_US} when checking whether a stored entry's timestamp is too far in
+     * the future. An update needs a higher timestamp than the entry that it replaces. Without the margin, an entry that
+     * is exactly {@link #MAX_AHEAD_US} ahead could not be updated. The margin also absorbs small clock adjustments.
      */
     private static final long GRACE_US = 1_000_000L;
 
@@ -49,7 +49,10 @@ final class Versions
             nowUs - EntryFlyweight.version(buffer, entry) > TOMBSTONE_LIFETIME_US;
     }
 
-    /** Returns the version for a write that replaces an entry. */
+    /**
+     * Returns the version (a timestamp in microseconds) for a table entry that replaces an entry with version
+     * {@code previous}.
+     */
     static long next(final long previous, final long nowUs)
     {
         return isImplausible(previous, nowUs) ? nowUs : Math.max(nowUs, previous + 1);

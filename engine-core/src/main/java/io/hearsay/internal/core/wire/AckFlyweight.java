@@ -6,8 +6,9 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Accessors for a big-endian ACK record. The body of a PushAck consists of the destination node ID followed by these
- * records.
+ * Reads and writes an ACK record, which acknowledges one packet. The body of a PushAck packet consists of the
+ * destination node ID followed by ACK records. The "new count" field is the number of messages in the acknowledged
+ * packet that were new to the receiver. All fields are big-endian.
  * <pre>
  *   0                   1                   2                   3
  *   0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1
@@ -31,7 +32,7 @@ public final class AckFlyweight
      */
     public static final int BACK_PRESSURE = 0xFFFF;
 
-    /** Special value of {@link #newCount}: the acknowledged packet was a probe. */
+    /** The sentinel value in an ACK's {@link #newCount} field that identifies the acknowledged packet as a probe. */
     public static final int PROBE = 0xFFFE;
 
     private static final int NEW_COUNT_OFFSET = Long.BYTES;
@@ -47,7 +48,7 @@ public final class AckFlyweight
         buffer.putShort(offset + NEW_COUNT_OFFSET, (short)newCount, BIG_ENDIAN);
     }
 
-    /** Returns the number of the acknowledged packet. */
+    /** Returns the packet number that an ACK record acknowledges. */
     public static long packetNumber(final DirectBuffer buffer, final int offset)
     {
         return buffer.getLong(offset, BIG_ENDIAN);

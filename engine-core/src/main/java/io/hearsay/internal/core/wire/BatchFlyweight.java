@@ -46,8 +46,9 @@ public final class BatchFlyweight
     public static final int AUTHENTICATOR_HEADER_LENGTH = Short.BYTES;
 
     /**
-     * Maximum payload length. A message of this length fits into {@link PacketFlyweight#BASE_PACKET_LENGTH} bytes with
-     * any cipher, and therefore into every path MTU. Longer messages are fragmented.
+     * The maximum payload length that can be sent without splitting a message into fragments. With any cipher, the
+     * resulting packet is at most {@link PacketFlyweight#BASE_PACKET_LENGTH} bytes long, which every supported network
+     * path can carry.
      */
     public static final int MAX_PAYLOAD_LENGTH = PacketFlyweight.BASE_PACKET_LENGTH - PacketFlyweight.BODY_OFFSET -
         PacketFlyweight.MAX_OVERHEAD_LENGTH - HEADER_LENGTH - ENTRY_HEADER_LENGTH;
@@ -61,15 +62,16 @@ public final class BatchFlyweight
     public static final int MAX_COUNT = 0xFFFF;
 
     /**
-     * Highest sequence number of a broadcast message. A higher number marks a batch as point-to-point. In such a batch,
-     * the origin field contains the ID of the destination instead of the publisher.
+     * The highest sequence number of a broadcast message. Point-to-point messages use higher sequence numbers. In a
+     * batch of point-to-point messages, the header's origin field contains the destination's node ID instead of the
+     * publisher's node ID.
      */
     public static final long MAX_BROADCAST_SEQUENCE = 1L << 62;
 
     /** Topic reserved for replicating table entries. Messages on this topic are not delivered to clients. */
     public static final int TABLE_TOPIC = Integer.MIN_VALUE + 2;
 
-    /** Flag: the last message of the batch is followed by MACs that authenticate the publisher. */
+    /** The flag that indicates that a message batch ends with MACs that authenticate its publisher. */
     static final byte HAS_AUTHENTICATOR = 0x10;
 
     private static final int FRAGMENT = 0x8000;
@@ -108,7 +110,7 @@ public final class BatchFlyweight
     {
         buffer.putLong(offset + ORIGIN_OFFSET, origin, BIG_ENDIAN);
         buffer.putLong(offset + FIRST_SEQUENCE_OFFSET, firstSequence, BIG_ENDIAN);
-        // One 64-bit word contains the hop count, the flags and the publication time.
+        // Copy the hop count, the flags and the publication time together, because they share one 64-bit word.
         buffer.putLong(offset + HOPS_OFFSET, source.getLong(batch + HOPS_OFFSET));
         buffer.putInt(offset + TOPIC_OFFSET, source.getInt(batch + TOPIC_OFFSET));
         count(buffer, offset, count);
@@ -166,7 +168,7 @@ public final class BatchFlyweight
         buffer.putByte(offset + FLAGS_OFFSET, (byte)(hasAuthenticator ? others | HAS_AUTHENTICATOR : others));
     }
 
-    /** Returns the 48-bit publication time in epoch milliseconds, according to the origin's clock. */
+    /** Returns the 48-bit publication time in epoch milliseconds, according to the publisher's clock. */
     public static long publishedMs(final DirectBuffer buffer, final int offset)
     {
         return buffer.getLong(offset + HOPS_OFFSET, BIG_ENDIAN) & PUBLISHED_MASK;
@@ -198,13 +200,19 @@ public final class BatchFlyweight
         buffer.putShort(entryOffset, (short)length, BIG_ENDIAN);
     }
 
-    /** Returns true if the payload of an entry is a {@link FragmentFlyweight}. */
+    /**
+     * Returns true if the batch entry at the given offset holds a fragment of a larger message
+     * ({@link FragmentFlyweight}).
+     */
     public static boolean isFragment(final DirectBuffer buffer, final int entryOffset)
     {
         return buffer.getShort(entryOffset, BIG_ENDIAN) < 0;
     }
 
-    /** Marks the payload of an entry as a {@link FragmentFlyweight}. */
+    /**
+     * Flags an entry of a message batch as a fragment of a larger message. {@link FragmentFlyweight} defines the format
+     * of a fragment.
+     */
     public static void markFragment(final MutableDirectBuffer buffer, final int entryOffset)
     {
         buffer.putShort(entryOffset, (short)(FRAGMENT | entryLength(buffer, entryOffset)), BIG_ENDIAN);

@@ -18,7 +18,7 @@ public final class BatchSlice
     private int count;
     private boolean hasAuthenticator;
 
-    /** Selects all messages except the first {@code skippedCount}. */
+    /** Makes this slice cover all messages of the given batch except the first {@code skippedCount} messages. */
     public void selectRest(final DirectBuffer source, final int batchOffset, final int batchEnd, final int skippedCount)
     {
         wrap(source, batchOffset, skippedCount);
@@ -29,8 +29,9 @@ public final class BatchSlice
     }
 
     /**
-     * Skips {@code skippedCount} messages and selects up to {@code maxCount} messages that fit into {@code maxLength}
-     * bytes, including the batch header. Always selects at least one message, even if it does not fit.
+     * Selects consecutive messages from a batch, starting after the first {@code skippedCount} messages. The selection
+     * is limited to {@code maxCount} messages and to {@code maxLength} bytes, including the batch header. At least one
+     * message is selected, even if it exceeds the byte limit.
      */
     public void select(
         final DirectBuffer source,
@@ -56,7 +57,7 @@ public final class BatchSlice
         entriesLength = end - entries;
     }
 
-    /** Writes the selected messages as a new batch with the given hop count. */
+    /** Writes the messages of this slice to the target buffer as a new batch with the given hop count. */
     public void copyTo(final MutableDirectBuffer target, final int offset, final int hops)
     {
         BatchFlyweight.copyHeader(

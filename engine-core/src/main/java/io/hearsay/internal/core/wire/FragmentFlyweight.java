@@ -70,8 +70,8 @@ public final class FragmentFlyweight
     }
 
     /**
-     * Returns true if a fragment is not empty, lies within its message, and has a plausible reference to the message's
-     * first fragment.
+     * Returns true if a message fragment is well formed. Its payload must be nonempty and lie within the bounds of the
+     * whole message. Its header must also point back to a possible sequence number for the message's first fragment.
      */
     public static boolean isValid(final DirectBuffer buffer, final int fragment, final int length, final long sequence)
     {

@@ -22,19 +22,34 @@ import org.agrona.MutableDirectBuffer;
  */
 public final class KeyFlyweight
 {
-    /** Advertises the ID of the sender's newest key. The response is {@link #ASK} or {@link #HAVE}. */
+    /**
+     * The type of key exchange message that advertises the ID of the sender's newest key. The receiver replies with
+     * {@link #ASK} to request the key, or with {@link #HAVE} if it already has the key.
+     */
     public static final int OFFER = 1;
 
-    /** First handshake message, which requests the receiver's keys. The response is {@link #GIVE}. */
+    /**
+     * The message kind that starts a handshake by requesting the receiver's keys. The receiver responds with
+     * {@link #GIVE}.
+     */
     public static final int ASK = 2;
 
-    /** The second handshake message, which carries the responder's keys. The initiator replies with {@link #RETURN}. */
+    /**
+     * The type code of the second handshake message, which carries the responder's keys. The initiator replies with
+     * {@link #RETURN}.
+     */
     public static final int GIVE = 3;
 
-    /** Last handshake message, which carries the initiator's keys. The response is {@link #HAVE}. */
+    /**
+     * The type code of the last handshake message, which carries the initiator's keys. The responder replies with a
+     * {@link #HAVE} message.
+     */
     public static final int RETURN = 4;
 
-    /** Reports which keys the sender has. The receiver only responds if it is missing the sender's newest key. */
+    /**
+     * The kind of key exchange message that reports which keys the sender has. The receiver responds only if it is
+     * missing the sender's newest key.
+     */
     public static final int HAVE = 5;
 
     /** Length of the longest handshake message. Shorter messages are padded with zeros. */
@@ -49,7 +64,10 @@ public final class KeyFlyweight
     {
     }
 
-    /** Writes a KeyExchange body. The handshake message may be null or shorter than {@link #MESSAGE_LENGTH}. */
+    /**
+     * Writes the body of a KeyExchange packet. The handshake message is padded with zeros to {@link #MESSAGE_LENGTH}
+     * bytes, and a null message is written as all zeros.
+     */
     public static void put(
         final MutableDirectBuffer buffer,
         final int offset,
@@ -68,7 +86,7 @@ public final class KeyFlyweight
         }
     }
 
-    /** Returns true if a KeyExchange of this kind carries a handshake message. */
+    /** Returns true if a KeyExchange packet of the given kind carries a handshake message. */
     public static boolean isHandshake(final int kind)
     {
         return kind >= ASK && kind <= RETURN;

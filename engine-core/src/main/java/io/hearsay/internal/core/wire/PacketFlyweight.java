@@ -60,15 +60,16 @@ public final class PacketFlyweight
     public static final int BODY_OFFSET = SENT_AT_OFFSET + Long.BYTES;
     public static final int HEADER_LENGTH = BODY_OFFSET - LABEL_LENGTH;
 
-    /** Flag: the sender is leaving the cluster and will publish no more messages. */
+    /** The packet flag that indicates that the sender is leaving the cluster and will publish no more messages. */
     public static final byte LEAVING = 1;
 
-    /** Flag: the sender has not finished its initial table sync. */
+    /** The flag that indicates that the sender has not finished its initial synchronization of the replicated table. */
     public static final byte NEW = 2;
 
     /**
-     * Flag: the authentication tag is followed by MACs that identify the sender. Each MAC uses a key that the sender
-     * shares with only one receiver. See {@link io.hearsay.internal.core.spi.OriginAuthenticator#mac}.
+     * The flag that marks a packet in which the cipher's authentication tag is followed by additional MACs. These MACs
+     * prove who sent the packet, because each uses a key that the sender shares with only one receiver. See
+     * {@link io.hearsay.internal.core.spi.OriginAuthenticator#mac}.
      */
     public static final byte HAS_MACS = 0x10;
 
@@ -126,8 +127,8 @@ public final class PacketFlyweight
     }
 
     /**
-     * Returns the length of the trailing MACs and their count byte. In a malformed datagram, this length can exceed the
-     * datagram length.
+     * Returns the length of the datagram's trailer, which consists of the MACs and one byte that holds the number of
+     * MACs. For a malformed datagram, the returned length can exceed the datagram length.
      */
     public static int macsLength(final DirectBuffer buffer, final int offset, final int length)
     {
@@ -164,7 +165,7 @@ public final class PacketFlyweight
         return type == PUSH_MESSAGE || type == PULL_RESPONSE;
     }
 
-    /** Returns the packet's size field, which is the datagram length minus the six-byte prefix (the label). */
+    /** Returns the value of the packet's size field, which is the datagram length excluding the first six bytes. */
     public static int size(final DirectBuffer buffer, final int offset)
     {
         return buffer.getInt(offset + SIZE_OFFSET, BIG_ENDIAN);

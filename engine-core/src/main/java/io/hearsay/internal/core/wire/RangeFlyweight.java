@@ -28,9 +28,11 @@ public final class RangeFlyweight
     public static final int LENGTH = LAST_OFFSET + Long.BYTES;
 
     /**
-     * The value that represents hash bucket 0 of the replicated table in a range record. Bucket n is encoded as this
-     * value plus n. These values exceed all message sequence numbers, which distinguishes bucket ranges from message
-     * ranges. In a bucket range, the origin field holds the digest of the buckets' entries.
+     * The base value for encoding the number of a table hash bucket: bucket n is sent as this value plus n.
+     * <p>
+     * Ranges of buckets and ranges of message sequence numbers use the same record format. A receiver can distinguish
+     * them because this base exceeds every sequence number. A record for a bucket range reuses the origin ID field for
+     * the digest of the entries in those buckets.
      */
     public static final long FIRST_BUCKET = BatchFlyweight.MAX_BROADCAST_SEQUENCE / 2 * 3 + 1;
 
@@ -67,7 +69,10 @@ public final class RangeFlyweight
         return BatchFlyweight.isPointToPoint(first(buffer, offset));
     }
 
-    /** Returns true if a range record describes hash buckets of the replicated tables instead of messages. */
+    /**
+     * Returns true if the range encoded at the given offset is a range of hash buckets in the replicated table. Returns
+     * false if it is a range of message sequence numbers.
+     */
     public static boolean isTable(final DirectBuffer buffer, final int offset)
     {
         return first(buffer, offset) >= FIRST_BUCKET && last(buffer, offset) < FIRST_BUCKET + BUCKET_COUNT;

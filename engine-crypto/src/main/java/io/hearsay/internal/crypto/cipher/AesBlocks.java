@@ -34,8 +34,8 @@ final class AesBlocks
     }
 
     /**
-     * Creates an instance that encrypts in CBC mode. The first call after {@link #init} uses a zero IV. Each later call
-     * uses the last ciphertext block of the previous call as its IV.
+     * Creates an instance that encrypts in CBC mode. The first encryption after {@link #init} uses a zero IV. Each
+     * later encryption uses the last ciphertext block of the previous encryption as its IV.
      */
     static AesBlocks encipherChained()
     {
@@ -43,11 +43,12 @@ final class AesBlocks
     }
 
     /**
-     * Creates an instance that decrypts in CBC mode. The first call after {@link #init} uses a zero IV. Each later call
-     * uses the last ciphertext block of the previous call as its IV.
+     * Creates an instance that decrypts in CBC mode. The first decryption after {@link #init} uses a zero IV. Each
+     * later decryption uses the last ciphertext block of the previous decryption as its IV.
      * <p>
-     * CBC is also the fastest way to decrypt independent blocks, because the JVM decrypts several CBC blocks in
-     * parallel. ECB takes up to four times as long on processors without AVX-512 (measured on JDK 17 and 25).
+     * This instance can also replace ECB decryption, if the caller undoes the XOR that CBC applies to each block. The
+     * benefit is speed, because the JVM decrypts several CBC blocks in parallel. ECB takes up to four times as long on
+     * processors without AVX-512 (measured on JDK 17 and 25).
      */
     static AesBlocks decipherChained()
     {

@@ -29,7 +29,12 @@ public enum Algorithm
     private final int paddingBlockLength;
     private final int tagLength;
 
-    /** @param paddingBlockLength block length in bytes to which the plaintext is padded, or 0 for no padding. */
+    /**
+     * Defines an encryption algorithm.
+     *
+     * @param paddingBlockLength the block length in bytes, or 0 for no padding. The plaintext is padded to a multiple
+     *     of this length.
+     */
     Algorithm(
         final int number, final String label, final int keyLength, final int paddingBlockLength, final int tagLength)
     {

@@ -27,7 +27,10 @@ public final class CbcBlocks
         chainLow = 0;
     }
 
-    /** Encrypts one or more blocks into another array. Modifies the first block of the source. */
+    /**
+     * Encrypts one or more blocks from the source array into the target array. As a side effect, overwrites the first
+     * input block in the source array.
+     */
     public void encipher(
         final long ivHigh,
         final long ivLow,

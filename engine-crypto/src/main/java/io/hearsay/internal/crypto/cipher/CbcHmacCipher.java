@@ -37,7 +37,11 @@ final class CbcHmacCipher implements PacketCipher
     private long ivHigh;
     private long ivLow;
 
-    /** @param opens true to decrypt packets, false to encrypt them. An instance supports only one direction. */
+    /**
+     * Creates a cipher that either encrypts or decrypts packets, but not both.
+     *
+     * @param opens true to decrypt packets, false to encrypt them.
+     */
     CbcHmacCipher(final PacketScratch scratch, final boolean opens)
     {
         this.source = scratch.source();

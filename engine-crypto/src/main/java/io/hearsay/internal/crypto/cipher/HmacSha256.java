@@ -5,8 +5,8 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 
 /**
- * HMAC with SHA-256 (RFC 2104, RFC 4231) over the JDK's digest. Unlike the JDK's own Mac it does not allocate an array
- * for each result.
+ * Implements HMAC-SHA-256 (RFC 2104, RFC 4231) using the JDK's {@code MessageDigest}. Unlike the JDK's {@code Mac},
+ * this class does not allocate an array for each MAC that it computes.
  */
 final class HmacSha256
 {
@@ -73,7 +73,7 @@ final class HmacSha256
         return result;
     }
 
-    /** Zeroes the most recent MAC. */
+    /** Overwrites the most recently computed MAC with zeros. */
     void wipeResult()
     {
         Arrays.fill(result, (byte)0);

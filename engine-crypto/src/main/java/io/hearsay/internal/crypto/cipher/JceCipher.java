@@ -119,8 +119,8 @@ final class JceCipher implements PacketCipher
         }
         catch (final GeneralSecurityException | RuntimeException ex)
         {
-            // The usual cause of a decryption failure is a wrong authentication tag. An untrusted packet may cause
-            // other exceptions too, and is rejected in the same way. The cipher is reinitialized for the next packet.
+            // Reject the packet on any exception, because untrusted input may cause failures other than a wrong
+            // authentication tag. The cipher stays usable, because it is reinitialized for every packet.
             return NOT_AUTHENTIC;
         }
 

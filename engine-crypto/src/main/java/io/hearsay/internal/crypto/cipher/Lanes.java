@@ -84,7 +84,10 @@ final class Lanes
         return length < Long.BYTES ? 0x80L << 8 * length : 0;
     }
 
-    /** Returns the last 64 bits of OCB's padding block, which has a single 1 bit after {@code length} bytes. */
+    /**
+     * Returns the last 64 bits of OCB's 128-bit padding block. The block consists of {@code length} zero bytes, a 1
+     * bit, and then zeros.
+     */
     static long endLow(final int length)
     {
         return length < Long.BYTES ? 0 : 0x80L << 8 * length - 64;

@@ -19,7 +19,7 @@ final class OcbBody
     long offsetHigh;
     long offsetLow;
 
-    /** The most recently computed XOR checksum. */
+    /** The high and low halves of the most recently computed OCB checksum, which is the XOR of the plaintext blocks. */
     long sumHigh;
     long sumLow;
 
@@ -74,12 +74,14 @@ final class OcbBody
     }
 
     /**
-     * Converts the output of AES decryption into OCB plaintext, and computes the plaintext's checksum. Each output
-     * block is XORed with its OCB offset.
+     * Completes OCB decryption by XORing each AES output block with its mask (the "offset" of RFC 7253). Also computes
+     * the checksum of the resulting plaintext.
      * <p>
-     * OCB needs independently decrypted blocks, but AES is run in CBC mode for speed. To undo the CBC chaining, each
-     * output block is also XORed with the preceding AES input block. {@code chainedHigh} and {@code chainedLow} are the
-     * halves of the input block that precedes the first block.
+     * OCB needs independently decrypted blocks, but AES is run in CBC mode for speed. This method undoes the CBC
+     * chaining by XORing each output block with the preceding AES input block.
+     *
+     * @param chainedHigh the high half of the block that CBC XORed into the first output block.
+     * @param chainedLow the low half of that block.
      */
     void unmaskDeciphered(final long chainedHigh, final long chainedLow, final int length)
     {

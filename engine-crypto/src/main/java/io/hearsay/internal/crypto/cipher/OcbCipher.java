@@ -43,7 +43,11 @@ final class OcbCipher implements PacketCipher
     private long chainHigh;
     private long chainLow;
 
-    /** @param opens true if the cipher must support decryption as well as encryption. */
+    /**
+     * Creates an AES-OCB cipher.
+     *
+     * @param opens true if the cipher must support decryption as well as encryption.
+     */
     OcbCipher(final PacketScratch scratch, final int keyLength, final boolean opens)
     {
         this.source = scratch.source();
@@ -163,9 +167,9 @@ final class OcbCipher implements PacketCipher
         Lanes.put(source, tagAt, tagHigh, tagLow);
         decipher.transform(source, 0, tagAt + BLOCK_LENGTH, target, 0);
 
-        // CBC mode XORed the decrypted tag with the previous block passed to the cipher. Find that block so that the
-        // XOR can be undone. It is the last full block of this packet's body or, if there is none, the last block from
-        // the previous packet.
+        // The underlying cipher runs in CBC mode, so it XORed the decrypted tag with the preceding input block. Find
+        // that block in order to undo the XOR. Normally it is the last full block of this packet's body. If the body is
+        // shorter than one block, it is the last input block of the previous packet.
         final long lastHigh = whole == 0 ? chainHigh : Lanes.high(source, whole - BLOCK_LENGTH);
         final long lastLow = whole == 0 ? chainLow : Lanes.low(source, whole - BLOCK_LENGTH);
         body.unmaskDeciphered(chainHigh, chainLow, whole);

@@ -2,7 +2,10 @@ package io.hearsay.internal.crypto.cipher;
 
 import java.util.Arrays;
 
-/** Values that OCB precomputes for a key (RFC 7253 §4.1): L_*, L_$ and L_0 … L_11, each as two {@link Lanes lanes}. */
+/**
+ * The 128-bit values that OCB precomputes for a key. RFC 7253 §4.1 calls them L_*, L_$ and L_0 … L_11. Each value is
+ * stored as two 64-bit halves (see {@link Lanes}).
+ */
 final class OcbKey
 {
     /**

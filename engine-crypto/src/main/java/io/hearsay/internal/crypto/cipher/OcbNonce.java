@@ -34,7 +34,8 @@ final class OcbNonce
         final long topLow = nonceLow - bottom;
         if (!hasKtop || ktopNonceLow != topLow || ktopNonceHigh != nonceHigh)
         {
-            // Compute Ktop of RFC 7253: clear the nonce's last six bits, prepend the 32-bit value 1, and encrypt.
+            // Compute the value that RFC 7253 (OCB) calls Ktop: clear the nonce's last six bits, prepend the 32-bit
+            // value 1, and encrypt the resulting block.
             final long blockHigh = 1L << 32 | Integer.toUnsignedLong(nonceHigh);
             Lanes.put(source, 0, Long.reverseBytes(blockHigh), Long.reverseBytes(topLow));
             encipher.transform(source, 0, BLOCK_LENGTH, target, 0);

@@ -12,7 +12,9 @@ public interface PacketCipher
     /** Returned by {@link #open} if authentication fails. */
     int NOT_AUTHENTIC = -1;
 
-    /** Sets or replaces the key, which is read from the start of the array. The caller must zero the array. */
+    /**
+     * Sets or replaces the key, which is read from the start of the array. The caller must zero the array afterward.
+     */
     void init(byte[] key);
 
     /**

@@ -5,24 +5,33 @@ import java.util.Arrays;
 import static io.hearsay.internal.crypto.cipher.AesBlocks.BLOCK_LENGTH;
 
 /**
- * Scratch arrays for one packet, shared by the ciphers of one {@link CipherFactory}. Ciphers work on a copy because AES
- * needs separate input and output arrays, the JIT vectorizes array loops, and unverified plaintext must not reach the
- * packet buffer.
+ * Scratch arrays for one packet, shared by the ciphers of one {@link CipherFactory}. Ciphers use these arrays instead
+ * of working directly in the packet buffer, for three reasons:
+ * <ul>
+ * <li>AES needs separate input and output arrays.</li>
+ * <li>The JIT vectorizes loops over arrays.</li>
+ * <li>Unverified plaintext must not reach the packet buffer.</li>
+ * </ul>
  *
  * @param source the cipher input.
  * @param target the cipher output.
  * @param packet a copy of the original packet.
- * @param offsets the OCB offset of each block.
+ * @param offsets the value that OCB mode XORs into each block (called "Offset" in RFC 7253).
  */
 record PacketScratch(byte[] source, byte[] target, byte[] packet, byte[] offsets)
 {
     /**
-     * Number of 16-byte blocks that AES-OCB needs in addition to the packet: one each for the body's last partial
-     * block, the associated data's last partial block, the computed tag and the received tag.
+     * The number of extra 16-byte blocks in each scratch array, beyond the packet length. AES-OCB needs two blocks for
+     * the final partial blocks of the body and the associated data. It needs two more for the computed and received
+     * authentication tags.
      */
     private static final int SPARE_BLOCKS = 4;
 
-    /** @param length maximum combined length of the associated data and the encrypted body, in bytes. */
+    /**
+     * Allocates the scratch arrays for encrypting or decrypting one packet.
+     *
+     * @param length the maximum combined length of the packet's associated data and encrypted body, in bytes.
+     */
     PacketScratch(final int length)
     {
         this(newArray(length), newArray(length), newArray(length), newArray(length));

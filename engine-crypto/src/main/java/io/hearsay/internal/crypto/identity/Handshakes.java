@@ -23,10 +23,13 @@ import org.agrona.collections.Long2ObjectHashMap;
  */
 public final class Handshakes implements SenderKeys
 {
-    /** Runs handshake computations off the agent thread and persists the trust list. Closed with the keyring. */
+    /**
+     * A background executor that performs handshake computations and saves the list of trusted members. It is closed
+     * when the keyring is closed.
+     */
     public interface Worker extends Executor, AutoCloseable
     {
-        /** Handles the adoption of a newer trust list. Called on the agent thread. */
+        /** Called on the agent thread after this node has switched to a newer list of trusted members. */
         void onAdopted(TrustList list);
 
         @Override
@@ -91,8 +94,8 @@ public final class Handshakes implements SenderKeys
     {
         if (id != localId)
         {
-            // Store the handshake session for this node's old ID in the session map, so that its secrets are wiped when
-            // the map is cleared.
+            // This node's ID is changing. Put the handshake session of the old ID into the session map, so that the
+            // session's secrets are wiped when the map is cleared.
             sessions.put(localId, cloneSession);
             localId = id;
             cloneSession = new Session(new Side(), new Side());
@@ -276,7 +279,8 @@ public final class Handshakes implements SenderKeys
         {
             step.side.isBusy = false;
             final Reply reply = step.reply == null ? NO_REPLY : step.reply;
-            // The peer may have been removed from the trust list while the worker computed this handshake step.
+            // Check again that the peer is trusted. It may have been removed from the trust list while the background
+            // thread computed this handshake step.
             final boolean isAdmitted = isAdmitted(step.peerId);
             if (reply.keys != null && isAdmitted)
             {
@@ -312,7 +316,10 @@ public final class Handshakes implements SenderKeys
         return sessions.get(key);
     }
 
-    /** Discards all handshake sessions. The worker wipes them after finishing the steps already queued. */
+    /**
+     * Discards all handshake sessions. The handshake thread zeroes their secrets after it finishes the tasks that are
+     * already queued.
+     */
     private void discardSessions()
     {
         final List<Session> discarded = List.copyOf(sessions.values());
@@ -352,8 +359,9 @@ public final class Handshakes implements SenderKeys
     }
 
     /**
-     * Submits a trust list, which is adopted if it is newer than the current list. Performs a key agreement for each
-     * new member, so it must not be called on the agent thread.
+     * Submits a list of trusted members, which replaces the current list if the submitted list is newer. Do not call
+     * this method on the engine's agent thread, because it performs a slow Diffie-Hellman computation for each new
+     * member.
      */
     public void offer(final TrustList next)
     {
@@ -383,17 +391,25 @@ public final class Handshakes implements SenderKeys
     {
     }
 
-    /** The output of a handshake step: the message to send and any sender keys received. */
+    /**
+     * The output of a handshake step: the message to send to the peer, and any encryption keys received from the peer.
+     */
     private record Reply(int kind, byte[] message, byte[] keys)
     {
     }
 
-    /** A completed handshake step. The reply is null if the received message failed authentication. */
+    /**
+     * The result of processing one received handshake message. The reply to send is null if the received message failed
+     * authentication.
+     */
     private record Step(Side side, long peerId, int address, Reply reply)
     {
     }
 
-    /** The local state of one handshake. While {@code isBusy} is set, only the worker may access the other fields. */
+    /**
+     * This node's state in one handshake. While {@code isBusy} is true, a background thread is computing a handshake
+     * step, and only that thread may access the other fields.
+     */
     private static final class Side
     {
         private boolean isBusy;
@@ -421,8 +437,9 @@ public final class Handshakes implements SenderKeys
         }
 
         /**
-         * Completes the handshake and returns a reply that contains the peer's keys. If the keys could not be
-         * decrypted, the received message may be forged. In that case, returns null and keeps the handshake open.
+         * Completes the handshake and returns its result, which includes the keys received from the peer. If those keys
+         * could not be decrypted, returns null and keeps the handshake open, because the message that carried them may
+         * be forged.
          */
         private Reply finish(final int kind, final byte[] message, final byte[] keys)
         {

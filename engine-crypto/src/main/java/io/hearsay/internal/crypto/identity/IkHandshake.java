@@ -22,9 +22,9 @@ import javax.crypto.Cipher;
  */
 final class IkHandshake implements AutoCloseable
 {
-    /** Number of bytes that the handshake request adds to its payload. */
+    /** The overhead of a handshake request in bytes: its total length minus the length of its payload. */
     static final int REQUEST_OVERHEAD = 2 * Identity.KEY_LENGTH + 2 * SymmetricState.TAG_LENGTH;
-    /** Number of bytes that the handshake response adds to its payload. */
+    /** The overhead of a handshake response in bytes: its total length minus the length of its payload. */
     static final int RESPONSE_OVERHEAD = Identity.KEY_LENGTH + SymmetricState.TAG_LENGTH;
     private static final String PROTOCOL = "Noise_IKpsk2_25519_ChaChaPoly_SHA256";
 
@@ -75,9 +75,10 @@ final class IkHandshake implements AutoCloseable
     }
 
     /**
-     * Writes the request if this side is the initiator, or the response if it is the responder.
+     * Creates this side's handshake message: the request for the initiator, or the response for the responder.
      *
-     * @throws IllegalArgumentException if the remote public key is a low-order point.
+     * @throws IllegalArgumentException if the peer's public key is not a valid X25519 key because it is a low-order
+     *     point.
      */
     byte[] write(final byte[] payload)
     {
@@ -176,7 +177,10 @@ final class IkHandshake implements AutoCloseable
         return next.decryptAndHash(take(source, source.remaining()));
     }
 
-    /** Encrypts the initiator's final message (a Noise transport message). Call after reading the response. */
+    /**
+     * Encrypts the final message of the handshake, which the initiator sends as a Noise transport message. The
+     * initiator must first have read the handshake response.
+     */
     byte[] writeLast(final byte[] payload)
     {
         try
@@ -191,8 +195,8 @@ final class IkHandshake implements AutoCloseable
     }
 
     /**
-     * Decrypts the initiator's final message, which is a Noise transport message. Returns the payload, or null if
-     * authentication fails.
+     * Decrypts the last message that the initiator sends in a key exchange. The Noise handshake is complete at that
+     * point, so the message uses Noise transport encryption. Returns the payload, or null if authentication fails.
      */
     byte[] readLast(final byte[] message)
     {

@@ -53,9 +53,9 @@ public final class MacVector implements OriginAuthenticator, AutoCloseable
     private int length;
 
     /**
-     * Derives a pairwise MAC key for each member of the trust list.
+     * Derives the MAC keys that this node shares with the members on the trust list, one key per member.
      *
-     * @throws IllegalArgumentException if the identity is not among the first {@link #MAX_MEMBERS} members.
+     * @throws IllegalArgumentException if this node is not among the first {@link #MAX_MEMBERS} members on the list.
      */
     public MacVector(final Identity identity, final TrustList list, final String clusterName)
     {
@@ -74,8 +74,9 @@ public final class MacVector implements OriginAuthenticator, AutoCloseable
     }
 
     /**
-     * Updates the pairwise MAC keys to match a new trust list. Call between duty cycles. Each new member requires a
-     * slow Diffie-Hellman computation, unless the {@link Identity} has already cached the shared secret.
+     * Updates the MAC keys that this node shares with each member, after the list of trusted members has changed. Must
+     * be called between duty cycles. Each new member requires a slow Diffie-Hellman computation, unless the
+     * {@link Identity} has already cached the shared secret.
      */
     public void update(final TrustList next)
     {
@@ -148,8 +149,8 @@ public final class MacVector implements OriginAuthenticator, AutoCloseable
             number < authenticatorLength / Long.BYTES;
         if (!isWellFormed)
         {
-            // The authenticator is an array of MACs, indexed by each member's number in the trust list. It is invalid
-            // if, for example, it is too short to have an element for the publisher.
+            // Reject a batch whose array of MACs is malformed or cannot be checked. For example, the array has one
+            // element per trusted member, so it must be long enough to include the publisher's element.
             return INVALID;
         }
         if (localNumber >= authenticatorLength / Long.BYTES)

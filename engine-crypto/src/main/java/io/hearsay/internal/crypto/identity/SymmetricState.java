@@ -34,7 +34,7 @@ final class SymmetricState
         this.key = key;
     }
 
-    /** Creates the initial state from a Noise protocol name, which must be longer than 32 bytes. */
+    /** Creates the initial symmetric state of a Noise handshake. The protocol name must be longer than 32 bytes. */
     static SymmetricState of(final String protocol)
     {
         final byte[] hash = JdkCrypto.newDigest("SHA-256").digest(protocol.getBytes(US_ASCII));
@@ -114,7 +114,7 @@ final class SymmetricState
     }
 
     /**
-     * Implements Noise's DecryptAndHash.
+     * Implements the DecryptAndHash operation of the Noise Protocol Framework.
      *
      * @throws GeneralSecurityException if authentication fails.
      */

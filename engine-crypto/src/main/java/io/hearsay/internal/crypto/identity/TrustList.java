@@ -93,7 +93,10 @@ public final class TrustList
         return list;
     }
 
-    /** Signs a list that was edited manually or signed by another operator, and increments its serial number. */
+    /**
+     * Increments the serial number of a list of trusted members, and signs the list with the given operator key.
+     * Accepts a list that was edited manually or was previously signed by another operator.
+     */
     public static TrustList sign(final byte[] text, final OperatorKey key) throws ParseException
     {
         final TrustList list = read(text);
@@ -226,10 +229,10 @@ public final class TrustList
     }
 
     /**
-     * Returns a signed copy of this list with an additional member.
+     * Returns a copy of this trust list with an additional member, signed with the given operator key.
      *
-     * @throws IllegalArgumentException if the list is full, the name or public key is invalid or already in use, or the
-     *     operator key does not match.
+     * @throws IllegalArgumentException if the list is full, if the member's name or public key is invalid or already in
+     *     use, or if the list belongs to a different operator key.
      */
     public TrustList add(final String name, final byte[] publicKey, final OperatorKey key)
     {
@@ -336,7 +339,10 @@ public final class TrustList
             "' on the host that has the operator key, and copy the updated list to this node.");
     }
 
-    /** Returns the number of the active member with the given public key, or -1 if there is none. */
+    /**
+     * Returns the trust list index of the member with the given public key, or -1 if the key is unknown or the member
+     * was removed.
+     */
     public int numberOf(final byte[] publicKey)
     {
         for (final Member member : members)

@@ -28,8 +28,11 @@ public final class ClusterKey implements AutoCloseable
     private boolean isClosed;
 
     /**
+     * Creates a key that is backed by the given array.
+     *
      * @param bytes the key material, which is not copied.
-     * @param isBoundToCluster true if the cluster name has already been mixed into the key material.
+     * @param isBoundToCluster true if the key material is already specific to one cluster, because it was derived using
+     *     the cluster name.
      */
     ClusterKey(final byte[] bytes, final boolean isBoundToCluster)
     {
@@ -63,7 +66,10 @@ public final class ClusterKey implements AutoCloseable
         return new ClusterKey(isSame ? bytes().clone() : derive(CLUSTER_PURPOSE + clusterName), true);
     }
 
-    /** Derives a 32-byte key as HKDF-SHA-256(key, no salt, purpose). The caller must zero the result. */
+    /**
+     * Derives a 32-byte key with HKDF-SHA-256, using no salt and {@code purpose} as the info parameter. The caller must
+     * zero the derived key after use.
+     */
     public byte[] derive(final String purpose)
     {
         final byte[] derived = new byte[LENGTH];

@@ -21,17 +21,20 @@ import com.sun.security.auth.module.UnixSystem;
 
 /**
  * Verifies that only the current user and root can modify a path. No component of the path may belong to another user
- * or be writable by other users. Sticky parent directories are allowed, because other users cannot replace entries in
- * them. Components are checked from the root down, so a checked component cannot be replaced before it is opened. File
- * systems without Unix permissions are not checked.
+ * or be writable by other users. Components are checked from the root down, so a checked component cannot be replaced
+ * before it is opened. File systems without Unix permissions are not checked.
  * <p>
- * In a Kubernetes pod, the kubelet makes a volume's root world-writable and grants the pod's group access to its
- * contents. Both are allowed when running in a pod.
+ * A writable parent directory is allowed if its sticky bit is set, because that bit stops other users from replacing
+ * entries.
+ * <p>
+ * In a Kubernetes pod, a volume's root may be world-writable, and the pod's group may have access to the volume's
+ * contents. These permissions are allowed because the kubelet sets them.
  */
 public final class PathCheck
 {
     private static final int ROOT = 0;
-    private static final int MAX_LINKS = 40; // Maximum symbolic links followed per path, as in Linux.
+    // The maximum number of symbolic links to follow when resolving one path. Linux uses the same limit.
+    private static final int MAX_LINKS = 40;
     private static final int TYPE = 0170000;
     private static final int DIRECTORY = 0040000;
     private static final int LINK = 0120000;
@@ -66,8 +69,8 @@ public final class PathCheck
         }
         catch (final IOException ignore)
         {
-            // Without /proc, get the user ID from UnixSystem. That class is not the first choice, because it reports a
-            // user without a passwd entry as root.
+            // Fall back to UnixSystem for the user ID if /proc is unavailable. /proc is preferred, because UnixSystem
+            // reports root for any user who has no passwd entry.
             return (int)new UnixSystem().getUid();
         }
     }
@@ -96,7 +99,8 @@ public final class PathCheck
     }
 
     /**
-     * Verifies a directory, creating it and any missing parents with owner-only permissions.
+     * Creates a directory and any missing parents with owner-only permissions, and verifies that other users cannot
+     * modify the path.
      *
      * @throws IOException if other users can modify the path or the directory cannot be created.
      */
@@ -177,7 +181,10 @@ public final class PathCheck
         }
     }
 
-    /** Verifies each path component and returns the path with symbolic links resolved. */
+    /**
+     * Checks the ownership and permissions of each component of a path, and returns the path with symbolic links
+     * resolved.
+     */
     private Path walk(final Path path, final int forbidden, final boolean createsMissing) throws IOException
     {
         final Deque<Path> rest = new ArrayDeque<>();
@@ -262,8 +269,9 @@ public final class PathCheck
     }
 
     /**
-     * Returns the {@code forbidden} permission bits that are set in a Unix file mode, or 0 if the mode is acceptable.
-     * The {@link #STICKY} bit in {@code forbidden} has a special meaning: it exempts sticky directories from the check.
+     * Checks a Unix file mode against the bit mask {@code forbidden}. Returns the offending permission bits, or 0 if
+     * the mode is acceptable. As a special case, including {@link #STICKY} in the mask makes every directory with the
+     * sticky bit acceptable.
      */
     int violations(final int owner, final int mode, final int forbidden)
     {
@@ -273,8 +281,9 @@ public final class PathCheck
             return 0;
         }
 
-        // In a Kubernetes pod, allow all group permissions, because the kubelet sets them. Elsewhere, allow group read
-        // permission if root owns the file and this process runs as another user.
+        // Decide which group permission bits to tolerate on the file. In a Kubernetes pod, tolerate all of them,
+        // because the kubelet sets them. Outside a pod, tolerate only group read, and only if root owns the file and
+        // this process runs as another user.
         final int shared = isPod ? 0070 : owner == ROOT && userId != ROOT ? 0040 : 0;
         return mode & forbidden & ~shared;
     }

@@ -10,9 +10,11 @@ import io.hearsay.internal.crypto.cipher.Sha256;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
- * The combination of one encryption algorithm and one key. A suite creates a cipher for each sender and counts the
- * packets that those ciphers accept. Closing a suite does not wipe its key, because other suites may share the key.
- * Ciphers that are still in use must also be wiped separately.
+ * A cipher suite, which combines one encryption algorithm with one key. The suite creates a cipher for each sending
+ * node, and counts the packets that those ciphers accept.
+ * <p>
+ * Closing a suite does not erase the key from memory, because other suites may share the key. Closing also does not
+ * erase ciphers that are still in use, so the caller must erase them.
  */
 final class CipherSuite implements AutoCloseable
 {
@@ -63,7 +65,10 @@ final class CipherSuite implements AutoCloseable
         return keyId;
     }
 
-    /** Creates the cipher that encrypts this node's packets during one key epoch (2^32 packet numbers). */
+    /**
+     * Creates the cipher that encrypts this node's packets during one key epoch. An epoch is a range of 2^32
+     * consecutive packet numbers that use the same key.
+     */
     PacketCipher newSealer(final long sender, final int epoch)
     {
         final PacketCipher cipher = ciphers.newCipher(algorithm, false);
@@ -71,7 +76,10 @@ final class CipherSuite implements AutoCloseable
         return cipher;
     }
 
-    /** Creates a cipher that decrypts a sender's packets. Pass the cipher to {@link #reuse} if it is not retained. */
+    /**
+     * Creates a cipher that decrypts a sender's packets. A caller that does not keep the cipher should recycle it with
+     * {@link #reuse}.
+     */
     PacketCipher newOpener(final long sender, final int epoch)
     {
         final PacketCipher cipher = spare == null ? ciphers.newCipher(algorithm, true) : spare;
@@ -102,7 +110,10 @@ final class CipherSuite implements AutoCloseable
         return new KeyringEntry(keyId, algorithm, isSending, packetsOpened, lastOpenedUs);
     }
 
-    /** Returns true if this suite's key was removed, in which case the ciphers derived from it must be wiped. */
+    /**
+     * Returns true if this cipher suite's key was removed from the keyring. All ciphers derived from that key must then
+     * be erased from memory.
+     */
     boolean isClosed()
     {
         return isClosed;

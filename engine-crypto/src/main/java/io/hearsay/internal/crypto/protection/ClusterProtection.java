@@ -13,15 +13,16 @@ import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.crypto.keys.ClusterKey;
 
 /**
- * Builds the packet protection of a node:
+ * Builds the component that encrypts and authenticates a node's packets:
  * <pre>
  *     try (ClusterKey key = KeyFile.read(file))
  *     {
  *         return new ClusterProtection().key(key).settings(settings).build();
  *     }
  * </pre>
- * The default algorithm is AES-256-OCB. A node always sends with one key and one algorithm, and can accept additional
- * keys and algorithms. Keys can be changed later through the {@link Keyring}; the algorithms are fixed.
+ * A node sends with one key and one algorithm, which is AES-256-OCB by default. For incoming packets, the node can
+ * accept additional keys and algorithms. Keys can be changed later through the {@link Keyring}, but the algorithms are
+ * fixed.
  */
 public final class ClusterProtection
 {
@@ -42,8 +43,9 @@ public final class ClusterProtection
     }
 
     /**
-     * Sets additional algorithms to accept. NONE cannot be combined with another algorithm, because a node that accepts
-     * plaintext also accepts forged packets.
+     * Sets the encryption algorithms that are accepted for incoming packets, in addition to the algorithm for outgoing
+     * packets. NONE (no encryption) cannot be combined with another algorithm, because a node that accepts plaintext
+     * also accepts forged packets.
      */
     public ClusterProtection accept(final Algorithm... algorithms)
     {
@@ -82,7 +84,10 @@ public final class ClusterProtection
         return this;
     }
 
-    /** Sets the options that limit the clock skew, the replay window and the number of senders. */
+    /**
+     * Sets the limits that apply to incoming packets: the maximum clock skew, the size of the replay window and the
+     * maximum number of senders.
+     */
     public ClusterProtection settings(final Settings settings)
     {
         this.settings = Objects.requireNonNull(settings, "settings");

@@ -3,13 +3,16 @@ package io.hearsay.internal.crypto.protection;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Rate-limits key derivations for received packets. A derivation is the most expensive work that a forged packet can
- * cause: several microseconds and up to 5 KB of garbage.
+ * Limits how often received packets can make this node derive a key. A key derivation is the most expensive work that a
+ * forged packet can cause: it takes several microseconds and allocates up to 5 KB. There are two limits:
+ * <ul>
+ * <li>One duty cycle may perform {@link #LIMIT} derivations.</li>
+ * <li>Packets that fail authentication may cause {@link #PER_SECOND} derivations per second, in bursts of up to
+ * {@link #CAPACITY}.</li>
+ * </ul>
  * <p>
- * Two limits apply. First, each duty cycle allows {@link #LIMIT} derivations. Second, derivations for packets that fail
- * authentication are limited to {@link #PER_SECOND} per second, with bursts of up to {@link #CAPACITY}. Half of each
- * limit is reserved for addresses returned by discovery, so a flood from other addresses cannot lock those addresses
- * out.
+ * Half of each limit is reserved for packets from discovered node addresses, so that a flood from elsewhere cannot lock
+ * out those nodes.
  */
 final class DerivationBudget
 {
@@ -19,15 +22,21 @@ final class DerivationBudget
      */
     static final int LIMIT = 64;
 
-    /** Maximum key derivations per duty cycle for addresses that discovery does not list. */
+    /**
+     * The maximum number of decryption keys derived per duty cycle for senders whose addresses were not returned by
+     * peer discovery.
+     */
     static final int UNLISTED_LIMIT = 32;
 
-    /** Maximum burst of key derivations for packets that fail authentication. */
+    /**
+     * The capacity of the token bucket that limits wasted key derivations. A derivation is wasted if the packet that
+     * triggered it fails authentication.
+     */
     static final int CAPACITY = 1_024;
 
     /**
-     * The maximum sustained number of key derivations per second for packets that then fail authentication. Deriving
-     * keys at this rate uses a few percent of one CPU core.
+     * The maximum sustained number of wasted key derivations per second. A derivation is wasted if the packet that
+     * triggered it fails authentication. This rate uses a few percent of one CPU core.
      */
     static final int PER_SECOND = 8_000;
 
@@ -73,8 +82,9 @@ final class DerivationBudget
     }
 
     /**
-     * Refunds the rate limiter token that was spent on deriving a packet's key, because the packet proved authentic.
-     * The derivation still counts toward {@link #LIMIT} for the current duty cycle.
+     * Refunds one token to the rate limiter for key derivations. Call this method when a packet that required a key
+     * derivation proves authentic. The refund does not affect {@link #LIMIT}, the separate cap on derivations per duty
+     * cycle.
      */
     void onVerified()
     {

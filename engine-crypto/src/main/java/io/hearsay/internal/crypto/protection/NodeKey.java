@@ -15,7 +15,7 @@ final class NodeKey implements AutoCloseable
     private final PacketKeys packetKeys;
     private final CipherSuite[] suites = new CipherSuite[Algorithm.values().length];
 
-    /** Takes ownership of the key and closes it when this object is closed. */
+    /** Creates an instance that owns the given key. Closing the instance also closes the key. */
     NodeKey(final ClusterKey key)
     {
         this.key = key;
@@ -32,7 +32,10 @@ final class NodeKey implements AutoCloseable
         return key.bytes();
     }
 
-    /** Returns the cipher suite for an algorithm number, or null if the algorithm is not accepted. */
+    /**
+     * Returns the cipher suite for an algorithm number, or null if this node does not accept packets protected with
+     * that algorithm.
+     */
     CipherSuite suite(final SuiteRing ring, final int algorithm)
     {
         if (algorithm < 0 || algorithm >= suites.length)
@@ -46,7 +49,7 @@ final class NodeKey implements AutoCloseable
         return suites[algorithm];
     }
 
-    /** Returns the number of datagrams that were accepted with this key. */
+    /** Returns the number of received datagrams that this node has authenticated with this key and accepted. */
     long openedCount()
     {
         long count = 0;

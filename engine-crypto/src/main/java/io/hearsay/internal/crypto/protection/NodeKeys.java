@@ -24,17 +24,21 @@ public final class NodeKeys implements AutoCloseable
     public static final int LENGTH = 2 * ClusterKey.LENGTH;
 
     /**
-     * Maximum number of node IDs whose keys are stored for one trust list member. A member gets a new node ID on each
-     * restart. At the limit, the keys received longest ago are evicted.
+     * The maximum number of node IDs per trusted member for which this node stores encryption keys. One member can have
+     * several node IDs, because it gets a new ID on each restart. At the limit, the least recently received keys are
+     * evicted.
      */
     private static final int MAX_INCARNATIONS_PER_MEMBER = 8;
 
-    /** Interval in milliseconds between the calls to {@link #sweep} that zero expired keys. */
+    /** The interval, in milliseconds, between calls to {@link #sweep}, which erases expired keys. */
     static final int SWEEP_MS = 250;
 
     /** Lifetime of a peer's keys: 61 minutes, because a live peer sends a new key every hour. */
     private static final int MAX_AGE_SWEEPS = 3_660_000 / SWEEP_MS;
-    /** Remaining lifetime of a peer's keys after the trust list changes: one second. */
+    /**
+     * The longest time for which a peer's existing keys stay valid after the list of trusted members changes. The time
+     * is one second, expressed as a number of calls to {@link #sweep}.
+     */
     private static final int CHANGE_SWEEPS = 1_000 / SWEEP_MS;
 
     private final SuiteRing ring;
@@ -77,7 +81,8 @@ public final class NodeKeys implements AutoCloseable
     }
 
     /**
-     * Generates the next local sender key, which should be distributed to peers before {@link #activateKey} is called.
+     * Generates the next key with which this node will encrypt its packets. The caller should distribute the key to
+     * peers before calling {@link #activateKey}.
      */
     public void generateKey()
     {
@@ -98,7 +103,7 @@ public final class NodeKeys implements AutoCloseable
         }
     }
 
-    /** Stores the keys received from a peer and zeroes the given array. */
+    /** Stores the keys with which a peer encrypts its datagrams, and then zeroes the {@code keys} array. */
     public void put(final long nodeId, final byte[] keys)
     {
         Node node = nodes.get(SecretHash.mix(nodeId));
@@ -139,9 +144,9 @@ public final class NodeKeys implements AutoCloseable
     /**
      * Zeroes the encryption keys of the nodes that were removed from the trust list.
      * <p>
-     * Also makes the keys of all other peers expire in one second, because a removed node knows those keys and could
-     * use them for impersonation. Live peers supply new keys in a handshake. The expiry is needed for crashed peers,
-     * which cannot replace their keys.
+     * A removed node also knows the keys of the remaining peers, and could use them to impersonate those peers. Live
+     * peers replace their keys in a handshake, but crashed peers cannot. The current keys of all remaining peers
+     * therefore expire one second after this call.
      */
     public void revoke(final LongPredicate isRevoked)
     {
@@ -256,7 +261,7 @@ public final class NodeKeys implements AutoCloseable
         }
     }
 
-    /** The sender keys of one peer. */
+    /** The newest key and the previous key with which one peer encrypts its packets. */
     private static final class Node
     {
         private final long id;

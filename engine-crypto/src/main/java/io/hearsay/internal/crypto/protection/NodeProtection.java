@@ -11,11 +11,11 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Packet protection for nodes with identities (individual key pairs). Each node encrypts data with a separate sender
- * key, and the shared cluster key protects only handshake packets.
+ * Encrypts and authenticates packets in clusters where each node has an individual key pair. Each node encrypts its
+ * data packets with a different key. The shared cluster key protects only handshake packets.
  * <p>
- * Handshake packets bypass the replay window. Otherwise an attacker with the cluster key could forge a high packet
- * number, after which genuine handshake packets would be rejected as too old.
+ * Handshake packets are not checked against the replay window. If they were, an attacker with the cluster key could
+ * advance the window by forging a high packet number. Genuine handshake packets would then be rejected as too old.
  */
 final class NodeProtection implements Keyring
 {
@@ -106,8 +106,9 @@ final class NodeProtection implements Keyring
             return protection.explain(code, packet, offset);
         }
 
-        // Report an error only if the peer encrypted the packet with the shared cluster key, which shows that the peer
-        // has no identity configured. Other unknown keys are normal until the handshake with the peer has finished.
+        // A data packet that is encrypted with the shared cluster key shows that the sender has no identity (key pair)
+        // configured, so report an error. Do not report a packet with an unknown key, which is normal until the
+        // handshake with the sender has finished.
         return ring.hasKey(PacketFlyweight.keyId(packet, offset)) ?
             "the sender has no identity, but this node accepts only members of the trust list. " +
             "Set hearsay.identity and hearsay.trust on the sender." : null;

@@ -41,7 +41,10 @@ final class PacketKeys implements AutoCloseable
         return keyId;
     }
 
-    /** Derives a sender's packet key into the target array, which the caller must zero. */
+    /**
+     * Derives the key that encrypts a sender's packets, and writes it to the target array. The caller must zero the
+     * array after use.
+     */
     void derive(final Algorithm algorithm, final long sender, final int epoch, final byte[] target)
     {
         infoBuffer.putByte(INFO_ALGORITHM_OFFSET, algorithm.number());

@@ -5,11 +5,11 @@ import java.util.Arrays;
 import io.hearsay.internal.core.spi.PacketProtection;
 
 /**
- * A sliding anti-replay window for one sender, similar to RFC 6479. It has one bit for each of the last {@code width}
- * packet numbers, which are compared as unsigned values.
+ * A sliding anti-replay window for one sender, similar to RFC 6479. A bitmap records which of the last {@code width}
+ * packet numbers have been received. Packet numbers are compared as unsigned values.
  * <p>
- * The bitmap takes 64 bytes until the accepted numbers span more than 512. It then grows once, to {@code width / 8}
- * bytes (2 KiB by default).
+ * The bitmap starts with 512 bits. When the received packet numbers no longer fit, it grows to its full size of
+ * {@code width} bits (2 KiB by default).
  */
 final class ReplayWindow
 {
@@ -23,7 +23,11 @@ final class ReplayWindow
     private long lowest;
     private long highest;
 
-    /** @param width the window size in packets, which must be a power of two and at least 64. */
+    /**
+     * Creates an empty anti-replay window.
+     *
+     * @param width the window size in packets, which must be a power of two and at least 64.
+     */
     ReplayWindow(final int width)
     {
         this.width = width;
@@ -47,14 +51,15 @@ final class ReplayWindow
             return PacketProtection.TOO_OLD;
         }
 
-        // The bitmap starts smaller than the replay window, and grows when needed to record accepted packets. A packet
-        // number that is inside the window but outside the bitmap has therefore never been accepted.
+        // The bitmap of accepted packet numbers may cover only part of the replay window, because it grows on demand.
+        // It always covers the accepted packets in the window, so a packet outside the bitmap is not a replay.
         final boolean isCovered = age < capacity();
         return isCovered && (words[word(packetNumber)] & bit(packetNumber)) != 0 ? PacketProtection.REPLAYED : 0;
     }
 
     /**
-     * Marks a packet number as received. Call only after {@link #check} returned 0 and the packet was authenticated.
+     * Marks a packet number as received. Call this method only after {@link #check} has reported the number as new and
+     * the packet has been authenticated.
      */
     void accept(final long packetNumber)
     {
@@ -79,7 +84,7 @@ final class ReplayWindow
         words[word(packetNumber)] |= bit(packetNumber);
     }
 
-    /** Returns the current size of the bitmap in bytes. */
+    /** Returns the current size, in bytes, of the bitmap that tracks received packet numbers. */
     int bitmapLength()
     {
         return words.length * Long.BYTES;

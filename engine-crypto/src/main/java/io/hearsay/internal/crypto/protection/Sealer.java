@@ -23,9 +23,11 @@ final class Sealer
     }
 
     /**
-     * Returns the cipher for an outgoing packet and marks the packet number as used.
+     * Returns the cipher for an outgoing packet, and marks the packet number as used. The number serves as a nonce and
+     * must never be reused.
      *
-     * @throws IllegalStateException if the packet number was already used with any key, or is too old to check.
+     * @throws IllegalStateException if the packet number was already used with any key, or is below the range of recent
+     *     numbers that this class tracks.
      */
     PacketCipher cipher(final CipherSuite sending, final long nodeId, final long packetNumber)
     {

@@ -3,9 +3,11 @@ package io.hearsay.internal.crypto.protection;
 import io.hearsay.internal.crypto.cipher.PacketCipher;
 
 /**
- * The state kept for receiving from one authenticated sender: its replay window, last activity and two most recent
- * packet keys. A packet key is valid for one cipher suite and one range of 2^32 packet numbers (an epoch). Two keys are
- * cached because, during a key change, packets encrypted with the old key may still be in flight.
+ * The state that this node keeps for one authenticated sender: the replay window, the time of the last activity and the
+ * two most recent decryption keys.
+ * <p>
+ * Each key is valid for one cipher suite and one range of 2^32 packet numbers, called an epoch. The older key is kept
+ * because packets encrypted with it may still be in flight after a key change.
  */
 final class Sender
 {
@@ -22,16 +24,16 @@ final class Sender
     private final int[] epochs = new int[CACHE_SIZE];
     private int newest;
 
-    /** True if none of this sender's packets so far came from an address that discovery lists. */
+    /** True until this sender sends a packet from an address that was found by peer discovery. */
     private boolean isUnlisted = true;
 
-    /** Monotonic time at which the sender's last packet was accepted. */
+    /** The monotonic time at which this node last accepted a packet from this sender. */
     private long lastSeenNs;
 
-    /** The highest send timestamp in any packet accepted from this sender. */
+    /** The highest send timestamp among the packets that this node has accepted from this sender. */
     private long latestSentAtUs = Long.MIN_VALUE;
 
-    /** Links in the sender table's least-recently-used list. */
+    /** The neighbors of this sender in the least-recently-used list of senders. */
     private Sender previous;
     private Sender next;
 

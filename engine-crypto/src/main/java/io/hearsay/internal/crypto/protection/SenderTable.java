@@ -4,28 +4,28 @@ import io.hearsay.internal.core.ids.SecretHash;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * The authenticated senders, indexed by ID and ordered by last activity. New senders are rejected when the table is
- * full, and half of the table is reserved for addresses that discovery lists.
+ * A table of the nodes from which authentic packets have arrived, indexed by sender ID and ordered by last activity.
+ * New senders are rejected when the table is full. Half of the table is reserved for senders whose addresses come from
+ * peer discovery.
  * <p>
- * A sender is evicted only when its packets can no longer be replayed: it has been idle for twice {@code maxClockSkew},
- * and all its timestamps would fail the freshness check. Eviction depends only on time, so a received packet can never
- * displace a sender.
+ * A sender is evicted only when a replay of its packets would be rejected because of their old timestamps. The sender
+ * must also have been idle for twice {@code maxClockSkew}. A new sender never displaces an existing sender.
  * <p>
- * On JDK 17 a sender takes about 2.5 KiB (1.2 KiB with AES-256-GCM), mostly for JCE ciphers. A busy sender adds 2 KiB
- * for its {@link ReplayWindow}, and a key change adds a second cipher. The default limit of 16,384 busy senders
- * therefore takes 75 MB of heap, or 115 MB after a key change.
+ * On JDK 17, a sender takes about 2.5 KiB of heap (1.2 KiB with AES-256-GCM), mostly for JCE ciphers. A busy sender
+ * needs another 2 KiB for its {@link ReplayWindow}. At the default limit of 16,384 senders, the table takes up to 75
+ * MB. A key change adds a second cipher per sender, which raises the total to 115 MB.
  */
 final class SenderTable implements AutoCloseable
 {
     /**
-     * The maximum number of senders that are evicted per duty cycle. It equals the limit on adding senders, so that
-     * eviction can keep up.
+     * The maximum number of senders that are evicted from this table per duty cycle. It equals the maximum number that
+     * can be added per cycle, so that eviction keeps up with new senders.
      */
     static final int EVICTION_LIMIT = DerivationBudget.LIMIT;
 
     /**
-     * The heap usage in bytes of one entry in the sender table, assuming two cached packet keys and a replay window of
-     * the default size.
+     * The estimated heap bytes needed to track one sending node. The estimate assumes two cached decryption keys and an
+     * anti-replay window of the default size.
      */
     static final int MAX_SENDER_LENGTH = 7_168;
 
@@ -53,7 +53,10 @@ final class SenderTable implements AutoCloseable
         this.senders = new Long2ObjectHashMap<>(initialCapacity, LOAD_FACTOR);
     }
 
-    /** Returns the number of senders that fit in one eighth of the heap, capped at {@code maxSenders}. */
+    /**
+     * Returns how many senders this node can track without using more than one eighth of the heap for their state. The
+     * result is at most {@code maxSenders}.
+     */
     static int capacity(final int maxSenders, final long heapLength)
     {
         return (int)Math.min(maxSenders, Math.max(2, heapLength / HEAP_SHARE / MAX_SENDER_LENGTH));
@@ -65,8 +68,8 @@ final class SenderTable implements AutoCloseable
     }
 
     /**
-     * Returns true if the table has no capacity for a new sender. Senders whose addresses were not returned by peer
-     * discovery may together occupy at most half of the table.
+     * Returns true if this table cannot track another sending node. At most half of the table is available to senders
+     * whose addresses were not found by peer discovery.
      */
     boolean isFull(final boolean isDiscovered)
     {
@@ -78,7 +81,10 @@ final class SenderTable implements AutoCloseable
         return senders.size();
     }
 
-    /** Adds a sender. The caller must then record its first packet with {@link #onPacket}. */
+    /**
+     * Adds a newly seen packet sender to this table. The caller must then record the sender's first packet with
+     * {@link #onPacket}.
+     */
     Sender add(final long id, final long nowUs)
     {
         final Sender sender = new Sender(id, replayWindow, nowUs);
@@ -107,7 +113,10 @@ final class SenderTable implements AutoCloseable
         }
     }
 
-    /** Evicts idle senders whose packets can no longer be replayed, and wipes ciphers derived from removed keys. */
+    /**
+     * Evicts idle senders, and erases ciphers whose keys have been removed. A sender is evicted only when its packets
+     * are so old that the timestamp check would reject a replay of them.
+     */
     void onCycle(final long nowNs, final long nowUs)
     {
         sweep();
@@ -133,8 +142,8 @@ final class SenderTable implements AutoCloseable
     }
 
     /**
-     * Starts wiping the ciphers derived from removed keys. Each wipe takes several microseconds, so only
-     * {@link #SWEEP_LIMIT} senders are processed per duty cycle.
+     * Starts wiping the cached per-sender ciphers that were derived from removed keys. Each wipe takes several
+     * microseconds, so each duty cycle processes only {@link #SWEEP_LIMIT} senders.
      */
     void wipeClosedSuites()
     {
@@ -180,8 +189,8 @@ final class SenderTable implements AutoCloseable
     {
         if (sweep != null)
         {
-            // A cleanup that wipes the ciphers of removed keys is partway through the sender list. The cleanup could
-            // miss this sender once it is unlinked, so wipe this sender's obsolete ciphers now.
+            // An incremental scan of the sender list is wiping ciphers whose keys were removed. Unlinking this sender
+            // could hide it from the scan, so wipe its obsolete ciphers now.
             sender.wipeClosedSuites();
             sweep = sweep == sender ? sender.next() : sweep;
         }

@@ -17,9 +17,12 @@ import static io.hearsay.internal.core.wire.PacketFlyweight.LABEL_LENGTH;
 import static io.hearsay.internal.core.wire.PacketFlyweight.MAX_PACKET_LENGTH;
 
 /**
- * The algorithm-independent logic of packet protection: timestamp checks, replay windows, per-sender keys and rate
- * limits for unknown senders. Received packets pass the cheapest checks first. Until a packet is authenticated, it
- * changes no state except the {@link DerivationBudget}. Allocates only for a new sender or packet key.
+ * Implements the parts of packet protection that are the same for all ciphers: timestamp checks, replay windows,
+ * per-sender keys and rate limits for unknown senders.
+ * <p>
+ * The cheapest checks on a received packet run first. The only state that an unauthenticated packet can change is the
+ * rate limiter for key derivations ({@link DerivationBudget}). This class allocates memory only for a new sender or a
+ * new encryption key.
  */
 final class SuiteProtection implements Keyring
 {
@@ -27,9 +30,9 @@ final class SuiteProtection implements Keyring
     private static final int NONCE_HIGH = 0;
 
     /**
-     * Maximum time by which a known sender's timestamps may be ahead of the local clock. A sender stays in the sender
-     * table until its highest timestamp is in the past. Without this limit, an attacker with the key could fill the
-     * table permanently by sending timestamps far in the future.
+     * The maximum time by which a known sender's packet timestamps may be ahead of the local clock. This node tracks a
+     * limited number of senders, and keeps each sender until its highest timestamp is in the past. If timestamps were
+     * unbounded, an attacker with the cluster key could occupy all sender slots permanently.
      */
     private static final long MAX_AHEAD_US = TimeUnit.HOURS.toMicros(1);
 
@@ -53,9 +56,13 @@ final class SuiteProtection implements Keyring
     }
 
     /**
-     * @param nodeKeys the per-node sender keys, or null if packets are encrypted with the cluster key.
-     * @param hasReplayWindows true to keep a replay window per sender, or false to check only timestamps. Without
-     *     replay windows, an attacker who has the key cannot block a sender by forging a high packet number.
+     * Creates the component that encrypts and authenticates packets.
+     *
+     * @param nodeKeys the encryption keys of individual nodes, or null if packets are encrypted with the shared cluster
+     *     key.
+     * @param hasReplayWindows true to detect replays with a sliding window of packet numbers per sender, or false to
+     *     check only timestamps. Windows have a drawback: an attacker who has a sender's key can block that sender by
+     *     forging a high packet number.
      */
     SuiteProtection(
         final Settings settings, final SuiteRing ring, final NodeKeys nodeKeys, final boolean hasReplayWindows)
@@ -269,8 +276,8 @@ final class SuiteProtection implements Keyring
     }
 
     /**
-     * Derives the decryption key for a packet and decrypts the packet. Only an authentic packet causes the key to be
-     * cached, or an unknown sender to be added to the sender table.
+     * Derives the decryption key for a packet and decrypts the packet. Only if the packet is authentic does this method
+     * cache the key and register a previously unknown sender.
      */
     private int openWithNewKey(
         final CipherSuite suite,
@@ -313,15 +320,15 @@ final class SuiteProtection implements Keyring
     }
 
     /**
-     * Returns the lookup ID for the replay window of a packet's sender. With a shared cluster key, this is the sender's
-     * node ID.
+     * Returns the ID under which the replay window of a packet's sender is stored. With a shared cluster key, this ID
+     * is the sender's node ID.
      * <p>
-     * With per-node keys, the key ID is mixed in, so each key has a separate replay window. A revoked member could use
-     * a sender's old key to forge high packet numbers and advance the window. Separate windows keep this forgery from
-     * blocking packets that use the sender's new key.
+     * With per-node keys, the ID also depends on the key, so each key has a separate replay window. A revoked member
+     * that knows a sender's old key could forge high packet numbers. With a single window, the sender's genuine packets
+     * under its new key would then be rejected as too old.
      * <p>
-     * Mixing preserves the lowest byte of the node ID, which is unique to each member. Two members therefore never
-     * share a lookup ID.
+     * The returned IDs of two members never collide, because they keep the lowest byte of the node ID, which is unique
+     * to each member.
      */
     private long senderId(final DirectBuffer packet, final int offset)
     {

@@ -31,7 +31,10 @@ final class SuiteRing implements AutoCloseable
         this.ciphers = ciphers;
     }
 
-    /** Creates an instance for unencrypted operation, which rejects all key changes. */
+    /**
+     * Creates an instance for a cluster that does not encrypt packets. The instance rejects all attempts to change
+     * keys.
+     */
     static SuiteRing plaintext(final String clusterName)
     {
         final SuiteRing ring = new SuiteRing(null);
@@ -40,7 +43,10 @@ final class SuiteRing implements AutoCloseable
         return ring;
     }
 
-    /** Creates an instance that sends with the given algorithm and key, and also accepts the additional algorithms. */
+    /**
+     * Creates the cipher suites for a cluster key. Outgoing packets use {@code algorithm}. Incoming packets may use
+     * {@code algorithm} or any algorithm in {@code accepted}.
+     */
     static SuiteRing keyed(final Algorithm algorithm, final Set<Algorithm> accepted, final ClusterKey key)
     {
         final SuiteRing ring = new SuiteRing(new CipherFactory(PacketFlyweight.MAX_PACKET_LENGTH));

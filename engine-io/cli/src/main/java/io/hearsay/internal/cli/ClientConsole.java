@@ -80,8 +80,9 @@ final class ClientConsole
     }
 
     /**
-     * Waits until the engine has accepted all input lines and returns the exit code. A graceful engine shutdown is not
-     * a failure, because a closing engine still publishes accepted lines.
+     * Waits until all input lines have been handed to the engine. Returns the command's exit code. If the engine shuts
+     * down gracefully after the last line, the command still succeeds, because the engine publishes queued lines before
+     * it stops.
      */
     int publish(final GossipClient client, final LinePublisher publisher)
     {
@@ -106,7 +107,10 @@ final class ClientConsole
         return publisher.hasFailed() ? 1 : 0;
     }
 
-    /** Waits until every live node has confirmed the messages up to a position, and returns the exit code. */
+    /**
+     * Waits until every live node has acknowledged the messages that the client published up to the given stream
+     * position. Returns the command's exit code.
+     */
     int awaitConfirmed(final GossipClient client, final long position)
     {
         while (!isStopped && client.isConnected() && client.unconfirmedPosition() == 0 &&
@@ -126,7 +130,10 @@ final class ClientConsole
             (client.isConnected() ? "The command was interrupted." : disconnectReason(client)));
     }
 
-    /** Polls until the command is finished. Returns false if the connection to the engine was lost. */
+    /**
+     * Polls the client for messages until the CLI command is finished. Returns false if the connection to the engine
+     * was lost.
+     */
     private boolean poll(
         final GossipClient client,
         final MessageHandler handler,

@@ -103,7 +103,10 @@ final class KeyringView
             "never" : Amounts.duration(nowMs - timeMs) + " ago";
     }
 
-    /** Prevents the removal of a key that authenticated a packet within the last ten seconds. */
+    /**
+     * Checks that an encryption key is safe to remove. Throws if the node accepted a packet with that key within the
+     * last ten seconds.
+     */
     static void requireUnused(final String name, final List<KeyStatus> entries, final Predicate<KeyStatus> isSelected)
     {
         requireUnused(name, entries, isSelected, System.currentTimeMillis());

@@ -84,8 +84,8 @@ final class LatencyReport
     private static TreeMap<Long, Long> counts(final LatencySnapshot snapshot)
     {
         final TreeMap<Long, Long> counts = new TreeMap<>();
-        // Stop if doubling fromUs overflows to a negative value. That can happen if a corrupt status file contains a
-        // huge maximum latency.
+        // The check fromUs >= 0 ends the loop on overflow. Each iteration doubles fromUs, and a corrupt status file can
+        // contain a maximum latency large enough to make it overflow.
         for (long fromUs = 0; fromUs >= 0 && fromUs <= snapshot.maxUs(); fromUs = next(fromUs))
         {
             final long count = snapshot.countBetween(fromUs, next(fromUs));

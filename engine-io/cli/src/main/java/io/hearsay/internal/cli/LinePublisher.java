@@ -28,13 +28,14 @@ final class LinePublisher implements Runnable
     private final UnsafeBuffer line = new UnsafeBuffer(bytes);
     private final IdleStrategy idleStrategy =
         new BackoffIdleStrategy(10, 5, TimeUnit.MICROSECONDS.toNanos(1), TimeUnit.MILLISECONDS.toNanos(1));
-    /** Number of lines that the engine accepted. */
+    /** The number of input lines that were successfully passed to the engine for publication. */
     private volatile long accepted;
     /**
-     * The client's stream position after the last published line. Delivery is complete once this position is confirmed.
+     * The position that the client returned when the last input line was published. All published lines have been
+     * delivered once the engine confirms delivery up to this position.
      */
     private volatile long position;
-    /** Number of best-effort lines dropped because of back pressure. */
+    /** The number of input lines that were dropped because of back pressure while publishing in best-effort mode. */
     private volatile long dropped;
     /** True if a line was skipped or publishing stopped before the end of the input. */
     private volatile boolean hasFailed;

@@ -13,7 +13,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Publishes standard input through a running engine. */
+/**
+ * Reads messages from standard input and publishes them to the cluster through a running engine.
+ */
 @Command(
     name = "publish",
     mixinStandardHelpOptions = true,

@@ -60,7 +60,10 @@ final class StandardOutput extends OutputStream
             String.valueOf(failure.getMessage()).toLowerCase(Locale.ROOT).contains("pipe");
     }
 
-    /** Aborts a blocked write and causes later writes to fail. Any thread may call this method. */
+    /**
+     * Closes the output stream, which aborts any blocked write and causes later writes to fail. Any thread may call
+     * this method.
+     */
     @Override
     public void close()
     {

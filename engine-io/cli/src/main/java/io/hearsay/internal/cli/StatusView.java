@@ -46,7 +46,10 @@ final class StatusView
     @FunctionalInterface
     interface Report
     {
-        /** Returns the report as lines of text, or as one JSON object per line. */
+        /**
+         * Formats an engine's status as output lines. Each line is a JSON object if {@code isJson} is true, and plain
+         * text if it is false.
+         */
         List<String> lines(EngineStatus status, boolean isJson) throws IOException;
 
         /** Returns a summary to print above the text report of a running engine, or null for no summary. */
@@ -150,7 +153,8 @@ final class StatusView
 
     private static boolean isBroken(final PrintWriter out)
     {
-        // Check both streams, because picocli's writer does not see errors in the underlying System.out.
+        // Check System.out as well as picocli's writer, because the writer wraps System.out but does not report its
+        // errors.
         return out.checkError() || System.out.checkError();
     }
 

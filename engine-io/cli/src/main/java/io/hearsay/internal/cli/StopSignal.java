@@ -11,8 +11,8 @@ final class StopSignal
     private static final long SHUTDOWN_TIMEOUT_S = 10;
 
     /**
-     * The delay, in seconds, between SIGINT or SIGTERM and the closing of standard output if the command is still
-     * running. Closing the output releases a command that is blocked in a write.
+     * The time, in seconds, that a command gets to exit after SIGINT or SIGTERM. After this time, standard output is
+     * closed to unblock any write in which the command is stuck.
      */
     private static final long OUTPUT_TIMEOUT_S = 1;
 

@@ -46,7 +46,7 @@ final class TableCommand implements Runnable
 
     private volatile boolean isStopped;
 
-    /** The action of a table subcommand, which returns the exit code. */
+    /** The code that a CLI table subcommand runs. It returns the process exit code. */
     @FunctionalInterface
     private interface TableTask
     {

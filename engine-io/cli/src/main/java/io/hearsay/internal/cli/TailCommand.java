@@ -15,7 +15,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Prints the messages that a running engine receives. */
+/**
+ * The <code>tail</code> command, which prints the messages that a running engine receives.
+ */
 @Command(
     name = "tail",
     mixinStandardHelpOptions = true,

@@ -4,7 +4,8 @@ import io.hearsay.internal.core.ids.TopicNumber;
 import picocli.CommandLine.ITypeConverter;
 
 /**
- * Converts a topic argument to a number. Names are mapped in the same way as in the <code>Hearsay</code> API.
+ * Converts a topic given on the command line, by name or by number, to a topic number. A name yields the same number as
+ * it does in the <code>Hearsay</code> API.
  */
 final class TopicConverter implements ITypeConverter<Integer>
 {

@@ -155,8 +155,8 @@ final class TrustCommand implements Callable<Integer>
             new ReportTable<TrustList.Member>()
                 .number("number", TrustList.Member::number)
                 .text("name", TrustList.Member::name)
-                // Declare the public key as a number column, because a text column could be abbreviated to fit the
-                // terminal.
+                // Print the public key in a number column although the key is text. Text columns may be truncated to
+                // fit the terminal, and the key must appear in full.
                 .number("public key", member -> TrustList.format(member.publicKey()))
                 .text("removed", member -> member.isRemoved() ? "yes" : "")
                 .lines(list.members()).forEach(out::println);

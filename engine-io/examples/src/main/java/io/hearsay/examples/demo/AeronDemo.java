@@ -61,7 +61,8 @@ public final class AeronDemo
         engines = cluster.launch(NODES);
         for (int i = 0; i < NODES; i++)
         {
-            // The bridge publishes through the first node, so that node must also deliver locally published messages.
+            // Enable deliverLocal, because the Aeron bridge publishes through node 0. Without this option, the client
+            // on node 0 would not receive the bridge's messages.
             clients.add(cluster.closeLater(GossipClient.connect(
                 engines.get(i).directory(), new ClientContext().topics(IN_TOPIC).deliverLocal(true))));
             toAeron.add(new DeliveryCheck("node " + i + " to Aeron", messages));
@@ -91,7 +92,10 @@ public final class AeronDemo
         cluster.await(() -> out.isConnected() && in.isConnected(), "the bridge did not connect to the media driver");
     }
 
-    /** Runs the demo with the system properties {@code demo.messages} and {@code demo.timeout}. */
+    /**
+     * Runs the demo. The system property {@code demo.messages} sets the message count, and {@code demo.timeout} sets
+     * the time limit.
+     */
     public static void main(final String[] args) throws InterruptedException
     {
         DemoRunner.main(AeronDemo::run);

@@ -13,8 +13,9 @@ import io.hearsay.Hearsay;
 import io.hearsay.Member;
 
 /**
- * Nodes join through one seed and publish the lines of a file round-robin, encrypted and with packet loss. The seed
- * stops halfway through the file, and every remaining node must still receive an exact copy.
+ * Demonstrates reliable, encrypted broadcast over a lossy network. Several nodes join a cluster through one seed node
+ * and publish the lines of a file in round-robin order. The seed node shuts down after half of the lines. The demo
+ * checks that every remaining node still receives an exact copy of the file.
  */
 public final class Demo
 {

@@ -71,7 +71,7 @@ record DemoRunner(Function<String, String> properties)
         }
         catch (final NumberFormatException ignore)
         {
-            // The exception below covers both malformed and out-of-range values.
+            // The text is not a number. Fall through to the throw statement that also handles out-of-range numbers.
         }
 
         throw new DemoFailure(key + "=" + text + " must be an integer from " + min + " to " + max);

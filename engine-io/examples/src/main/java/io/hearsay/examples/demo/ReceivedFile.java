@@ -7,12 +7,15 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
 
-/** One node's copy of the file, rebuilt from messages of the form <code>lineNumber:text</code>. Thread-safe. */
+/**
+ * One node's copy of the text file that the demo broadcasts. The copy is rebuilt from messages of the form
+ * <code>lineNumber:text</code>. Thread-safe.
+ */
 final class ReceivedFile
 {
     /**
-     * The lines that are waiting for an earlier line, keyed by line number. Lines from different publishers can arrive
-     * out of order.
+     * The lines of the file that arrived out of order, keyed by line number. A line stays in this map until all earlier
+     * lines have arrived.
      */
     private final Map<Integer, String> earlyLines = new HashMap<>();
     private final MessageDigest digest = DemoInput.newDigest();
@@ -33,15 +36,15 @@ final class ReceivedFile
         }
     }
 
-    /** Returns the number of lines before the first missing line. */
+    /** Returns the number of consecutive lines that have been received, counting from the start of the file. */
     synchronized int lineCount()
     {
         return lineCount;
     }
 
     /**
-     * Returns the SHA-256 hash of the received file. Throws if the hash differs from the expected hash, or if a line
-     * arrived twice.
+     * Returns the SHA-256 hash of the received file. Throws if the hash differs from the expected hash, or if any line
+     * of the file was received twice.
      */
     synchronized String verify(final String node, final String expectedSha256)
     {

@@ -26,7 +26,7 @@ final class SimulatedFuture<T> extends CompletableFuture<T>
         return new SimulatedFuture<>(host);
     }
 
-    /** Returns an executor that runs asynchronous stages on a simulated thread. */
+    /** Returns an executor that runs this future's asynchronous callbacks on a simulated thread. */
     @Override
     public Executor defaultExecutor()
     {

@@ -22,16 +22,22 @@ import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 
 /**
- * One process on one simulated machine. Each thread is simulated by calling its duty cycle repeatedly. The interval
- * between calls grows while the thread is idle. The next call comes promptly when a datagram arrives or another thread
- * of the process has done work. The intervals are randomized, so each random seed interleaves the threads differently.
+ * A simulated process on a simulated machine. Each of its threads is simulated by repeatedly running one iteration of
+ * the thread's work loop.
+ * <p>
+ * The interval between iterations grows while the thread is idle. The thread wakes promptly when a datagram arrives or
+ * another thread of the process has done work. The intervals are randomized, so each random seed interleaves the
+ * threads differently.
  */
 public final class SimulatedHost implements Host
 {
     private static final long MIN_IDLE_NS = 10_000;
     private static final int BACKOFF_FACTOR = 4;
     private static final int POLLS_PER_WAIT = 8;
-    /** Virtual time after which an untimed wait fails. It is far longer than Hearsay's default timeouts. */
+    /**
+     * The limit, in simulated time, for a blocking call that specifies no timeout. The call fails when it reaches this
+     * limit, which is far longer than Hearsay's default timeouts.
+     */
     private static final long MAX_WAIT_NS = TimeUnit.MINUTES.toNanos(10);
     /** The approximate capacity of the default socket receive buffer, in datagrams. */
     private static final int SOCKET_DATAGRAMS = 1_024;
@@ -64,7 +70,10 @@ public final class SimulatedHost implements Host
         clock = new SimulatedClock(network, random.nextLong());
     }
 
-    /** Runs an action and returns its result. Engines and clients that it creates run on this simulated host. */
+    /**
+     * Runs an action and returns its result. Any engine or client created by the action will run on this simulated
+     * host.
+     */
     public <T> T call(final Supplier<T> action)
     {
         final Host previous = CURRENT.get();
@@ -79,7 +88,7 @@ public final class SimulatedHost implements Host
         }
     }
 
-    /** Returns the address that this host's node binds. */
+    /** Returns the bind address of the node that runs on this simulated host. */
     public String address()
     {
         return address;
@@ -123,7 +132,7 @@ public final class SimulatedHost implements Host
             isDead = true;
             CloseHelper.close(transport);
             final List<AutoCloseable> aborts = new ArrayList<>();
-            // Abort the threads in reverse order, because later threads depend on earlier threads.
+            // Abort the threads from newest to oldest, because newer threads depend on older threads.
             threads.forEach(thread -> aborts.add(0, thread.abort::run));
             threads.clear();
             CloseHelper.closeAll(aborts);
@@ -213,8 +222,8 @@ public final class SimulatedHost implements Host
     @Override
     public void pause(final long durationNs)
     {
-        // A caller passes a zero duration when it has just started waiting. It may be waiting for work that it
-        // submitted to other simulated threads, so wake those threads.
+        // Wake the other simulated threads at the start of a wait, because the caller may be waiting for work that it
+        // just submitted to them. A zero duration marks the first pause of a wait loop.
         if (durationNs == 0)
         {
             wake();
@@ -308,7 +317,8 @@ public final class SimulatedHost implements Host
         @Override
         public void run()
         {
-            // Skip this scheduled call if the host was killed or the duty cycle has since been rescheduled.
+            // Do not run the simulated thread if its host was killed, or if the thread has been rescheduled for a
+            // different time.
             if (isDead || network.nowNs() != dueNs)
             {
                 return;

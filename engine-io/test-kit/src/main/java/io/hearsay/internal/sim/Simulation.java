@@ -25,7 +25,10 @@ import org.agrona.LangUtil;
 /** A simulated network with its hosts, their files and the cluster key. Not thread-safe. */
 public final class Simulation implements AutoCloseable
 {
-    /** A local network with up to a millisecond of jitter, which reorders datagrams. */
+    /**
+     * The settings for a simulated local network with up to one millisecond of jitter. The jitter can reorder
+     * datagrams.
+     */
     public static final SimulatedLink DEFAULT_LINK = SimulatedLink.LAN.withDelay(50_000, 1_000_000);
 
     /** The default for {@link #maxIdleNs(long)}. */
@@ -72,7 +75,10 @@ public final class Simulation implements AutoCloseable
         return new Simulation(seed, InlineScheduler::new);
     }
 
-    /** Creates a simulation in which any number of callbacks can block independently. */
+    /**
+     * Creates a simulation in which an application callback can block without stopping other callbacks. Any number of
+     * callbacks may be blocked at the same time.
+     */
     public static Simulation withCoroutines(final long seed)
     {
         return new Simulation(seed, CoroutineScheduler::new);
@@ -84,13 +90,13 @@ public final class Simulation implements AutoCloseable
         return network;
     }
 
-    /** Returns a temporary directory that is deleted on close. */
+    /** Returns a temporary directory that is deleted when this simulation is closed. */
     public Path directory()
     {
         return directory;
     }
 
-    /** Writes a key that is derived from the random seed to a new file in {@link #directory()}. */
+    /** Creates a key file in {@link #directory()}. The key is generated from the simulation's random seed. */
     public Path newKeyFile(final String name)
     {
         final byte[] key = new byte[KEY_LENGTH];
