@@ -8,8 +8,6 @@ import java.util.concurrent.TimeUnit;
  */
 public final class Amounts
 {
-    private static final String[] PREFIXES = {"", "k", "M", "G", "T", "P", "E"};
-    private static final int SHORT_BELOW = 10_000;
     private static final double THOUSAND = 1_000.0;
 
     private Amounts()
@@ -20,25 +18,6 @@ public final class Amounts
     public static String full(final long value)
     {
         return String.format(Locale.ROOT, "%,d", value);
-    }
-
-    /** Formats a number in at most six characters, for example <code>9999</code> or <code>12.3M</code>. */
-    public static String brief(final long value)
-    {
-        if (value < SHORT_BELOW)
-        {
-            return Long.toString(value);
-        }
-
-        double scaled = value;
-        int prefix = 0;
-        while (scaled >= THOUSAND)
-        {
-            scaled /= THOUSAND;
-            prefix++;
-        }
-
-        return String.format(Locale.ROOT, "%.1f%s", Math.floor(scaled * 10) / 10, PREFIXES[prefix]);
     }
 
     /** Formats a latency, for example <code>412 us</code>, <code>1.2 ms</code> or <code>3.4 s</code>. */

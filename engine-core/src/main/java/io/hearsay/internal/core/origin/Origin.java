@@ -195,9 +195,11 @@ public final class Origin
     /** Writes this origin's statistics to a row of the status table. */
     public void writeStatus(final CounterTable table, final int row, final long nowNs, final long nowMs)
     {
-        table.set(row, CounterDescriptor.ORIGIN_BASE, window.base());
-        table.set(row, CounterDescriptor.ORIGIN_CONTIGUOUS, window.contiguous());
-        table.set(row, CounterDescriptor.ORIGIN_HIGHEST, window.highest());
+        // Point-to-point sequence numbers have an internal offset, which monitoring tools must not show.
+        final long offset = isPointToPoint ? MAX_SEQUENCE : 0;
+        table.set(row, CounterDescriptor.ORIGIN_BASE, window.base() - offset);
+        table.set(row, CounterDescriptor.ORIGIN_CONTIGUOUS, window.contiguous() - offset);
+        table.set(row, CounterDescriptor.ORIGIN_HIGHEST, window.highest() - offset);
         table.set(row, CounterDescriptor.ORIGIN_MISSING, window.missingCount());
         table.set(row, CounterDescriptor.ORIGIN_RETAINED, retainedCount);
         table.set(row, CounterDescriptor.ORIGIN_LOST, window.lostCount());

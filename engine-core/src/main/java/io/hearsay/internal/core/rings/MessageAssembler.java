@@ -206,6 +206,21 @@ public final class MessageAssembler
         remove(complete);
     }
 
+    /** Returns the input position (see {@link #mark}) at which the reassembled message began. */
+    public long messageMark()
+    {
+        return complete.mark;
+    }
+
+    /** Drops and reports all partially received messages. Call this method at the end of the input. */
+    public void dropIncomplete()
+    {
+        while (!open.isEmpty())
+        {
+            evict(open.get(0));
+        }
+    }
+
     private boolean finish(final PartialMessage message)
     {
         complete = null;

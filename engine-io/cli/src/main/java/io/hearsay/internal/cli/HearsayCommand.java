@@ -57,6 +57,9 @@ public final class HearsayCommand implements Runnable
         final CommandLine commandLine = new CommandLine(new HearsayCommand());
         commandLine.getSubcommands().get(NodeCommand.NAME).getHelpSectionMap()
             .put(CommandLine.Model.UsageMessageSpec.SECTION_KEY_FOOTER, help -> OptionHelp.supported());
+        HelpLayout.install(commandLine);
+        // Picocli would replace an argument such as @cluster.key with the file's contents, which could publish a key.
+        commandLine.setExpandAtFiles(false);
         // Treat unknown options of the table command as positional arguments, because a value such as a negative number
         // starts with a hyphen.
         commandLine.getSubcommands().get(TableCommand.NAME).setUnmatchedOptionsArePositionalParams(true);
@@ -68,7 +71,7 @@ public final class HearsayCommand implements Runnable
             final CommandLine failed = ex.getCommandLine();
             return fail(
                 failed.getErr(),
-                ex.getMessage() + suggestion(ex) + " (see " + failed.getCommandSpec().qualifiedName() + " --help)",
+                usageError(ex) + suggestion(ex) + " (see " + failed.getCommandSpec().qualifiedName() + " --help)",
                 CommandLine.ExitCode.USAGE);
         });
         commandLine.setExecutionExceptionHandler((ex, failed, result) ->
@@ -100,6 +103,12 @@ public final class HearsayCommand implements Runnable
     {
         Terminal.report(err, message);
         return code;
+    }
+
+    /** Removes the prefix and suffix that picocli adds only to errors about option groups. */
+    private static String usageError(final ParameterException ex)
+    {
+        return ex.getMessage().replaceFirst("^Error: ", "").replace(" (specify only one)", "");
     }
 
     private static String suggestion(final ParameterException ex)

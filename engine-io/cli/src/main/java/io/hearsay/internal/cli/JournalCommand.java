@@ -82,6 +82,7 @@ final class JournalCommand implements Runnable
         name = "print", mixinStandardHelpOptions = true,
         description = {
             "Print one message per line, oldest first.",
+            "Large messages are reassembled. Table and membership records are omitted.",
             "Records that are corrupt or are deleted during the read are reported and skipped."})
     int print(
         @Parameters(paramLabel = "DIR", description = "Journal directory.") final Path directory,
@@ -124,6 +125,10 @@ final class JournalCommand implements Runnable
             {
                 // The loop body is empty because reader.poll() prints the records.
             }
+            if (printer.messageCount() < limit)
+            {
+                printer.onEndOfJournal();
+            }
         }
         out.flush();
         return 0;
@@ -146,11 +151,11 @@ final class JournalCommand implements Runnable
         return new ReportTable<SegmentSummary>()
             .text("file", segment -> segment.path().getFileName())
             .number("position", SegmentSummary::firstPosition)
-            .number("records", segment -> Amounts.brief(segment.recordCount()))
+            .number("records", SegmentSummary::recordCount)
             .text("oldest", segment -> segment.recordCount() == 0 ?
                 "-" : Instant.ofEpochMilli(segment.firstMs()).truncatedTo(ChronoUnit.SECONDS))
             .text("state", segment -> segment.damageCount() == 0 || segment.state() == SegmentSummary.State.UNREADABLE ?
-                state(segment) : Amounts.brief(segment.damageCount()) + " damaged");
+                state(segment) : segment.damageCount() + " damaged");
     }
 
     private static String json(final SegmentSummary segment)

@@ -3,28 +3,34 @@ package io.hearsay.internal.cli;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.Locale;
+import java.util.concurrent.TimeUnit;
 
+import io.hearsay.internal.core.rings.MessageAssembler;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.journal.JournalHandler;
 import io.hearsay.internal.journal.SkipCause;
 import io.hearsay.internal.status.Amounts;
 import org.agrona.DirectBuffer;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 /**
- * Prints one journal message per line, as JSON or as text with control characters escaped.
+ * Prints one journal message per line, as JSON or as text with control characters escaped. Fragmented messages are
+ * reassembled, and internal records for tables and membership are omitted.
  */
 final class JournalPrinter implements JournalHandler
 {
     private final PrintWriter out;
     private final boolean isJson;
+    private final MessageAssembler assembler;
     private long messageCount;
+    private long recordTimeMs;
 
     JournalPrinter(final PrintWriter out, final boolean isJson)
     {
         this.out = out;
         this.isJson = isJson;
+        final int capacity = (int)Math.min(MessageAssembler.MAX_CAPACITY, Runtime.getRuntime().maxMemory() / 4);
+        assembler = new MessageAssembler(
+            capacity, length -> true, () -> TimeUnit.MILLISECONDS.toNanos(recordTimeMs), this::onIncomplete);
     }
 
     long messageCount()
@@ -41,25 +47,67 @@ final class JournalPrinter implements JournalHandler
         final int offset,
         final int length)
     {
-        final String origin = Amounts.nodeId(BatchFlyweight.origin(buffer, offset));
+        final int topic = BatchFlyweight.topic(buffer, offset);
+        if (topic == BatchFlyweight.TABLE_TOPIC)
+        {
+            return;
+        }
+
+        recordTimeMs = timeMs;
+        assembler.mark(position);
+        final long origin = BatchFlyweight.origin(buffer, offset);
         final int count = BatchFlyweight.count(buffer, offset);
-        int at = offset + BatchFlyweight.HEADER_LENGTH;
+        int entry = offset + BatchFlyweight.HEADER_LENGTH;
         for (int i = 0; i < count; i++)
         {
-            final byte[] bytes = new byte[BatchFlyweight.entryLength(buffer, at)];
-            buffer.getBytes(at + BatchFlyweight.ENTRY_HEADER_LENGTH, bytes);
-            at += BatchFlyweight.ENTRY_HEADER_LENGTH + bytes.length;
-            final String text = new String(bytes, UTF_8);
             final long sequence = BatchFlyweight.firstSequence(buffer, offset) + i;
-            final int topic = BatchFlyweight.topic(buffer, offset);
-            out.println(isJson ?
-                JsonLines.object(
-                    "position", position, "timeMs", timeMs, "local", isLocal, "origin", origin, "sequence", sequence,
-                    "topic", topic, "text", text) :
-                position + " " + time(timeMs) + " " + origin + "/" + sequence + (isLocal ? " local" : "") + " topic " +
-                topic + ": " + SafeText.printable(text));
+            final int payload = entry + BatchFlyweight.ENTRY_HEADER_LENGTH;
+            final int payloadLength = BatchFlyweight.entryLength(buffer, entry);
+            if (!BatchFlyweight.isFragment(buffer, entry))
+            {
+                final String text = buffer.getStringWithoutLengthUtf8(payload, payloadLength);
+                print(position, isLocal, origin, sequence, topic, text);
+            }
+            else if (assembler.add(origin, sequence, buffer, payload, payloadLength))
+            {
+                final String text = assembler.message().getStringWithoutLengthUtf8(0, assembler.length());
+                print(assembler.messageMark(), isLocal, origin, assembler.sequence(), topic, text);
+                assembler.release();
+            }
+            entry = payload + payloadLength;
         }
-        messageCount += count;
+    }
+
+    /** Reports the messages that are still incomplete at the end of the journal. */
+    void onEndOfJournal()
+    {
+        assembler.dropIncomplete();
+    }
+
+    private void print(
+        final long position,
+        final boolean isLocal,
+        final long origin,
+        final long sequence,
+        final int topic,
+        final String text)
+    {
+        final String node = Amounts.nodeId(origin);
+        out.println(isJson ?
+            JsonLines.object(
+                "position", position, "timeMs", recordTimeMs, "local", isLocal, "origin", node, "sequence", sequence,
+                "topic", topic, "text", text) :
+            position + " " + time(recordTimeMs) + " " + node + "/" + sequence + (isLocal ? " local" : "") +
+            " topic " + topic + ": " + SafeText.printable(text));
+        messageCount++;
+    }
+
+    private void onIncomplete(final long origin, final long first, final long last)
+    {
+        final String node = Amounts.nodeId(origin);
+        out.println(isJson ?
+            JsonLines.object("origin", node, "first", first, "last", last, "skipped", "incomplete") :
+            "Skipped an incomplete message from " + node + " (sequence numbers " + first + " to " + last + ").");
     }
 
     @Override

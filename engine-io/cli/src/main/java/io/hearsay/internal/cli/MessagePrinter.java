@@ -146,7 +146,14 @@ final class MessagePrinter implements MessageHandler, GapHandler, MemberHandler
             case JOURNAL_FULL, SLOW_CONSUMER -> printJson("gap", name, "count", last);
             case JOURNAL_REMOVED, JOURNAL_CORRUPT -> printJson("gap", name, "first", first, "last", last);
             case UNDELIVERABLE -> printJson("node", Amounts.nodeId(origin), "gap", name, "count", last);
-            default -> printJson("origin", Amounts.nodeId(origin), "gap", name, "first", first, "last", last);
+            default ->
+            {
+                final boolean isPointToPoint = BatchFlyweight.isPointToPoint(first);
+                printJson(
+                    "origin", Amounts.nodeId(origin), "gap", name,
+                    isPointToPoint ? "pointToPointFirst" : "first", displaySequence(first),
+                    isPointToPoint ? "pointToPointLast" : "last", displaySequence(last));
+            }
         }
     }
 

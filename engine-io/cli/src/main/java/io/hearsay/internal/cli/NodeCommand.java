@@ -2,11 +2,13 @@ package io.hearsay.internal.cli;
 
 import java.io.PrintStream;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 import io.hearsay.ClientContext;
@@ -142,30 +144,27 @@ final class NodeCommand implements Callable<Integer>
         }
 
         final GossipEngine.Context context = context();
-        final InetSocketAddress metricsBind = metrics == null ? null : LocalAddress.parseBind(metrics);
+        final InetSocketAddress metricsBind = forMetrics(() -> LocalAddress.parseBind(metrics));
         final PrintStream out = StandardOutput.INSTANCE.buffered();
         final PrintWriter err = spec.commandLine().getErr();
         final MessagePrinter printer = new MessagePrinter(out, err, isJson, Terminal.isStandardOutput());
         final ClientConsole console = new ClientConsole(out, err);
         final StopSignal signal = new StopSignal(console::stop);
         try (GossipEngine engine = GossipEngine.launch(context);
-            GossipClient client = attach(engine, printer, printer))
+            GossipClient client = attach(engine, printer, printer);
+            MetricsServer server = forMetrics(() -> MetricsCommand.start(metricsBind, engine.directory(), err)))
         {
             console.report("node " + Amounts.nodeId(engine.nodeId()) + " ready at " + engine.localAddress() +
                 ", directory " + engine.directory());
-            try (MetricsServer server =
-                metricsBind == null ? null : MetricsCommand.start(metricsBind, engine.directory(), err))
+            if (server != null)
             {
-                if (server != null)
-                {
-                    console.report(MetricsCommand.describe(metricsBind, engine.directory(), server));
-                }
-                return console.runNode(client, printer, new LinePublisher(
-                    StandardInput.open(),
-                    client,
-                    new LinePublisher.Options(topic, GossipClient.RELIABLE, true, false),
-                    err));
+                console.report(MetricsCommand.describe(metricsBind, engine.directory(), server));
             }
+            return console.runNode(client, printer, new LinePublisher(
+                StandardInput.open(),
+                client,
+                new LinePublisher.Options(topic, GossipClient.RELIABLE, true, false),
+                err));
         }
         finally
         {
@@ -190,6 +189,23 @@ final class NodeCommand implements Callable<Integer>
                         memberHandler.onMember(event, member);
                     }
                 }));
+    }
+
+    /** Runs a setup step for --metrics and names that option in errors. Returns null if the option is absent. */
+    private <T> T forMetrics(final Supplier<T> step)
+    {
+        try
+        {
+            return metrics == null ? null : step.get();
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            throw new IllegalArgumentException("--metrics: " + ex.getMessage(), ex);
+        }
+        catch (final UncheckedIOException ex)
+        {
+            throw new UncheckedIOException("--metrics: " + ex.getMessage(), ex.getCause());
+        }
     }
 
     private GossipEngine.Context context()

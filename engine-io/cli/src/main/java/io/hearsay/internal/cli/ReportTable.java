@@ -1,32 +1,35 @@
 package io.hearsay.internal.cli;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
-import picocli.CommandLine.Help.Column;
-
 /**
- * Declares the columns of a report and adds the features that picocli's text table does not have: automatic column
- * widths, right-aligned numbers, and abbreviation of long text so that each row fits on one terminal line.
+ * Formats a report as aligned columns. Only free text is shortened to fit the terminal. If names, addresses, IDs or
+ * numbers need more space, the lines become wider than the terminal.
  */
 final class ReportTable<T>
 {
     private static final int GAP = 2;
-    private static final int MIN_ABBREVIATED_WIDTH = 8;
+    private static final int MIN_ABBREVIATED_WIDTH = 16;
     private static final String ELLIPSIS = "..";
 
     private final List<Field<T>> fields = new ArrayList<>();
 
-    private record Field<T>(String heading, boolean isNumber, Function<T, ?> value)
+    private enum Kind
+    {
+        TEXT, FREE_TEXT, NUMBER
+    }
+
+    private record Field<T>(String heading, Kind kind, Function<T, ?> value)
     {
         String fit(final String cell, final int width)
         {
             if (cell.length() <= width)
             {
-                return isNumber ? " ".repeat(width - cell.length()) + cell : cell;
+                final String padding = " ".repeat(width - cell.length());
+                return kind == Kind.NUMBER ? padding + cell : cell + padding;
             }
             final int kept = width - ELLIPSIS.length();
             return cell.substring(0, kept - kept / 2) + ELLIPSIS + cell.substring(cell.length() - kept / 2);
@@ -34,16 +37,23 @@ final class ReportTable<T>
     }
 
     /** Adds a left-aligned column whose values may be abbreviated. */
+    ReportTable<T> freeText(final String heading, final Function<T, ?> value)
+    {
+        fields.add(new Field<>(heading, Kind.FREE_TEXT, value));
+        return this;
+    }
+
+    /** Adds a left-aligned column whose values are never abbreviated. */
     ReportTable<T> text(final String heading, final Function<T, ?> value)
     {
-        fields.add(new Field<>(heading, false, value));
+        fields.add(new Field<>(heading, Kind.TEXT, value));
         return this;
     }
 
     /** Adds a right-aligned column whose values are never abbreviated. */
     ReportTable<T> number(final String heading, final Function<T, ?> value)
     {
-        fields.add(new Field<>(heading, true, value));
+        fields.add(new Field<>(heading, Kind.NUMBER, value));
         return this;
     }
 
@@ -54,10 +64,10 @@ final class ReportTable<T>
         items.forEach(item -> rows.add(fields.stream().map(field -> field.value().apply(item).toString()).toList()));
 
         final int[] widths = widths(rows);
-        rows.replaceAll(row -> columns().mapToObj(i -> fields.get(i).fit(row.get(i), widths[i])).toList());
-        return TextLayout.render(
-            rows,
-            columns().mapToObj(i -> new Column(widths[i] + GAP, 0, Column.Overflow.TRUNCATE)).toArray(Column[]::new));
+        return rows.stream()
+            .map(row -> columns().mapToObj(i -> fields.get(i).fit(row.get(i), widths[i])).toList())
+            .map(cells -> String.join(" ".repeat(GAP), cells).stripTrailing())
+            .toList();
     }
 
     private int[] widths(final List<List<String>> rows)
@@ -65,11 +75,13 @@ final class ReportTable<T>
         final int[] widths =
             columns().map(i -> rows.stream().mapToInt(row -> row.get(i).length()).max().orElse(0)).toArray();
         final int availableWidth = TextLayout.COLUMNS - GAP * (widths.length - 1);
-        for (int excess = IntStream.of(widths).sum() - availableWidth; excess > 0; excess--)
+        for (int i = 0; i < widths.length; i++)
         {
-            final int widest = columns().filter(i -> !fields.get(i).isNumber()).boxed()
-                .max(Comparator.comparingInt(i -> widths[i])).orElseThrow();
-            widths[widest] -= widths[widest] > MIN_ABBREVIATED_WIDTH ? 1 : 0;
+            final int excess = IntStream.of(widths).sum() - availableWidth;
+            if (fields.get(i).kind() == Kind.FREE_TEXT && excess > 0 && widths[i] > MIN_ABBREVIATED_WIDTH)
+            {
+                widths[i] = Math.max(MIN_ABBREVIATED_WIDTH, widths[i] - excess);
+            }
         }
         return widths;
     }

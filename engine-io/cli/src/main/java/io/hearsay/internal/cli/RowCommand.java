@@ -58,6 +58,9 @@ final class RowCommand
         mixinStandardHelpOptions = true,
         description = {
             "Show the receive progress for each publishing node (origin).",
+            "stream: local (broadcasts from this node), remote (broadcasts from the listed node), inbound " +
+                "(point-to-point messages from the listed node) or outbound (point-to-point messages to the listed " +
+                "node). Each stream is numbered from 1.",
             "contiguous: sequence number up to which no message is missing.",
             "missing: messages that are being requested.",
             "retained: messages in the log.",
@@ -135,19 +138,19 @@ final class RowCommand
             .number("rtt", row -> unlessZero(
                 TimeUnit.NANOSECONDS.toMicros(row.get(CounterDescriptor.PEER_RTT)), Amounts::time))
             .number("mtu", row -> unlessZero(row.get(CounterDescriptor.PEER_PATH_MTU), Long::toString))
-            .number("new", brief(CounterDescriptor.PEER_MESSAGES_NEW))
-            .number("late", brief(CounterDescriptor.PEER_ACK_TIMEOUTS));
+            .number("new", counter(CounterDescriptor.PEER_MESSAGES_NEW))
+            .number("late", counter(CounterDescriptor.PEER_ACK_TIMEOUTS));
     }
 
     private static ReportTable<StatusRow> origins(final long nowMs)
     {
         return new ReportTable<StatusRow>()
             .text("origin", row -> Amounts.nodeId(row.key()))
-            .text("", StatusRow::label)
-            .number("contiguous", row -> row.get(CounterDescriptor.ORIGIN_CONTIGUOUS))
-            .number("missing", brief(CounterDescriptor.ORIGIN_MISSING))
-            .number("retained", brief(CounterDescriptor.ORIGIN_RETAINED))
-            .number("lost", brief(CounterDescriptor.ORIGIN_LOST))
+            .text("stream", row -> row.label().isEmpty() ? "remote" : row.label())
+            .number("contiguous", counter(CounterDescriptor.ORIGIN_CONTIGUOUS))
+            .number("missing", counter(CounterDescriptor.ORIGIN_MISSING))
+            .number("retained", counter(CounterDescriptor.ORIGIN_RETAINED))
+            .number("lost", counter(CounterDescriptor.ORIGIN_LOST))
             .text("hot", yesOrNo(CounterDescriptor.ORIGIN_HOT))
             .number("seen", ago(CounterDescriptor.ORIGIN_LAST_SEEN, nowMs));
     }
@@ -157,22 +160,22 @@ final class RowCommand
         return new ReportTable<StatusRow>()
             .number("id", StatusRow::key)
             .text("process", StatusRow::label)
-            .number("published", brief(CounterDescriptor.CLIENT_PUBLISHED))
+            .number("published", counter(CounterDescriptor.CLIENT_PUBLISHED))
             .number("in use", row -> Amounts.percent(
                 row.get(CounterDescriptor.CLIENT_PUBLICATION_USED),
                 row.get(CounterDescriptor.CLIENT_PUBLICATION_LENGTH)))
-            .number("delivered", brief(CounterDescriptor.CLIENT_DELIVERED))
+            .number("delivered", counter(CounterDescriptor.CLIENT_DELIVERED))
             .number("in use", row -> Amounts.percent(
                 row.get(CounterDescriptor.CLIENT_DELIVERY_USED), row.get(CounterDescriptor.CLIENT_DELIVERY_LENGTH)))
-            .number("lag", brief(CounterDescriptor.CLIENT_LAG))
-            .number("dropped", brief(CounterDescriptor.CLIENT_DROPPED))
+            .number("lag", counter(CounterDescriptor.CLIENT_LAG))
+            .number("dropped", counter(CounterDescriptor.CLIENT_DROPPED))
             .number("stalled", row -> unlessZero(
                 TimeUnit.NANOSECONDS.toMillis(row.get(CounterDescriptor.CLIENT_STALLED)), Amounts::duration));
     }
 
-    private static Function<StatusRow, String> brief(final CounterDescriptor descriptor)
+    private static Function<StatusRow, Long> counter(final CounterDescriptor descriptor)
     {
-        return row -> Amounts.brief(row.get(descriptor));
+        return row -> row.get(descriptor);
     }
 
     private static Function<StatusRow, String> yesOrNo(final CounterDescriptor descriptor)

@@ -88,7 +88,7 @@ final class StatusView
                 final List<String> lines = render(path, report);
                 if (isTerminal)
                 {
-                    out.print(screen(lines, Terminal.rows()));
+                    out.print(screen(lines, Terminal.size()));
                 }
                 else
                 {
@@ -110,17 +110,33 @@ final class StatusView
      * Returns ANSI output that redraws the screen in place. If the report is too tall for the terminal, the output ends
      * with the number of omitted lines.
      */
-    static String screen(final List<String> lines, final int rows)
+    static String screen(final List<String> lines, final Terminal.Size size)
     {
         final StringBuilder screen = new StringBuilder(HOME);
         // Leave the last terminal row free for the cursor, so that the screen does not scroll.
-        final int shown = lines.size() < rows ? lines.size() : Math.max(0, rows - 2);
+        final boolean isComplete = linesThatFit(lines, size.rows() - 1, size.columns()) == lines.size();
+        final int shown = isComplete ? lines.size() : linesThatFit(lines, size.rows() - 2, size.columns());
         lines.subList(0, shown).forEach(line -> screen.append(line).append(CLEAR_REST_OF_LINE).append('\n'));
         if (shown < lines.size())
         {
             screen.append("... and ").append(lines.size() - shown).append(" more lines").append(CLEAR_REST_OF_LINE);
         }
         return screen.append(CLEAR_BELOW).toString();
+    }
+
+    /** Counts the leading lines that fit on the screen. A line wider than the terminal occupies several rows. */
+    private static int linesThatFit(final List<String> lines, final int rows, final int columns)
+    {
+        int usedRows = 0;
+        for (int i = 0; i < lines.size(); i++)
+        {
+            usedRows += 1 + Math.max(0, lines.get(i).length() - 1) / columns;
+            if (usedRows > rows)
+            {
+                return i;
+            }
+        }
+        return lines.size();
     }
 
     private List<String> render(final Path path, final Report report) throws IOException

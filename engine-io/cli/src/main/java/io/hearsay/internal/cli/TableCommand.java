@@ -63,8 +63,8 @@ final class TableCommand implements Runnable
     @Command(name = "put", mixinStandardHelpOptions = true, description = "Set the value of a key on all nodes.")
     int put(
         @Parameters(paramLabel = "TABLE", description = "Table name.") final String name,
-        @Parameters(paramLabel = "KEY") final String key,
-        @Parameters(paramLabel = "VALUE") final String value) throws IOException
+        @Parameters(paramLabel = "KEY", description = "Key of the entry.") final String key,
+        @Parameters(paramLabel = "VALUE", description = "Text to store.") final String value) throws IOException
     {
         return withTable(name, (client, table) -> report(client, key, value, table.put(key, value)));
     }
@@ -72,7 +72,7 @@ final class TableCommand implements Runnable
     @Command(name = "remove", mixinStandardHelpOptions = true, description = "Remove a key on all nodes.")
     int remove(
         @Parameters(paramLabel = "TABLE", description = "Table name.") final String name,
-        @Parameters(paramLabel = "KEY") final String key) throws IOException
+        @Parameters(paramLabel = "KEY", description = "Key of the entry.") final String key) throws IOException
     {
         return withTable(name, (client, table) -> report(client, key, "", table.remove(key)));
     }
@@ -82,7 +82,7 @@ final class TableCommand implements Runnable
         description = "Print the value of a key. Exits with code 1 if the key does not exist.")
     int get(
         @Parameters(paramLabel = "TABLE", description = "Table name.") final String name,
-        @Parameters(paramLabel = "KEY") final String key) throws IOException
+        @Parameters(paramLabel = "KEY", description = "Key of the entry.") final String key) throws IOException
     {
         return withTable(name, (client, table) ->
         {

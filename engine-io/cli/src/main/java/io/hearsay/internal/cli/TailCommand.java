@@ -61,7 +61,7 @@ final class TailCommand implements Callable<Integer>
         description = "Print one JSON object per line. A message has the fields origin, sequence (or " +
         "pointToPointSequence), topic and text. A gap has its cause in the field gap, and also origin, first and " +
         "last (lost, order, incomplete), count (slow-consumer, journal-full), or the positions first and last " +
-        "(journal-removed, journal-corrupt).")
+        "(journal-removed, journal-corrupt). A point-to-point gap uses pointToPointFirst and pointToPointLast.")
     private boolean isJson;
 
     @Option(names = "--raw", description = "Write payloads unchanged and without separators, even to a terminal.")

@@ -45,8 +45,13 @@ final class Terminal
         }
     }
 
-    /** Returns the terminal height in lines, or {@link Integer#MAX_VALUE} if it is unknown. */
-    static int rows()
+    /** The terminal's dimensions in characters. Unknown dimensions are {@link Integer#MAX_VALUE}. */
+    record Size(int rows, int columns)
+    {
+        static final Size UNKNOWN = new Size(Integer.MAX_VALUE, Integer.MAX_VALUE);
+    }
+
+    static Size size()
     {
         try
         {
@@ -54,12 +59,14 @@ final class Terminal
             final Process size = new ProcessBuilder("stty", "size")
                 .redirectInput(CONTROLLING_TERMINAL).redirectError(ProcessBuilder.Redirect.DISCARD).start();
             final String output = new String(size.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
-            final int rows = Integer.parseInt(output.split(" ")[0]);
-            return rows > 0 ? rows : Integer.MAX_VALUE;
+            final String[] fields = output.strip().split(" ");
+            final int rows = Integer.parseInt(fields[0]);
+            final int columns = Integer.parseInt(fields[fields.length - 1]);
+            return rows > 0 ? new Size(rows, columns > 0 ? columns : Integer.MAX_VALUE) : Size.UNKNOWN;
         }
         catch (final IOException | NumberFormatException ignore)
         {
-            return Integer.MAX_VALUE;
+            return Size.UNKNOWN;
         }
     }
 

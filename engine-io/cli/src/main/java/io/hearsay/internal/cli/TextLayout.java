@@ -1,18 +1,19 @@
 package io.hearsay.internal.cli;
 
+import java.util.ArrayList;
 import java.util.List;
-
-import picocli.CommandLine.Help;
-import picocli.CommandLine.Help.Ansi;
-import picocli.CommandLine.Help.Column;
-import picocli.CommandLine.Help.TextTable;
+import java.util.regex.Pattern;
 
 /**
- * Lays out plain text with picocli's {@link TextTable} for an 80-column terminal.
+ * Wraps text for an 80-column terminal. Lines break only at spaces, so names, addresses and paths stay intact even if
+ * they are wider than the terminal. Picocli's text table is unsuitable because it also breaks lines at punctuation.
  */
 final class TextLayout
 {
     static final int COLUMNS = 80;
+
+    private static final Pattern ANSI_STYLE = Pattern.compile("\\e\\[[0-9;]*m");
+    private static final Pattern WORD_END = Pattern.compile("(?<=[^ ])(?= )");
 
     private TextLayout()
     {
@@ -20,28 +21,33 @@ final class TextLayout
 
     static List<String> wrap(final String text, final int indent)
     {
-        return render(List.of(List.of(text)), new Column(COLUMNS, indent, Column.Overflow.WRAP));
+        return wrapHanging(" ".repeat(indent) + text, indent);
     }
 
-    static List<String> render(final List<List<String>> rows, final Column... columns)
+    /** Wraps a line and indents only the continuation lines. */
+    static List<String> wrapHanging(final String text, final int indent)
     {
-        final TextTable table = TextTable.forColumns(Help.defaultColorScheme(Ansi.OFF), columns);
-        table.indentWrappedLines = 0;
-        rows.forEach(row -> table.addRowValues(row.stream().map(TextLayout::literal).toArray(Ansi.Text[]::new)));
-        return table.toString().lines().map(String::stripTrailing).toList();
-    }
-
-    /**
-     * Converts untrusted text to picocli text without interpreting style markup. The two characters that open picocli
-     * markup are appended separately, so picocli never sees them together.
-     */
-    private static Ansi.Text literal(final String text)
-    {
-        Ansi.Text result = Ansi.OFF.text("");
-        for (final String piece : text.split("(?<=@)(?=\\|)"))
+        final List<String> lines = new ArrayList<>();
+        String line = "";
+        for (final String word : WORD_END.split(text.stripTrailing()))
         {
-            result = result.concat(piece);
+            if (line.isEmpty() || width(line) + width(word) <= COLUMNS)
+            {
+                line += word;
+            }
+            else
+            {
+                lines.add(line);
+                line = " ".repeat(indent) + word.stripLeading();
+            }
         }
-        return result;
+        lines.add(line);
+        return lines;
+    }
+
+    /** Returns the length of the text, excluding ANSI style sequences. */
+    static int width(final String text)
+    {
+        return ANSI_STYLE.matcher(text).replaceAll("").length();
     }
 }

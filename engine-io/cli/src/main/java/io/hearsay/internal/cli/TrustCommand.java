@@ -132,8 +132,8 @@ final class TrustCommand implements Callable<Integer>
     private void write(final String summary, final TrustList list) throws IOException
     {
         TrustFile.write(file, list);
-        report(summary + ". A running node that uses " + file +
-            " applies the change within a second and distributes it. If no node uses this file, copy it to one node.");
+        report(summary + ". Copy " + file + " to every node, because forwarding between nodes can fail silently. " +
+            "A running node applies the new file within a second.");
     }
 
     private void report(final String message)
@@ -155,9 +155,7 @@ final class TrustCommand implements Callable<Integer>
             new ReportTable<TrustList.Member>()
                 .number("number", TrustList.Member::number)
                 .text("name", TrustList.Member::name)
-                // Print the public key in a number column although the key is text. Text columns may be truncated to
-                // fit the terminal, and the key must appear in full.
-                .number("public key", member -> TrustList.format(member.publicKey()))
+                .text("public key", member -> TrustList.format(member.publicKey()))
                 .text("removed", member -> member.isRemoved() ? "yes" : "")
                 .lines(list.members()).forEach(out::println);
         }

@@ -42,7 +42,7 @@ class CommandLineFuzzer
         {
             args[i] = args[i].replace("\0", ""); // Process arguments cannot contain NUL.
         }
-        final CommandLine line = HearsayCommand.commandLine().setExpandAtFiles(false);
+        final CommandLine line = HearsayCommand.commandLine();
         try
         {
             line.parseArgs(args);
@@ -71,7 +71,7 @@ class CommandLineFuzzer
     {
         final StringWriter out = new StringWriter();
         final StringWriter err = new StringWriter();
-        final int code = HearsayCommand.commandLine().setExpandAtFiles(false)
+        final int code = HearsayCommand.commandLine()
             .setOut(new PrintWriter(out)).setErr(new PrintWriter(err)).execute(args);
         assertTrue(code >= 0 && code <= 2);
         if (code != 0)

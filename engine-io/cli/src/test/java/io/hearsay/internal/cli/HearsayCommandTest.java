@@ -3,14 +3,22 @@ package io.hearsay.internal.cli;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
+import io.hearsay.GossipClient;
 import io.hearsay.GossipEngine;
+import io.hearsay.TestEngines;
+import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.crypto.keys.ClusterKey;
 import io.hearsay.internal.crypto.keys.KeyFile;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -246,5 +254,78 @@ class HearsayCommandTest
         Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-r--r--"));
 
         assertUsageError("chmod 600", "node", "--bind", "127.0.0.1:0", "--key-file", key.toString());
+    }
+
+    @Test
+    void shouldNotExpandArgumentsAsFiles() throws IOException
+    {
+        final String value = "@" + Files.writeString(directory.resolve("a.key"), "secret");
+        final CommandLine.ParseResult put =
+            HearsayCommand.commandLine().parseArgs("table", "put", "t", "@@key", value).subcommand().subcommand();
+        assertEquals("@@key", put.matchedPositionalValue(1, ""));
+        assertEquals(value, put.matchedPositionalValue(2, ""));
+    }
+
+    @Test
+    void shouldReportConflictingOptionsLikeOtherUsageErrors()
+    {
+        assertUsageError(
+            "hearsay: --key-file=FILE, --insecure are mutually exclusive (see hearsay node --help)",
+            "node", "--key-file", "a", "--insecure");
+    }
+
+    @Test
+    void shouldNotReportReadyIfMetricsPortIsInUse() throws IOException
+    {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1")))
+        {
+            assertEquals(1, run(
+                "node", "--insecure", "--bind", "127.0.0.1:0", "--dir", directory.resolve("node").toString(),
+                "--metrics", "127.0.0.1:" + socket.getLocalPort()));
+            assertTrue(err.toString().contains("hearsay: --metrics: Cannot bind to"), err.toString());
+            assertFalse(err.toString().contains(" ready at "), err.toString());
+        }
+        assertUsageError("--metrics: Cannot bind to", "node", "--insecure", "--metrics", "9100");
+    }
+
+    @Test
+    void shouldDescribeEveryArgumentWithoutSplittingWords()
+    {
+        assertDescribed(HearsayCommand.commandLine());
+    }
+
+    private static void assertDescribed(final CommandLine command)
+    {
+        final String help = command.getUsageMessage(CommandLine.Help.Ansi.OFF).replaceAll("\\s+", " ");
+        command.getCommandSpec().args().forEach(argument ->
+        {
+            final String description = String.join(" ", argument.description());
+            assertFalse(description.isBlank(), argument.toString());
+            assertTrue(help.contains(description), description);
+        });
+        command.getSubcommands().values().forEach(HearsayCommandTest::assertDescribed);
+    }
+
+    @Test
+    void shouldNumberPointToPointStreamsFromOne()
+    {
+        final Path a = directory.resolve("a");
+        try (GossipEngine sender = GossipEngine.launch(TestEngines.context(a));
+            GossipEngine receiver = GossipEngine.launch(
+                TestEngines.context(directory.resolve("b")).discovery(sender.localAddress()));
+            GossipClient client = GossipClient.connect(a))
+        {
+            assertTrue(sender.awaitMembers(2, TimeUnit.SECONDS.toNanos(30)));
+            assertTrue(client.offerTo(receiver.nodeId(), new UnsafeBuffer(new byte[1]), 0, 1) > 0);
+            Map.of("outbound", sender, "inbound", receiver).forEach((label, engine) ->
+            {
+                Await.until(
+                    () -> run("origins", "--json", "--dir", engine.directory().toString()) == 0 &&
+                    out.toString().contains(label),
+                    "the " + label + " stream");
+                final String row = "(?s).*" + label + "\",\"base\":0,\"contiguous\":\\d,\"highest\":\\d,.*";
+                assertTrue(out.toString().matches(row), out.toString());
+            });
+        }
     }
 }

@@ -10,6 +10,7 @@ import java.util.List;
 
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.FragmentFlyweight;
 import io.hearsay.internal.journal.Journal;
 import io.hearsay.internal.journal.JournalContext;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -227,5 +228,40 @@ class JournalCommandTest
             run(1, "journal", command, file.toString());
             assertEquals("hearsay: " + file + " is not a directory\n", err.toString());
         }
+    }
+
+    @Test
+    void shouldReassembleFragmentsAndOmitInternalRecords(@TempDir final Path other) throws IOException
+    {
+        try (Journal journal = Journal.open(new JournalContext(other).segmentLength(1024 * 1024)))
+        {
+            appendHalf(journal, 7, 1, 0, "abc");
+            appendHalf(journal, BatchFlyweight.TABLE_TOPIC, 2, 0, "key");
+            appendHalf(journal, 7, 3, 0, "cut");
+            appendHalf(journal, 7, 4, 3, "def");
+        }
+
+        final String message = "64 2026-01-01T12:00:00Z 00000000000000ab/4 topic 7: abcdef";
+        assertEquals(
+            List.of(message, "Skipped an incomplete message from 00000000000000ab (sequence numbers 3 to 3)."),
+            run(0, "journal", "print", other.toString()));
+        assertEquals(List.of(message), run(0, "journal", "print", "--count", "1", other.toString()));
+        final List<String> json = run(0, "journal", "print", "--json", other.toString());
+        assertTrue(json.get(0).endsWith("\"text\":\"abcdef\"}"), json.get(0));
+        assertTrue(json.get(1).endsWith("\"skipped\":\"incomplete\"}"), json.get(1));
+    }
+
+    /** Appends one fragment of a two-fragment message. A distance of 0 denotes the first fragment. */
+    private void appendHalf(
+        final Journal journal, final int topic, final long sequence, final int distance, final String text)
+    {
+        final int fragment = BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH;
+        final int length = FragmentFlyweight.HEADER_LENGTH + text.length();
+        BatchFlyweight.putHeader(batch, 0, 0xAB, sequence, topic, 1, 1);
+        BatchFlyweight.entryLength(batch, BatchFlyweight.HEADER_LENGTH, length);
+        BatchFlyweight.markFragment(batch, BatchFlyweight.HEADER_LENGTH);
+        FragmentFlyweight.putHeader(batch, fragment, distance, distance == 0 ? 0 : text.length(), 2 * text.length());
+        batch.putStringWithoutLengthAscii(fragment + FragmentFlyweight.HEADER_LENGTH, text);
+        Await.until(() -> journal.append(batch, 0, fragment + length, false, NOON_MS) > 0, "the end of back pressure");
     }
 }

@@ -1,16 +1,18 @@
 package io.hearsay.internal.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 
+import io.hearsay.GapCause;
 import io.hearsay.MessageHeader;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 class MessagePrinterTest
 {
@@ -74,5 +76,17 @@ class MessagePrinterTest
         payload[8_095] = 1;
 
         assertEquals(8_097, print(false, payload).length);
+    }
+
+    @Test
+    void shouldPrintPointToPointGapWithoutInternalOffset()
+    {
+        final PrintStream stream = new PrintStream(out, true, UTF_8);
+        final long first = BatchFlyweight.MAX_BROADCAST_SEQUENCE + 1;
+        new MessagePrinter(stream, new PrintWriter(stream), true, false).onGap(0xAB, first, first + 1, GapCause.LOST);
+
+        assertEquals(
+            "{\"origin\":\"00000000000000ab\",\"gap\":\"lost\",\"pointToPointFirst\":1,\"pointToPointLast\":2}\n",
+            out.toString(UTF_8));
     }
 }

@@ -9,12 +9,14 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.counters.LatencyDescriptor;
 import io.hearsay.internal.core.counters.LatencyHistogramDescriptor;
+import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.shm.EngineFileDescriptor;
 import io.hearsay.internal.shm.EngineInfo;
 import io.hearsay.internal.status.EngineHeadline;
 import io.hearsay.internal.status.EngineState;
 import io.hearsay.internal.status.ErrorEntry;
 import io.hearsay.internal.status.LatencySnapshot;
+import io.hearsay.internal.status.MemberStatus;
 import io.hearsay.internal.status.StatusRow;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -147,15 +149,19 @@ class StatusReportsTest
     {
         final List<String> lines = List.of("one", "two", "three");
         assertEquals(
-            "\u001b[Hone\u001b[K\ntwo\u001b[K\nthree\u001b[K\n\u001b[J", StatusView.screen(lines, 4));
-        assertEquals("\u001b[Hone\u001b[K\n... and 2 more lines\u001b[K\u001b[J", StatusView.screen(lines, 3));
+            "\u001b[Hone\u001b[K\ntwo\u001b[K\nthree\u001b[K\n\u001b[J",
+            StatusView.screen(lines, new Terminal.Size(4, 80)));
+        assertEquals(
+            "\u001b[Hone\u001b[K\n... and 2 more lines\u001b[K\u001b[J",
+            StatusView.screen(lines, new Terminal.Size(3, 80)));
+        assertTrue(StatusView.screen(lines, new Terminal.Size(4, 4)).contains("and 1 more"));
     }
 
     @Test
-    void shouldAbbreviateLongCells()
+    void shouldAbbreviateFreeText()
     {
         final List<String> lines = new ReportTable<String>()
-            .text("text", text -> text).text("rest", text -> "16 characters...").number("n", String::length)
+            .freeText("text", text -> text).text("rest", text -> "16 characters...").number("n", String::length)
             .lines(List.of("a" + "-".repeat(100) + "z", "short"));
         assertEquals("a" + "-".repeat(27) + ".." + "-".repeat(26) + "z  16 characters...  102", lines.get(1));
         text(lines);
@@ -182,11 +188,11 @@ class StatusReportsTest
     }
 
     @Test
-    void shouldWrapLongWordsWithoutLosingCharacters()
+    void shouldNotWrapInsideWords()
     {
-        for (final String word : List.of("x".repeat(200), "\u6771".repeat(200), "\ud83d\ude00".repeat(100)))
+        for (final String word : List.of("a.b:c/".repeat(30), "\u6771".repeat(200), "\ud83d\ude00".repeat(100)))
         {
-            assertEquals(word, text(TextLayout.wrap(word, 4)).replaceAll("\\s", ""));
+            assertEquals(List.of("  see", "  " + word), TextLayout.wrap("see " + word, 2));
         }
     }
 
@@ -236,7 +242,7 @@ class StatusReportsTest
 
             node              address                live   seen     rtt   mtu     new  late
             (unknown)         10.0.0.2:7400          no    never       -     -       0     0
-            00000000000000ab  255.255.255.254:65535  yes   1.2 s  412 us  1372  123.4k     7
+            00000000000000ab  255.255.255.254:65535  yes   1.2 s  412 us  1372  123456     7
             """,
             text(RowCommand.lines(CounterScope.PEER, rows, NOW_MS, false)));
         assertEquals(
@@ -256,9 +262,9 @@ class StatusReportsTest
         assertEquals(
             """
 
-            origin                     contiguous  missing  retained    lost  hot   seen
-            00000000000000cd  local             0        0         0       0  no   0.0 s
-            ffffffffffffffff         123456789012     9999     10.0k  999.9k  yes   25 h
+            origin            stream    contiguous  missing  retained    lost  hot   seen
+            00000000000000cd  local              0        0         0       0  no   0.0 s
+            ffffffffffffffff  remote  123456789012     9999     10000  999999  yes   25 h
             """,
             text(RowCommand.lines(CounterScope.ORIGIN, rows, NOW_MS, false)));
     }
@@ -276,10 +282,10 @@ class StatusReportsTest
         assertEquals(
             """
 
-            id  process      published  in use  delivered  in use    lag  dropped  stalled
-            12  pid 4194304      50.2k     50%       1.5G    100%  16.0M        0    2.5 s
+            id  process      published  in use   delivered  in use       lag  dropped  stalled
+            12  pid 4194304      50200     50%  1500000000    100%  16000000        0    2.5 s
             """,
-            text(RowCommand.lines(CounterScope.CLIENT, rows, NOW_MS, false)));
+            String.join("\n", RowCommand.lines(CounterScope.CLIENT, rows, NOW_MS, false)) + "\n");
         assertTrue(RowCommand.lines(CounterScope.CLIENT, rows, NOW_MS, true).get(0)
             .startsWith("{\"client\":12,\"label\":\"pid 4194304\",\"published\":50200,"));
     }
@@ -415,5 +421,21 @@ class StatusReportsTest
         assertEquals(
             "pid 1234 closed its engine\nnode 00000000000000ab at 10.0.0.1:7400",
             headline(EngineState.CLOSED, EngineFileDescriptor.ACTIVITY_CLOSED));
+    }
+
+    @Test
+    void shouldShowCompleteMemberNamesAndAddresses()
+    {
+        final String name = "n".repeat(70);
+        final String address = "[2001:db8:1:2:3:4:5:6]:23403";
+        final List<MemberStatus> members = List.of(new MemberStatus(row(1, ""), MemberEntry.UNKNOWN
+            .with(MemberEntry.NAME, name).with(MemberEntry.ADDRESS, address)
+            .with(MemberEntry.UNREACHABLE, "london-1,london-2").with("m".repeat(100))));
+
+        assertEquals(
+            List.of(name, "suspect", address, "never", "london-1 london-2", "mmmmmmm..mmmmmmm"),
+            List.of(MembersCommand.lines(members, NOW_MS, false).get(2).split("  +")));
+        final String json = MembersCommand.lines(members, NOW_MS, true).get(0);
+        assertTrue(json.contains("\"unreachable\":[\"london-1\",\"london-2\"]"), json);
     }
 }

@@ -70,12 +70,13 @@ class TrustCommandTest
         trust(0, "add", "ny-1", first);
         assertReported("Added ny-1 to the new list " + path("cluster.trust"));
         trust(0, "add", "ny-2", second);
-        assertReported("Added ny-2. A running node that uses " + path("cluster.trust"));
+        assertReported("Added ny-2. Copy " + path("cluster.trust") + " to every node");
         trust(0, "remove", "ny-1");
+        assertReported("to every node");
 
         assertEquals(
             """
-            number  name                                    public key  removed
+            number  name  public key                                    removed
                  0  ny-1  %s  yes
                  1  ny-2  %s
             """.formatted(first, second), trust(0, "list"));
@@ -93,7 +94,7 @@ class TrustCommandTest
         final Path file = directory.resolve("cluster.trust");
         run(0, "keygen", path("operator.key"));
         trust(0, "add", "a".repeat(100), run(0, "keygen", "--identity", path("1.key")).strip());
-        trust(0, "list").lines().forEach(line -> assertTrue(line.length() <= 80, line));
+        assertTrue(trust(0, "list").contains("a".repeat(100)));
         Files.writeString(file, Files.readString(file).replace("a".repeat(100), "ldn-1"));
 
         trust(1, "list");
