@@ -152,7 +152,8 @@ public final class EngineControl implements AutoCloseable
         {
             clusterKey.close();
             throw new IllegalStateException(
-                "An in-memory key can only be added from the engine's process. Use GossipEngine.control().");
+                "An in-memory key can only be added from the engine's process. Call GossipEngine.control() in that " +
+                "process, or add a key file instead.");
         }
 
         return addOfferedKey(clusterKey);

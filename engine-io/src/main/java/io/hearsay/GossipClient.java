@@ -560,7 +560,8 @@ public final class GossipClient implements AutoCloseable
         if (!attachment.isManualKeepAlive)
         {
             throw new IllegalStateException(
-                "A background thread sends this client's heartbeats. Set manualKeepAlive(true) to call keepAlive().");
+                "Cannot call keepAlive() while a background thread sends this client's heartbeats. Connect with " +
+                "manualKeepAlive(true) to send them yourself.");
         }
 
         return attachment.keepAlive();

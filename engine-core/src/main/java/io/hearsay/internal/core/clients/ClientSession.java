@@ -286,7 +286,7 @@ final class ClientSession
             final boolean includesId = counters.get(CounterDescriptor.CLIENTS_CORRUPT) <= MAX_LOGGED_IDS;
             errorHandler.onError(new IllegalStateException(
                 "Disconnected " + (includesId ? "client " + port.id() : "another client") +
-                ": corrupt ring buffer. Restart the client and check what else writes to its file."));
+                ": corrupt ring buffer. Restart the client and check that no other process writes to its file."));
         }
     }
 

@@ -365,9 +365,10 @@ public final class KeyExchange
     }
 
     /**
-     * Schedules or sends a key exchange retry to an address whose packet failed the trust list check. The packet may
-     * have been spoofed, so a legitimate member could still be at the address. The first call schedules the retry for
-     * one minute later and returns false. The next call sends the retry and returns true.
+     * Retries the key exchange with an address one minute after a packet from it failed the trust list check. That
+     * packet may have been spoofed, so a legitimate member could still be at the address.
+     *
+     * @return true if the retry was sent, or false if this call only started the one-minute timer.
      */
     private boolean retryRejected(final Contact contact)
     {

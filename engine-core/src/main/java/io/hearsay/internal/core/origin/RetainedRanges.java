@@ -154,8 +154,8 @@ public final class RetainedRanges
     }
 
     /**
-     * Returns the sequence number above which this node still stores all messages that it has received from a
-     * publisher. Each of those messages is in the log or the journal, unless it has been recorded as lost.
+     * Returns the retention boundary of a publisher's stream. Above this sequence number, each received message is in
+     * the log, in the journal, or recorded as lost.
      */
     private long floor(final Origin origin)
     {

@@ -254,7 +254,7 @@ public final class PullRequester
         }
         if (session.count == 0)
         {
-            // Send no pull request, because the peer advertised no missing message that fits into the receive window.
+            // There is nothing to request from this peer within the current receive window.
             return 0;
         }
 

@@ -130,7 +130,8 @@ final class IkHandshake implements AutoCloseable
         if (isInitiator ? ephemeral == null : remoteEphemeral != null)
         {
             throw new IllegalStateException(
-                isInitiator ? "The handshake request has not been written." : "A request has already been read.");
+                isInitiator ? "The handshake request has not been written." :
+                "A handshake request has already been read.");
         }
         if (message.length < (isInitiator ? RESPONSE_OVERHEAD : REQUEST_OVERHEAD))
         {

@@ -166,7 +166,7 @@ public final class PathCheck
     /**
      * Verifies that a secret file is readable by the current user and inaccessible to other users.
      *
-     * @throws IOException if the file is unreadable, or other users can read it or modify its path.
+     * @throws IOException if the file is unreadable, or other users can read it or replace it.
      */
     void requireSecret(final Path file) throws IOException
     {

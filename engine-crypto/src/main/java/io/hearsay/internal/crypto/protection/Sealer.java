@@ -40,7 +40,8 @@ final class Sealer
         if (sealed.check(packetNumber) < 0)
         {
             throw new IllegalStateException(
-                "Cannot encrypt packet number " + packetNumber + ": it may have been used as a nonce before.");
+                "Cannot encrypt packet number " + packetNumber +
+                ": it may have been used as a nonce before. Report this as a bug.");
         }
 
         final int packetEpoch = Sender.epoch(packetNumber);

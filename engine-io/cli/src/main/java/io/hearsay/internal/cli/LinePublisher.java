@@ -31,8 +31,8 @@ final class LinePublisher implements Runnable
     /** The number of input lines that were successfully passed to the engine for publication. */
     private volatile long accepted;
     /**
-     * The position that the client returned when the last input line was published. All published lines have been
-     * delivered once the engine confirms delivery up to this position.
+     * The ring buffer position that {@code offer} returned for the last line of standard input. All lines have been
+     * delivered once the engine confirms this position.
      */
     private volatile long position;
     /** The number of input lines that were dropped because of back pressure while publishing in best-effort mode. */
