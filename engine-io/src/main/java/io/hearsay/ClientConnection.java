@@ -1,7 +1,6 @@
 package io.hearsay;
 
 import java.io.IOException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 
 import io.hearsay.internal.core.rings.Fragmenter;
@@ -30,13 +29,7 @@ import org.agrona.concurrent.ringbuffer.RecordDescriptor;
  */
 final class ClientConnection
 {
-    /** The minimum time without a heartbeat before the engine is considered dead. */
-    static final long MIN_ENGINE_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(500);
     static final int MAX_CLAIM_LENGTH = BatchFlyweight.MAX_PAYLOAD_LENGTH;
-
-    private static final long MIN_HEARTBEAT_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1);
-    private static final long MAX_HEARTBEAT_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final int HEARTBEATS_PER_TIMEOUT = 10;
 
     private final Host host;
     private final ClientFile file;
@@ -75,11 +68,9 @@ final class ClientConnection
         reattaches = connector.context.reattaches;
         nodeId = engine.nodeId();
         final long timeoutNs = engine.info().livenessTimeoutNs();
-        heartbeatIntervalNs =
-            Math.min(
-                MAX_HEARTBEAT_INTERVAL_NS, Math.max(MIN_HEARTBEAT_INTERVAL_NS, timeoutNs / HEARTBEATS_PER_TIMEOUT));
+        heartbeatIntervalNs = HeartbeatTiming.intervalNs(timeoutNs);
         engineHeartbeat =
-            new HeartbeatMonitor(Math.max(MIN_ENGINE_TIMEOUT_NS, timeoutNs), engine.activityMs(), host.nanoTime());
+            new HeartbeatMonitor(HeartbeatTiming.engineTimeoutNs(timeoutNs), engine.activityMs(), host.nanoTime());
     }
 
     long id()
@@ -265,8 +256,9 @@ final class ClientConnection
     }
 
     /**
-     * Returns the position in the client's outgoing message stream up to which every live node has acknowledged all
-     * messages.
+     * Returns the position in the client's outgoing message stream up to which every live node has acknowledged the
+     * client's reliable messages. Messages up to {@link #unconfirmedPosition()} are an exception: their delivery is
+     * uncertain.
      */
     long confirmedPosition()
     {

@@ -179,7 +179,7 @@ public final class ClientContext
      * </ul>
      * <p>
      * A running engine can also disconnect the client, because of slow polling, a heartbeat timeout or corrupt memory.
-     * The client then reattaches to the same engine, and past messages are not delivered again.
+     * The client then reattaches to the same engine, and the initial history is not delivered again.
      * <p>
      * After any reattachment, pending requests fail. Unless the client reads the journal, it is also notified of
      * possible message loss with {@link GapCause#DISCONNECTED}.

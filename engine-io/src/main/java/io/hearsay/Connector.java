@@ -145,7 +145,7 @@ final class Connector
         // client is only just connecting, so it has not yet been able to watch the timestamp advance.
         final long activityMs = engine.activityMs();
         final long timeoutNs =
-            Math.max(ClientConnection.MIN_ENGINE_TIMEOUT_NS, engine.info().livenessTimeoutNs());
+            Math.max(HeartbeatTiming.MIN_ENGINE_TIMEOUT_NS, engine.info().livenessTimeoutNs());
         return activityMs != EngineFileDescriptor.ACTIVITY_CLOSED &&
             host.time() - activityMs <= TimeUnit.NANOSECONDS.toMillis(timeoutNs);
     }

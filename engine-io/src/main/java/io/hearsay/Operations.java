@@ -160,9 +160,9 @@ final class Operations
             return 0;
         }
 
-        // Read the confirmed position before the unconfirmed position. A successful delivery advances only the
-        // confirmed position, but a failed delivery advances both. With the reads reversed, a delivery that failed
-        // between the two reads would look successful.
+        // Read the confirmed position before the unconfirmed position. A failed delivery advances the unconfirmed
+        // position, and a later successful delivery moves the confirmed position past the failed message. If both
+        // happened between reads in the opposite order, the failed delivery would look successful.
         final long confirmed = client.confirmedPosition();
         final long unconfirmed = client.unconfirmedPosition();
         int work = 0;

@@ -154,8 +154,8 @@ final class ClientRegistry implements MessageHandler
         }
         catch (final IOException ignore)
         {
-            // The client's file is not writable, so the client cannot be notified that the engine refused to attach it.
-            // The caller has already logged the refusal.
+            // The client's file is not writable, so the client cannot be notified that the engine rejected its attach
+            // command. The caller has already logged the rejection.
         }
     }
 

@@ -88,8 +88,9 @@ public final class JournalRestore
     }
 
     /**
-     * Computes how many of the journal's publishers must be skipped so that at most <code>maxRestored</code> are
-     * restored. The publishers that have been inactive the longest are skipped first.
+     * Computes how many of the journal's publishers exceed the limit of <code>maxRestored</code>. For that many
+     * publishers, only the highest sequence number is restored, starting with the publisher that has been inactive the
+     * longest.
      */
     private void count(final LongArrayList ranges)
     {

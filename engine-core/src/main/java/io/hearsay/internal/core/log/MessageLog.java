@@ -252,7 +252,7 @@ public final class MessageLog
      * Commits a record that the caller has written into the space reserved at {@code offset}, and returns the record's
      * log position.
      *
-     * @param holders the initial value of the header field at {@link RecordDescriptor#HOLDERS_OFFSET}.
+     * @param ackMask the initial value of the header field at {@link RecordDescriptor#ACK_MASK_OFFSET}.
      */
     public long append(
         final int offset,
@@ -261,7 +261,7 @@ public final class MessageLog
         final int flags,
         final int originIndex,
         final int sourceOrTime,
-        final long holders)
+        final long ackMask)
     {
         buffer.putInt(offset + RecordDescriptor.LENGTH_OFFSET, length);
         buffer.putByte(offset + RecordDescriptor.KIND_OFFSET, kind);
@@ -269,7 +269,7 @@ public final class MessageLog
         buffer.putShort(offset + RecordDescriptor.EXPECTED_ACKS_OFFSET, (short)0);
         buffer.putInt(offset + RecordDescriptor.ORIGIN_INDEX_OFFSET, originIndex);
         buffer.putInt(offset + RecordDescriptor.SOURCE_OFFSET, sourceOrTime);
-        buffer.putLong(offset + RecordDescriptor.HOLDERS_OFFSET, holders);
+        buffer.putLong(offset + RecordDescriptor.ACK_MASK_OFFSET, ackMask);
         final long position = head;
         moveHead(aligned(length));
         if ((flags & UNACKED) != 0)

@@ -87,10 +87,10 @@ public final class RecordDescriptor
     public static final int ORIGIN_INDEX_OFFSET = EXPECTED_ACKS_OFFSET + Short.BYTES;
     public static final int SOURCE_OFFSET = ORIGIN_INDEX_OFFSET + Integer.BYTES;
     public static final int TIME_OFFSET = SOURCE_OFFSET;
-    public static final int HOLDERS_OFFSET = SOURCE_OFFSET + Integer.BYTES;
-    public static final int SENT_AT_OFFSET = HOLDERS_OFFSET;
-    public static final int CLIENT_OFFSET = HOLDERS_OFFSET;
-    public static final int BODY_OFFSET = HOLDERS_OFFSET + Long.BYTES;
+    public static final int ACK_MASK_OFFSET = SOURCE_OFFSET + Integer.BYTES;
+    public static final int SENT_AT_OFFSET = ACK_MASK_OFFSET;
+    public static final int CLIENT_OFFSET = ACK_MASK_OFFSET;
+    public static final int BODY_OFFSET = ACK_MASK_OFFSET + Long.BYTES;
     public static final int ALIGNMENT = 8;
 
     private RecordDescriptor()

@@ -58,7 +58,7 @@ public final class Members
     private final EngineCounters counters;
     private final SharedOptions sharedOptions;
     private final PacketTransport transport;
-    private final TablePublisher tablePublisher;
+    private final MemberAnnouncer announcer;
     private final Listener listener;
     private final CounterTable memberRows;
     private final long peerTimeoutNs;
@@ -69,12 +69,6 @@ public final class Members
     private final ArrayDeque<Member> urgent = new ArrayDeque<>();
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(1_024);
 
-    /** The table entry that describes this node to the other cluster members. */
-    private MemberEntry localEntry;
-    /** The node ID under which the local member entry was last published. */
-    private long announcedId;
-    private boolean isAnnouncementDue = true;
-    private long announcedNs;
     private long checkNs;
     private int next;
     private int presentCount;
@@ -105,11 +99,10 @@ public final class Members
         this.counters = counters;
         this.sharedOptions = new SharedOptions(settings, errorHandler);
         this.transport = transport;
-        this.tablePublisher = tablePublisher;
         this.listener = listener;
         memberRows = counters.table(CounterScope.MEMBER);
         peerTimeoutNs = settings.get(EngineOption.PEER_TIMEOUT);
-        localEntry = sharedOptions.addTo(self);
+        announcer = new MemberAnnouncer(clock, localNode, tablePublisher, sharedOptions.addTo(self));
         table.onMembers(this::onEntry);
     }
 
@@ -137,7 +130,7 @@ public final class Members
     MemberEntry entryOf(final long id)
     {
         final Member member = memberById.get(id);
-        return member != null ? member.entry : id == localNode.id() ? localEntry : MemberEntry.UNKNOWN;
+        return member != null ? member.entry : id == localNode.id() ? announcer.entry() : MemberEntry.UNKNOWN;
     }
 
     long lastSeenNs(final long id)
@@ -189,21 +182,12 @@ public final class Members
         final MemberEntry entry = described.get() == null ? null : described.getAndSet(null);
         if (entry != null)
         {
-            localEntry = sharedOptions.addTo(entry);
+            announcer.replace(sharedOptions.addTo(entry));
             // The table entry that describes this node was just replaced. The new entry must again list the members
             // that this node cannot reach.
             isReachabilityChanged = true;
-            isAnnouncementDue = true;
         }
-        if (announcedId == localNode.id() && (!isAnnouncementDue || clock.nowNs() - announcedNs < CHECK_INTERVAL_NS))
-        {
-            return false;
-        }
-
-        announcedId = localNode.id();
-        announcedNs = clock.nowNs();
-        isAnnouncementDue = !tablePublisher.publish(buffer, localEntry.put(buffer, 0, announcedId));
-        return !isAnnouncementDue;
+        return announcer.announce(buffer);
     }
 
     public void onCycle()
@@ -244,10 +228,9 @@ public final class Members
             .filter(member -> member.wasPresent && !member.isPresent && !member.isRemoved && !hasLeft(member, null))
             .map(member -> member.entry.get(MemberEntry.NAME))
             .sorted().limit(MAX_UNREACHABLE).collect(Collectors.joining(","));
-        if (!unreachable.equals(localEntry.get(MemberEntry.UNREACHABLE)))
+        if (!unreachable.equals(announcer.entry().get(MemberEntry.UNREACHABLE)))
         {
-            localEntry = localEntry.with(MemberEntry.UNREACHABLE, unreachable);
-            isAnnouncementDue = true;
+            announcer.replace(announcer.entry().with(MemberEntry.UNREACHABLE, unreachable));
         }
     }
 
@@ -268,7 +251,7 @@ public final class Members
         if (EntryFlyweight.isRemoved(source, offset))
         {
             // Republish the local member entry if other nodes removed it during a long partition.
-            isAnnouncementDue |= id == localNode.id();
+            announcer.onEntryRemoved(id);
             if (known != null)
             {
                 known.isRemoved = true;
@@ -389,7 +372,7 @@ public final class Members
     /** Returns true if a member has this node's address and is therefore a previous incarnation of this node. */
     private boolean isPreviousIncarnation(final Member member)
     {
-        return !member.address.isEmpty() && member.address.equals(localEntry.get(MemberEntry.ADDRESS));
+        return !member.address.isEmpty() && member.address.equals(announcer.entry().get(MemberEntry.ADDRESS));
     }
 
     private void notifyListener(final Member member, final boolean isPresent, final Peer peer)
@@ -422,7 +405,7 @@ public final class Members
         }
 
         member.isCompared = true;
-        sharedOptions.reportDifferences(localEntry, member.entry);
+        sharedOptions.reportDifferences(announcer.entry(), member.entry);
     }
 
     private void writeStatus(final Member member, final Peer peer)

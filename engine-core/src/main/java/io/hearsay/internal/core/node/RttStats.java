@@ -75,8 +75,8 @@ public final class RttStats
     }
 
     /**
-     * Updates the round-trip time estimate and the retransmission timeout, given the time between sending a packet and
-     * receiving its ACK.
+     * Updates the round-trip time estimate and the retransmission timeout, given the time between pushing a packet of
+     * messages to a peer and receiving its ACK.
      */
     public void onPushAck(final Peer peer, final long sampleNs)
     {

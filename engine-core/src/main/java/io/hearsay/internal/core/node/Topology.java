@@ -43,8 +43,8 @@ public final class Topology
     }
 
     /**
-     * Returns the number of hops for which nodes forward a message unasked. After that many hops, nodes only advertise
-     * the message so that peers can request it.
+     * Returns the number of hops for which nodes forward a message without a request. After that many hops, nodes only
+     * advertise the message so that peers can request it.
      */
     public int eagerHops()
     {

@@ -5,10 +5,10 @@ import org.agrona.collections.Hashing;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * Finds the log record that contains a message, given the message's publisher and sequence number.
+ * Finds the log record that contains a message, given the message's stream and sequence number.
  * <p>
  * The index consists of pages from a bounded pool. A page has one slot for each of 64 consecutive sequence numbers of
- * one publisher. The page returns to the pool when all of its messages have left the log.
+ * one stream. The page returns to the pool when all of its messages have left the log.
  * <p>
  * A record can contain many messages and so cover many slots of a page. Only the first of those slots stores the
  * record's offset, so indexing takes constant time per page. One bit mask marks the slots that store an offset. A
@@ -241,7 +241,7 @@ public final class RetainedIndex
     private static long key(final int originIndex, final long sequence)
     {
         // The lookup key of an index page uses only the low 44 bits of the page number. This cannot cause a collision.
-        // Two pages of one publisher would have to be at least 2^50 sequence numbers apart to share a key, but a
+        // Two pages of one stream would have to be at least 2^50 sequence numbers apart to share a key, but a
         // receive window spans fewer than 2^30 sequence numbers.
         return SecretHash.mix(
             (long)originIndex << PAGE_NUMBER_BITS | sequence >>> PAGE_SHIFT & (1L << PAGE_NUMBER_BITS) - 1);

@@ -95,7 +95,7 @@ final class JournalResponder implements MessageJournal.ReadHandler
     }
 
     /**
-     * Starts reading messages from the journal to answer a peer's pull request. The response to the peer pauses until
+     * Starts reading messages from the journal to serve a peer's pull request. The response to the peer pauses until
      * the messages have been read. If the journal is too busy, this node tries again later.
      */
     void startRead(final PendingResponse response, final long origin, final long first, final long endOfStored)
@@ -158,7 +158,7 @@ final class JournalResponder implements MessageJournal.ReadHandler
     }
 
     /**
-     * Stops waiting for messages that are being read from the journal to answer a peer's pull request. If the journal
+     * Stops waiting for messages that are being read from the journal to serve a peer's pull request. If the journal
      * returns those messages later, they are discarded.
      */
     void abandon(final PendingResponse response)

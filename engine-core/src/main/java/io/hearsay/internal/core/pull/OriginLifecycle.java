@@ -202,7 +202,7 @@ public final class OriginLifecycle
     }
 
     /**
-     * Handles a received message whose sequence number is below the receive window for its publisher.
+     * Handles a pushed (unrequested) message whose sequence number is below the receive window for its publisher.
      * <p>
      * If none of the publisher's messages has arrived before, the window may be based only on sequence numbers that
      * peers advertised. Such a window is unreliable, and is reset to include the message.

@@ -24,8 +24,8 @@ import org.agrona.collections.IntArrayQueue;
 
 /**
  * Requests missing messages from the peers that advertised them. To avoid duplicate responses, at most one request is
- * pending per publisher, and at most one per peer. {@link #PULL_BUDGET} limits the estimated total size of the expected
- * responses.
+ * pending per message stream, and at most one per peer. {@link #PULL_BUDGET} limits the estimated total size of the
+ * expected responses.
  * <p>
  * A request ends when all requested messages have arrived, the peer reports them as unavailable, or the request times
  * out. Consecutive timeouts cause exponential backoff ({@link Formulas#backOffNs}).
@@ -39,7 +39,6 @@ public final class PullRequester
     public static final long PULL_BUDGET = 64 * 1024;
 
     private static final int MAX_SESSIONS = 16;
-    private static final int MAX_RANGES = 64;
     private static final int MAX_ORIGINS_PER_CYCLE = 64;
     private static final int INITIAL_ENTRY_LENGTH = 256;
 
@@ -54,7 +53,7 @@ public final class PullRequester
     private final OrderReserve reserve;
     private final AdvertisedRanges advertisedRanges;
     private final IntArrayQueue pulled = new IntArrayQueue(Origin.NONE);
-    private final Session[] sessions = new Session[MAX_SESSIONS];
+    private final PullSession[] sessions = new PullSession[MAX_SESSIONS];
     private final long ackTimeoutNs;
     private final int receiveWindow;
     private long outstanding;
@@ -122,10 +121,10 @@ public final class PullRequester
         }
 
         peer.onTimelyResponse();
-        final Session session = sessions[peer.session()];
-        session.deadlineNs = clock.nowNs() + (hasLastMessage(session) ? rtt.rttNs(peer) / 2 : deadlineNs(peer, false));
-        session.hasResponse = true;
-        if (isComplete(session))
+        final PullSession session = sessions[peer.session()];
+        session.onResponse(
+            clock.nowNs() + (session.hasLastMessage(origins) ? rtt.rttNs(peer) / 2 : deadlineNs(peer, false)));
+        if (session.isComplete(origins))
         {
             end(session);
         }
@@ -168,11 +167,11 @@ public final class PullRequester
             return;
         }
 
-        final Session session = sessions[peer.session()];
-        for (int i = 0; i < session.count; i++)
+        final PullSession session = sessions[peer.session()];
+        for (int i = 0; i < session.count(); i++)
         {
-            final Origin origin = origins.at(session.origins[i]);
-            if (advertisedRanges.advertisesMissing(origin, peer.address(), session.firsts[i], session.lasts[i]))
+            final Origin origin = origins.at(session.originIndex(i));
+            if (advertisedRanges.advertisesMissing(origin, peer.address(), session.first(i), session.last(i)))
             {
                 return;
             }
@@ -185,9 +184,9 @@ public final class PullRequester
         int work = 0;
         for (int i = 0; i < MAX_SESSIONS && openSessions > 0; i++)
         {
-            final Session session = sessions[i];
-            if (session != null && session.peer != null &&
-                (session.deadlineNs - clock.nowNs() <= 0 || isComplete(session)))
+            final PullSession session = sessions[i];
+            if (session != null && session.peer() != null &&
+                (session.deadlineNs() - clock.nowNs() <= 0 || session.isComplete(origins)))
             {
                 expire(session);
                 work++;
@@ -239,10 +238,10 @@ public final class PullRequester
             return 0;
         }
 
-        final Session session = freeSession();
+        final PullSession session = freeSession();
         addRanges(session, origin, peer);
         final int others = Math.min(pulled.size(), MAX_ORIGINS_PER_CYCLE);
-        for (int i = 0; i < others && session.count < MAX_RANGES && session.length < PULL_BUDGET - outstanding; i++)
+        for (int i = 0; i < others && !session.isFull() && session.length() < PULL_BUDGET - outstanding; i++)
         {
             final int index = pulled.pollInt();
             pulled.addInt(index);
@@ -252,7 +251,7 @@ public final class PullRequester
                 addRanges(session, other, peer);
             }
         }
-        if (session.count == 0)
+        if (session.count() == 0)
         {
             // There is nothing to request from this peer within the current receive window.
             return 0;
@@ -317,7 +316,7 @@ public final class PullRequester
         return range.isRequestable() && (range.timeoutCount() == 0 || !peer.isBackingOff(clock.nowNs()));
     }
 
-    private void addRanges(final Session session, final Origin origin, final Peer peer)
+    private void addRanges(final PullSession session, final Origin origin, final Peer peer)
     {
         final long next = origin.window.contiguous() + 1;
         final boolean isOnlyNext = reserve.acceptsOnlyNext(origin);
@@ -341,11 +340,11 @@ public final class PullRequester
             final boolean isBeyond = missing > windowEnd && origin.window.highest() < windowEnd;
             final long end = isBeyond && missing <= range.last() ?
                 missing : Math.min(range.last(), windowEnd);
-            while (missing <= end && session.count < MAX_RANGES)
+            while (missing <= end && !session.isFull())
             {
                 final long capacity =
-                    (Math.min(availableLength, PULL_BUDGET - outstanding) - session.length) / entryLength;
-                if (capacity <= 0 && session.count > 0)
+                    (Math.min(availableLength, PULL_BUDGET - outstanding) - session.length()) / entryLength;
+                if (capacity <= 0 && session.count() > 0)
                 {
                     return;
                 }
@@ -357,29 +356,27 @@ public final class PullRequester
         }
     }
 
-    private void start(final Session session, final Peer peer)
+    private void start(final PullSession session, final Peer peer)
     {
         final int body = PacketFlyweight.BODY_OFFSET;
         sender.packet().putLong(body, peer.id(), ByteOrder.BIG_ENDIAN);
         int at = body + RangeFlyweight.TO_LENGTH;
         final int fitting = (sender.syncCapacity() - RangeFlyweight.TO_LENGTH) / RangeFlyweight.LENGTH;
-        session.count = Math.min(session.count, fitting);
-        for (int i = 0; i < session.count; i++)
+        session.truncate(fitting);
+        for (int i = 0; i < session.count(); i++)
         {
-            final Origin origin = origins.at(session.origins[i]);
-            RangeFlyweight.put(sender.packet(), at, origin.wireId(), session.firsts[i], session.lasts[i]);
-            origin.assignSession(session.index);
+            final Origin origin = origins.at(session.originIndex(i));
+            RangeFlyweight.put(sender.packet(), at, origin.wireId(), session.first(i), session.last(i));
+            origin.assignSession(session.index());
             at += RangeFlyweight.LENGTH;
         }
 
-        session.peer = peer;
-        session.hasResponse = false;
-        final boolean isShort = session.length <= sender.batchCapacity() &&
-            !advertisedRanges.hasTimedOut(origins.at(session.origins[0]), peer.address());
-        session.deadlineNs = clock.nowNs() + deadlineNs(peer, isShort);
+        final boolean isShort = session.length() <= sender.batchCapacity() &&
+            !advertisedRanges.hasTimedOut(origins.at(session.originIndex(0)), peer.address());
+        session.start(peer, clock.nowNs() + deadlineNs(peer, isShort));
         peer.onRequestSent(clock.nowNs(), ackTimeoutNs);
-        peer.assignSession(session.index);
-        outstanding += session.length;
+        peer.assignSession(session.index());
+        outstanding += session.length();
         openSessions++;
         sender.seal(PacketFlyweight.PULL_REQUEST, at - body, clock.nowUs());
         if (sender.sendTo(peer.address(), clock.nowNs()))
@@ -388,123 +385,73 @@ public final class PullRequester
         }
     }
 
-    private boolean isComplete(final Session session)
+    private void expire(final PullSession session)
     {
-        for (int i = session.count - 1; i >= 0; i--)
-        {
-            if (origins.at(session.origins[i]).window.nextMissing(session.firsts[i]) <= session.lasts[i])
-            {
-                return false;
-            }
-        }
-
-        return true;
-    }
-
-    private boolean hasLastMessage(final Session session)
-    {
-        final int end = session.count - 1;
-        final Origin origin = origins.at(session.origins[end]);
-        return origin.window.nextMissing(session.lasts[end]) > session.lasts[end];
-    }
-
-    private void expire(final Session session)
-    {
-        if (hasLastMessage(session))
+        if (session.hasLastMessage(origins))
         {
             end(session);
             return;
         }
 
-        for (int i = 0; i < session.count; i++)
+        for (int i = 0; i < session.count(); i++)
         {
-            final Origin origin = origins.at(session.origins[i]);
-            if (session.hasResponse)
+            final Origin origin = origins.at(session.originIndex(i));
+            if (session.hasResponse())
             {
-                advertisedRanges.onResponse(origin, session.peer.address());
+                advertisedRanges.onResponse(origin, session.peer().address());
             }
-            else if (i == 0 || session.origins[i] != session.origins[i - 1])
+            else if (i == 0 || session.originIndex(i) != session.originIndex(i - 1))
             {
-                advertisedRanges.onTimeout(origin, session.peer.address());
+                advertisedRanges.onTimeout(origin, session.peer().address());
             }
         }
-        if (session.hasResponse)
+        if (session.hasResponse())
         {
             end(session);
             return;
         }
 
         // Keep the send time of the request, so that the delay of a late response can be measured.
-        final Peer peer = session.peer;
+        final Peer peer = session.peer();
         counters.increment(CounterDescriptor.REQUESTS_EXPIRED);
         peer.backOffUntil(clock.nowNs() + Formulas.backOffNs(peer.onRequestTimeout()));
         release(session);
     }
 
-    private void end(final Session session)
+    private void end(final PullSession session)
     {
-        session.peer.onRequestCompleted();
+        session.peer().onRequestCompleted();
         release(session);
     }
 
-    private void release(final Session session)
+    private void release(final PullSession session)
     {
-        for (int i = 0; i < session.count; i++)
+        for (int i = 0; i < session.count(); i++)
         {
-            origins.at(session.origins[i]).releaseSession();
+            origins.at(session.originIndex(i)).releaseSession();
         }
-        session.peer.releaseSession();
-        session.peer = null;
-        session.count = 0;
-        outstanding -= session.length;
-        session.length = 0;
+        session.peer().releaseSession();
+        outstanding -= session.length();
+        session.reset();
         openSessions--;
     }
 
-    private Session freeSession()
+    private PullSession freeSession()
     {
         for (int i = 0; i < MAX_SESSIONS; i++)
         {
             if (sessions[i] == null)
             {
-                sessions[i] = new Session(i);
+                sessions[i] = new PullSession(i);
             }
-            if (sessions[i].peer == null)
+            if (sessions[i].peer() == null)
             {
-                sessions[i].count = 0;
-                sessions[i].length = 0;
+                sessions[i].reset();
                 return sessions[i];
             }
         }
 
         throw new IllegalStateException(
             "Cannot start a pull request because all " + MAX_SESSIONS + " slots are in use. Report this as a bug.");
-    }
-
-    private static final class Session
-    {
-        private final int index;
-        private final int[] origins = new int[MAX_RANGES];
-        private final long[] firsts = new long[MAX_RANGES];
-        private final long[] lasts = new long[MAX_RANGES];
-        private int count;
-        private long length;
-        private long deadlineNs;
-        private boolean hasResponse;
-        private Peer peer;
-
-        private Session(final int index)
-        {
-            this.index = index;
-        }
-
-        private void add(final Origin origin, final long first, final long last, final long estimatedLength)
-        {
-            origins[count] = origin.index();
-            firsts[count] = first;
-            lasts[count] = last;
-            count++;
-            length += estimatedLength;
-        }
     }
 }

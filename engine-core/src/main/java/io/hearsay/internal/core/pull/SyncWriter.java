@@ -84,7 +84,7 @@ public final class SyncWriter
         return at - start;
     }
 
-    /** Returns true if the sync packet being written already advertises messages from the given publisher. */
+    /** Returns true if the sync packet being written already advertises messages of the given stream. */
     boolean contains(final Origin origin)
     {
         for (int i = start; i < at; i += RangeFlyweight.LENGTH)

@@ -139,7 +139,7 @@ public final class IdRenewal
 
     /**
      * Gives this node a new ID if another node uses the same ID, the system clock has jumped, or the packet or sequence
-     * numbers have run out. Must run at the start of each duty cycle, before any packet is sent.
+     * numbers are running out. Must run at the start of each duty cycle, before any packet is sent.
      */
     public void onCycle()
     {

@@ -62,7 +62,7 @@ final class AckMasks
             // acknowledged this record.
             clearStaleBits();
             log.buffer().putShort(record + RecordDescriptor.EXPECTED_ACKS_OFFSET, RecordDescriptor.ALL_PEERS);
-            log.buffer().putLong(record + RecordDescriptor.HOLDERS_OFFSET, awaitedPeers.live());
+            log.buffer().putLong(record + RecordDescriptor.ACK_MASK_OFFSET, awaitedPeers.live());
         }
     }
 
@@ -72,7 +72,7 @@ final class AckMasks
         final UnsafeBuffer logBuffer = log.buffer();
         final long bit = 1L << peer.bit();
         logBuffer.putLong(
-            record + RecordDescriptor.HOLDERS_OFFSET, isForAll(record) ? bits(record) & ~bit : bits(record) | bit);
+            record + RecordDescriptor.ACK_MASK_OFFSET, isForAll(record) ? bits(record) & ~bit : bits(record) | bit);
         RecordDescriptor.flags(
             logBuffer, record, RecordDescriptor.flags(logBuffer, record) | RecordDescriptor.CONFIRMED);
     }
@@ -153,7 +153,7 @@ final class AckMasks
 
     private long bits(final int record)
     {
-        return log.buffer().getLong(record + RecordDescriptor.HOLDERS_OFFSET);
+        return log.buffer().getLong(record + RecordDescriptor.ACK_MASK_OFFSET);
     }
 
     private boolean isForAll(final int record)
@@ -175,7 +175,7 @@ final class AckMasks
         for (int record = broadcast.first(); record != UnackedStream.NONE; record = broadcast.next(record))
         {
             log.buffer().putLong(
-                record + RecordDescriptor.HOLDERS_OFFSET, bits(record) & ~staleBits.mask());
+                record + RecordDescriptor.ACK_MASK_OFFSET, bits(record) & ~staleBits.mask());
         }
         for (long bits = staleBits.mask(); bits != 0; bits &= bits - 1)
         {

@@ -15,8 +15,9 @@ public interface AckWindowHandler
     void onBackPressure();
 
     /**
-     * Called when this node has pushed a packet and too few recipients have accepted its messages as new. There is one
-     * call for each message batch in the packet, and {@code originIndex} identifies the batch's publisher.
+     * Called when this node has pushed a packet and the ACKs show too little progress: required ACKs are missing, or
+     * the recipients accepted too few messages. There is one call for each message batch in the packet, and
+     * {@code originIndex} identifies the batch's publisher.
      */
     void onNoMajority(int originIndex);
 

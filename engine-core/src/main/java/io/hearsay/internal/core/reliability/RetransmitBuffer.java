@@ -360,8 +360,9 @@ public final class RetransmitBuffer
     }
 
     /**
-     * Stops retransmitting the messages in a log record, and reports the failed delivery to the client that published
-     * them. The report is queued in the log. Returns false if the log has no space for the report.
+     * Stops retransmitting the messages in a log record. Broadcasts are marked as unconfirmed. For point-to-point
+     * messages, a failure report for the sending client is appended to the log. Returns false if the log has no space
+     * for that report.
      */
     private boolean abandon(final UnackedStream pending, final int record, final long last)
     {

@@ -126,8 +126,9 @@ public final class TableSync
 
     /**
      * Records that hash buckets <code>first</code> to <code>last</code> of the replicated table have been compared with
-     * a peer's copy. This node's initial sync of the table is complete once every bucket has been compared. The sync
-     * does not wait for the entire copies to match at one moment, because continuous writes could prevent that forever.
+     * a peer's copy. This node's initial sync of the table is complete once every bucket has either matched a peer's
+     * copy or been requested {@link #COMPARED} times. The sync does not wait for the entire copies to match at one
+     * moment, because continuous writes could prevent that forever.
      */
     private void onCompared(final Peer peer, final int first, final int last, final int weight)
     {

@@ -28,9 +28,9 @@ public final class MessageAssembler
     public static final int MAX_CAPACITY = 128 * 1024 * 1024;
 
     /**
-     * The time that a partially received message is protected from eviction, measured from the arrival of its latest
-     * fragment. After this time, the missing fragments are unlikely to arrive, because the engine requests them only
-     * until {@code gapTimeout} expires. The default {@code gapTimeout} is much shorter than this time.
+     * The time without a new fragment after which a partially received message may be evicted to make space for other
+     * publishers' messages. After this time, the missing fragments are unlikely to arrive, because the engine requests
+     * them only until {@code gapTimeout} expires. The default {@code gapTimeout} is much shorter than this time.
      */
     static final long IDLE_TIMEOUT_NS = 60_000_000_000L;
 

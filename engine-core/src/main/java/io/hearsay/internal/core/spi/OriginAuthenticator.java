@@ -12,7 +12,7 @@ import org.agrona.MutableDirectBuffer;
  * node ID and the batch, except for the hop count, which relays change. The receiver finds the publisher in the list of
  * trusted members by the lowest byte of the node ID.
  * <p>
- * Only the agent thread calls these methods. Network input never makes them allocate or throw.
+ * Only the agent thread calls these methods. They do not allocate, and network input never makes them throw.
  */
 public interface OriginAuthenticator
 {

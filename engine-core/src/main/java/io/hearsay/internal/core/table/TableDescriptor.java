@@ -31,7 +31,7 @@ final class TableDescriptor
     static final int BUCKET_OFFSET = RecordDescriptor.EXPECTED_ACKS_OFFSET;
     static final int NEXT_OFFSET = RecordDescriptor.ORIGIN_INDEX_OFFSET;
     static final int CHECKSUM_OFFSET = RecordDescriptor.SOURCE_OFFSET;
-    static final int CHANGE_OFFSET = RecordDescriptor.HOLDERS_OFFSET;
+    static final int CHANGE_OFFSET = RecordDescriptor.ACK_MASK_OFFSET;
 
     /**
      * The offset of the seqlock counter in the table's metadata. The counter is odd while the table is being modified.

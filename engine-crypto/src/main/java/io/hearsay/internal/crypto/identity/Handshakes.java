@@ -399,8 +399,8 @@ public final class Handshakes implements SenderKeys
     }
 
     /**
-     * The result of processing one received handshake message. The reply to send is null if the received message failed
-     * authentication.
+     * The result of one handshake step, which either starts a handshake or processes a received message. The reply to
+     * send is null if a received message failed authentication.
      */
     private record Step(Side side, long peerId, int address, Reply reply)
     {

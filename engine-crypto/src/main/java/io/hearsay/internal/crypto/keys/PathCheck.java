@@ -99,8 +99,8 @@ public final class PathCheck
     }
 
     /**
-     * Creates a directory and any missing parents with owner-only permissions, and verifies that other users cannot
-     * modify the path.
+     * Creates a directory and its parents, if they are missing, with owner-only permissions, and verifies that other
+     * users cannot modify the path.
      *
      * @throws IOException if other users can modify the path or the directory cannot be created.
      */
