@@ -25,7 +25,7 @@ public record LinkDelay(long minNs, long maxNs, double alpha)
         {
             throw new IllegalArgumentException(
                 "Invalid Pareto exponent " + alpha + " for a minimum delay of " + minNs +
-                " ns: use 0 for a uniform delay, or up to 100 with a positive minimum delay.");
+                " ns. The exponent must be from 0 to 100, and a nonzero exponent requires a positive minimum delay.");
         }
     }
 

@@ -39,7 +39,7 @@ public record MemberEntry(Map<String, String> attributes, byte[] metadata)
      * The key of the attribute in which a node lists the members that it cannot reach. The value is a comma-separated
      * list of member names. Members that have left the cluster are omitted.
      */
-    public static final String UNREACHABLE = "unheard";
+    public static final String UNREACHABLE = "unreachable";
 
     /** The name of the attribute that marks a node as having left the cluster. The attribute's value is ignored. */
     public static final String LEFT = "left";

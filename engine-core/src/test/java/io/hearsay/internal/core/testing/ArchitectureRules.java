@@ -32,7 +32,7 @@ public final class ArchitectureRules
     private static final String CORE = "io.hearsay.internal.core..";
     private static final String CRYPTO = "io.hearsay.internal.crypto..";
     private static final String IO = "io.hearsay..";
-    private static final String COMMAND_LINE = "picocli..";
+    private static final String CLI = "io.hearsay.internal.cli..";
     private static final String PROMETHEUS = "io.prometheus..";
     private static final String HTTP_SERVER = "com.sun.net.httpserver..";
     private static final String NAMING = "javax.naming..";
@@ -61,9 +61,10 @@ public final class ArchitectureRules
         checkModule(
             classes, CRYPTO, "java..", "javax.crypto..", AGRONA, CORE, CRYPTO, USER_ID, "org.bouncycastle..");
         checkModule(
-            classes.that(resideOutsideOfPackages(CORE, CRYPTO, PERF + "..")),
-            IO, "java..", AGRONA, CORE, CRYPTO, IO, "io.aeron..", "net.openhft.chronicle..", COMMAND_LINE, PROMETHEUS,
+            classes.that(resideOutsideOfPackages(CORE, CRYPTO, CLI, PERF + "..")),
+            IO, "java..", AGRONA, CORE, CRYPTO, IO, "io.aeron..", "net.openhft.chronicle..", PROMETHEUS,
             HTTP_SERVER, NAMING);
+        checkModule(classes, CLI, "java..", AGRONA, IO, "picocli..", "com.fasterxml.jackson..");
     }
 
     /**
