@@ -56,6 +56,8 @@
         <hearsay.root>${maven.multiModuleProjectDirectory}</hearsay.root>
         <!-- Modules without public packages set this phase to build the empty Javadoc jar that a release requires. -->
         <hearsay.internal.phase>none</hearsay.internal.phase>
+        <!-- The dependency type of shared test fixtures. The "quick" profile builds no test jars and overrides it. -->
+        <hearsay.fixtures.type>test-jar</hearsay.fixtures.type>
         <!-- Skips Checkstyle, the forbidden-API check and the enforcer rules, but not the tests. -->
         <hearsay.checks.skip>false</hearsay.checks.skip>
         <!-- Tests with this tag run in the profile "long". -->
@@ -110,21 +112,21 @@
                 <groupId>io.hearsay</groupId>
                 <artifactId>hearsay-core</artifactId>
                 <version>${project.version}</version>
-                <type>test-jar</type>
+                <type>${hearsay.fixtures.type}</type>
                 <scope>test</scope>
             </dependency>
             <dependency>
                 <groupId>io.hearsay</groupId>
                 <artifactId>hearsay-simnet</artifactId>
                 <version>${project.version}</version>
-                <type>test-jar</type>
+                <type>${hearsay.fixtures.type}</type>
                 <scope>test</scope>
             </dependency>
             <dependency>
                 <groupId>io.hearsay</groupId>
                 <artifactId>hearsay</artifactId>
                 <version>${project.version}</version>
-                <type>test-jar</type>
+                <type>${hearsay.fixtures.type}</type>
                 <scope>test</scope>
             </dependency>
 
@@ -524,7 +526,9 @@
                 </property>
             </activation>
             <properties>
-                <skipTests>true</skipTests>
+                <maven.test.skip>true</maven.test.skip>
+                <!-- Maven resolves test dependencies even if tests are skipped, so point them at the POMs. -->
+                <hearsay.fixtures.type>pom</hearsay.fixtures.type>
                 <hearsay.checks.skip>true</hearsay.checks.skip>
             </properties>
         </profile>
@@ -571,7 +575,7 @@
                 <defaultGoal>verify</defaultGoal>
             </build>
         </profile>
-        <!-- mvn -Prelease deploy also builds the Javadoc of the public packages. -->
+        <!-- mvn -Prelease -Dquick deploy publishes the libraries with their Javadoc and without test jars. -->
         <profile>
             <id>release</id>
             <build>

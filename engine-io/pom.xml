@@ -48,7 +48,7 @@
         <dependency>
             <groupId>io.hearsay</groupId>
             <artifactId>hearsay-core</artifactId>
-            <type>test-jar</type>
+            <type>${hearsay.fixtures.type}</type>
             <scope>test</scope>
         </dependency>
         <dependency>
@@ -63,7 +63,7 @@
         <dependency>
             <groupId>io.hearsay</groupId>
             <artifactId>hearsay-simnet</artifactId>
-            <type>test-jar</type>
+            <type>${hearsay.fixtures.type}</type>
             <scope>test</scope>
         </dependency>
         <dependency>

@@ -83,13 +83,13 @@
         <dependency>
             <groupId>io.hearsay</groupId>
             <artifactId>hearsay-core</artifactId>
-            <type>test-jar</type>
+            <type>${hearsay.fixtures.type}</type>
             <scope>compile</scope>
         </dependency>
         <dependency>
             <groupId>io.hearsay</groupId>
             <artifactId>hearsay</artifactId>
-            <type>test-jar</type>
+            <type>${hearsay.fixtures.type}</type>
             <scope>compile</scope>
         </dependency>
         <dependency>
@@ -99,7 +99,7 @@
         <dependency>
             <groupId>io.hearsay</groupId>
             <artifactId>hearsay-simnet</artifactId>
-            <type>test-jar</type>
+            <type>${hearsay.fixtures.type}</type>
             <scope>compile</scope>
         </dependency>
         <dependency>

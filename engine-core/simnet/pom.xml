@@ -25,7 +25,7 @@
         <dependency>
             <groupId>io.hearsay</groupId>
             <artifactId>hearsay-core</artifactId>
-            <type>test-jar</type>
+            <type>${hearsay.fixtures.type}</type>
             <scope>test</scope>
         </dependency>
         <dependency>

@@ -47,13 +47,13 @@
         <dependency>
             <groupId>io.hearsay</groupId>
             <artifactId>hearsay-core</artifactId>
-            <type>test-jar</type>
+            <type>${hearsay.fixtures.type}</type>
             <scope>test</scope>
         </dependency>
         <dependency>
             <groupId>io.hearsay</groupId>
             <artifactId>hearsay</artifactId>
-            <type>test-jar</type>
+            <type>${hearsay.fixtures.type}</type>
             <scope>test</scope>
         </dependency>
         <dependency>

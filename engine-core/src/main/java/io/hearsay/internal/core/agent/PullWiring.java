@@ -10,7 +10,7 @@ import io.hearsay.internal.core.pull.PullResponder;
 import io.hearsay.internal.core.pull.SyncWriter;
 
 /**
- * Creates the anti-entropy components, which advertise stored messages, request missing messages and answer requests
+ * Creates the anti-entropy components, which advertise stored messages, request missing messages and serve requests
  * from peers.
  */
 final class PullWiring
