@@ -62,6 +62,8 @@
                 <swarm.minutes>5</swarm.minutes>
                 <!-- 0 derives the first seed from the clock. -->
                 <swarm.seed>0</swarm.seed>
+                <!-- The number of seeds to run. 0 runs for swarm.minutes instead. -->
+                <swarm.count>0</swarm.count>
                 <swarm.main>-classpath %classpath io.hearsay.internal.sim.swarm.Swarm</swarm.main>
             </properties>
             <build>
@@ -82,7 +84,7 @@
                                     <classpathScope>test</classpathScope>
                                     <commandlineArgs>
                                         ${hearsay.jvm.flags} ${hearsay.journal.flags} -XX:+UseSerialGC -ea
-                                        ${swarm.main} ${swarm.minutes} ${swarm.seed}
+                                        ${swarm.main} ${swarm.minutes} ${swarm.seed} ${swarm.count}
                                     </commandlineArgs>
                                 </configuration>
                             </execution>

@@ -14,6 +14,7 @@ import io.hearsay.internal.shm.CommandDescriptor;
 import io.hearsay.internal.shm.EngineFile;
 import io.hearsay.internal.shm.EngineFileDescriptor;
 import io.hearsay.internal.shm.HeartbeatMonitor;
+import io.hearsay.internal.shm.ReceiptOutcome;
 import org.agrona.BitUtil;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -262,7 +263,7 @@ final class ClientConnection
      */
     long confirmedPosition()
     {
-        final long confirmed = readField(ClientFile::confirmed, 0);
+        final long confirmed = readField(mapped -> mapped.receipts().confirmedPosition(), 0);
         return confirmed == 0 ? confirmedBefore : firstPosition + confirmed;
     }
 
@@ -272,7 +273,37 @@ final class ClientConnection
      */
     long unconfirmedPosition()
     {
-        return firstPosition + readField(ClientFile::unconfirmed, 0);
+        return firstPosition + readField(mapped -> mapped.receipts().unconfirmedPosition(), 0);
+    }
+
+    /**
+     * Returns the combined {@link ReceiptOutcome} of the messages in an inclusive range of stream positions. The
+     * outcomes of messages that were published through a previous connection are unknown.
+     */
+    int outcome(final long first, final long last)
+    {
+        if (first <= firstPosition)
+        {
+            return ReceiptOutcome.UNKNOWN;
+        }
+        if (!enter())
+        {
+            return ReceiptOutcome.PENDING;
+        }
+
+        try
+        {
+            return file.receipts().outcome(first - firstPosition, last - firstPosition);
+        }
+        finally
+        {
+            exit();
+        }
+    }
+
+    int minMembers()
+    {
+        return (int)readField(ClientFile::minMembers, 0);
     }
 
     /**

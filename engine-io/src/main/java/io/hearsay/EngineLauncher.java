@@ -301,7 +301,8 @@ final class EngineLauncher
             undoable(new LogMemory(inputs.settings.getInt(EngineOption.LOG_LENGTH))),
             table,
             journal,
-            inputs.settings.get(EngineOption.CLOSE_TIMEOUT));
+            inputs.settings.get(EngineOption.CLOSE_TIMEOUT),
+            inputs.settings.getInt(EngineOption.MIN_MEMBERS));
     }
 
     private Journal journal(final EngineErrors errors)

@@ -8,15 +8,17 @@ import io.hearsay.internal.core.rings.DeliveryDescriptor;
  */
 public enum GapCause
 {
-    /** Indicates that messages were lost because no peer could supply them when the engine requested them. */
+    /**
+     * Indicates that no peer could supply the messages. If only a node other than the publisher has advertised them,
+     * the engine does not skip them, and still delivers them if they arrive later.
+     */
     LOST(DeliveryDescriptor.GAP_CAUSE_LOST, "no peer could supply the messages"),
 
     /**
-     * Gap cause: the engine stopped waiting for missing messages because later messages had filled its in-memory log.
-     * This cause applies only to clients that require in-order delivery. Other clients may still receive the missing
-     * messages.
+     * Indicates that the node had received the messages, but evicted them from its log before this client attached.
+     * This cause applies only to clients that require in-order delivery.
      */
-    ORDER(DeliveryDescriptor.GAP_CAUSE_ORDER, "the messages were skipped because later messages filled the log"),
+    ORDER(DeliveryDescriptor.GAP_CAUSE_ORDER, "the messages were evicted from the log before the client attached"),
 
     /**
      * The gap cause for messages that are missing from the journal because the disk was full. In

@@ -7,7 +7,7 @@ package io.hearsay;
 public interface GapHandler
 {
     /**
-     * Handles a range of messages that this client will not receive.
+     * Handles a range of messages that could not be delivered to this client.
      *
      * @param origin the node ID of the publisher, or 0 if the gap is not specific to one publisher.
      * @param first the first missing sequence number.

@@ -8,6 +8,7 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.shm.JvmFlags;
+import io.hearsay.internal.shm.ReceiptOutcome;
 import org.agrona.DirectBuffer;
 
 /**
@@ -71,13 +72,14 @@ public final class GossipClient implements AutoCloseable
 
     /**
      * The default delivery mode. The message is subject to back pressure, and is retained for retransmission until
-     * peers acknowledge it or <code>hearsay.deliveryTimeout</code> expires.
+     * every responding member has acknowledged it or its delivery confirmation times out.
      */
     public static final int RELIABLE = PublicationDescriptor.RELIABLE;
 
     /**
      * The delivery mode that never applies back pressure to the publisher. If there is no capacity for a message, the
-     * message is dropped and a drop counter is incremented.
+     * message is dropped and a drop counter is incremented. A message that is published is repaired like a reliable
+     * message, but has no delivery confirmation.
      */
     public static final int BEST_EFFORT = PublicationDescriptor.BEST_EFFORT;
 
@@ -267,22 +269,86 @@ public final class GossipClient implements AutoCloseable
     }
 
     /**
-     * Waits until every live node has acknowledged this client's reliable messages up to a position.
+     * Waits until every live node has acknowledged a reliable message of this client. The live nodes are the peers that
+     * this node's failure detector considers alive, so a crash delays confirmation by <code>hearsay.peerTimeout</code>.
      * <p>
-     * The live nodes are the peers that were reachable when the message was published and have not failed or left
-     * since. With more than <code>hearsay.fullMeshMaxPeers</code> peers, the publisher sends each message to only some
-     * peers, which relay it to the rest. Confirmation then requires ACKs only from a majority of those direct
-     * recipients.
+     * Messages are settled in order, so all earlier messages have also been confirmed or have failed when this method
+     * returns true. None of them has failed if {@link #unconfirmedPosition()} is below the position of the first.
      *
      * @param position a position returned by an offer, claim or table write of this client.
      * @param timeoutNs the maximum time to wait, in nanoseconds.
-     * @return true if the messages are confirmed. The result is false on timeout or interrupt, if the client is closed
-     *     or permanently disconnected, or if {@link #unconfirmedPosition()} has reached the position.
+     * @return true if the message {@linkplain #isConfirmed is confirmed}. The result is false if confirmation has
+     *     failed, on timeout or interrupt, or if the client is closed or permanently disconnected.
      */
     public boolean awaitConfirmed(final long position, final long timeoutNs)
     {
         wait.await(position, timeoutNs, settledPosition);
-        return confirmedPosition() >= position && unconfirmedPosition() < position;
+        return isConfirmed(position);
+    }
+
+    /**
+     * Checks whether the delivery of a message is confirmed. Any thread may call this method, which does not block or
+     * allocate.
+     * <p>
+     * The client retains the last 127 changes of outcome or member count. An older message counts as confirmed only if
+     * it is above {@link #unconfirmedPosition()}. Messages offered before the client reattached count as unconfirmed.
+     *
+     * @param position a position returned by an offer, claim or table write of this client.
+     * @return true if every live node, and at least {@link #minMembers()} members, have the message. The result is
+     *     false if confirmation is pending or has failed, or if the client is closed.
+     */
+    public boolean isConfirmed(final long position)
+    {
+        return ReceiptOutcome.isConfirmed(outcome(position));
+    }
+
+    /**
+     * Returns the number of members that were known to have a message when its confirmation succeeded or failed. Any
+     * thread may call this method, which does not block or allocate. For a message that is older than the
+     * {@linkplain #isConfirmed retained outcomes}, the result may be too low, but is never too high.
+     *
+     * @param position a position returned by an offer, claim or table write of this client.
+     * @return the number of members, including this node, or 0 if confirmation is pending or the count is unavailable.
+     */
+    public int memberCount(final long position)
+    {
+        return ReceiptOutcome.memberCount(outcome(position));
+    }
+
+    /**
+     * Returns the lowest {@linkplain #memberCount(long) member count} of the messages in a range of positions.
+     *
+     * @param firstPosition the start of the range, inclusive. Use 1 to start at this client's first message.
+     * @param lastPosition the position of the last message.
+     * @return the lowest count, or 0 if the count of any message is pending or unavailable.
+     * @throws IllegalArgumentException if the first position is above the last position.
+     */
+    public int memberCount(final long firstPosition, final long lastPosition)
+    {
+        if (firstPosition > lastPosition)
+        {
+            throw new IllegalArgumentException(
+                "The first position " + firstPosition + " must not be above the last position " + lastPosition + ".");
+        }
+
+        return ReceiptOutcome.memberCount(attachment.current().outcome(firstPosition, lastPosition));
+    }
+
+    /**
+     * Returns the engine's <code>hearsay.minMembers</code> option. Confirmation of a broadcast message or table write
+     * fails if its {@linkplain #memberCount(long) member count} is below this number.
+     *
+     * @return the required number of members, including this node, or 0 if the client is closed.
+     */
+    public int minMembers()
+    {
+        return attachment.current().minMembers();
+    }
+
+    /** Returns the {@link ReceiptOutcome} of a message. */
+    int outcome(final long position)
+    {
+        return attachment.current().outcome(position, position);
     }
 
     private long settledPosition()
@@ -293,12 +359,8 @@ public final class GossipClient implements AutoCloseable
 
     /**
      * Returns the stream position up to which delivery of this client's reliable messages has finished. A message up to
-     * this position has been acknowledged, provided that its position is above {@link #unconfirmedPosition()}. Delivery
-     * of messages at or below the unconfirmed position is uncertain.
-     * <p>
-     * To check without blocking whether the message at {@code position} is confirmed, evaluate
-     * {@code confirmedPosition() >= position && unconfirmedPosition() < position}. The two calls must be made in that
-     * order.
+     * this position has been acknowledged, provided that its position is above {@link #unconfirmedPosition()}. Use
+     * {@link #isConfirmed} to check a message at or below the unconfirmed position.
      *
      * @return the confirmed position, which is meaningful only while the client is open.
      * @see #awaitConfirmed
@@ -312,9 +374,9 @@ public final class GossipClient implements AutoCloseable
      * Returns the stream position after this client's latest message whose delivery could not be confirmed. Any message
      * up to this position may have failed to reach some nodes.
      * <p>
-     * Confirmation fails if this node has peers but could reach none of them. It also fails if a peer did not
-     * acknowledge the message within <code>hearsay.deliveryTimeout</code>. After the client reattaches to the engine,
-     * all messages offered earlier count as unconfirmed.
+     * Confirmation fails if this node has peers but could reach none of them, if a live member skipped the message or
+     * made no progress for <code>hearsay.deliveryTimeout</code>, or if fewer than {@link #minMembers()} members have
+     * the message. After the client reattaches to the engine, all messages offered earlier count as unconfirmed.
      *
      * @return the unconfirmed position, or 0 if no confirmation has failed.
      */
@@ -359,8 +421,8 @@ public final class GossipClient implements AutoCloseable
      * and in order, and are not relayed. Any party with the cluster key can still decrypt a captured packet.
      * <p>
      * Delivery failures are reported to this client's gap handler as {@link GapCause#UNDELIVERABLE}. The report is
-     * immediate if the destination has failed, has left or is unknown. If the destination is unresponsive, the report
-     * follows after <code>hearsay.deliveryTimeout</code>.
+     * immediate if the destination has left or is unknown. If the destination has failed or is unresponsive, the report
+     * follows after <code>hearsay.deliveryTimeout</code> without progress.
      *
      * @param nodeId the ID of the destination node, from {@link Member#nodeId()} or {@link MessageHeader#origin()}.
      * @param buffer the buffer that contains the payload.

@@ -548,6 +548,19 @@ public final class GossipEngine implements AutoCloseable
         }
 
         /**
+         * Sets the number of members that must have a broadcast message or table write for its delivery to be
+         * confirmed. With a majority of the cluster, confirmation fails on the minority side of a network partition.
+         *
+         * @param count the number of members, including this node, which is 1 by default.
+         * @return this context.
+         * @throws IllegalArgumentException if the value is out of range.
+         */
+        public Context minMembers(final int count)
+        {
+            return option(EngineOption.MIN_MEMBERS.key(), count);
+        }
+
+        /**
          * Sets the capacity of the in-memory log that retains messages for delivery and retransmission.
          *
          * @param bytes the capacity in bytes, which must be a power of two.

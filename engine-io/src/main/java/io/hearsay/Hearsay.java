@@ -99,13 +99,15 @@ public final class Hearsay implements AutoCloseable
      *
      * @param topic the topic name.
      * @param text  the message.
-     * @return a stage that completes when every live member has the message (see {@link GossipClient#awaitConfirmed}).
-     *     If delivery is not confirmed, the stage fails with an {@link IllegalStateException}, at the latest after
-     *     <code>hearsay.deliveryTimeout</code> + <code>hearsay.gapTimeout</code> + 10 s (30 s in total by default). The
-     *     message may be delivered despite a failure.
+     * @return a stage that completes with a receipt when every live member has the message (see
+     *     {@link GossipClient#awaitConfirmed}). If delivery is not confirmed, or if fewer than
+     *     <code>hearsay.minMembers</code> members have the message, the stage fails with an
+     *     {@link IllegalStateException}, at the latest after <code>hearsay.deliveryTimeout</code> +
+     *     <code>hearsay.gapTimeout</code> + 10 s (30 s in total by default). The message may be delivered despite a
+     *     failure.
      * @throws IllegalArgumentException if the name has the same hash as another topic name.
      */
-    public CompletionStage<Void> publish(final String topic, final String text)
+    public CompletionStage<Receipt> publish(final String topic, final String text)
     {
         final DirectBuffer bytes = Message.encode(text);
         final int number = topics.numberOf(topic);
@@ -269,7 +271,7 @@ public final class Hearsay implements AutoCloseable
          * @return a stage that completes when every live member has the write, or fails as described for
          *     {@link Hearsay#publish}.
          */
-        public CompletionStage<Void> put(final String key, final String value)
+        public CompletionStage<Receipt> put(final String key, final String value)
         {
             return write(key, value, () -> table.put(key, value));
         }
@@ -281,7 +283,7 @@ public final class Hearsay implements AutoCloseable
          * @return a stage that completes when every live member has the removal, or fails as described for
          *     {@link Hearsay#publish}.
          */
-        public CompletionStage<Void> remove(final String key)
+        public CompletionStage<Receipt> remove(final String key)
         {
             return write(key, "", () -> table.remove(key));
         }
@@ -312,7 +314,7 @@ public final class Hearsay implements AutoCloseable
                 name, client.table(name), Objects.requireNonNull(changeHandler, "changeHandler"));
         }
 
-        private CompletionStage<Void> write(final String key, final String value, final LongSupplier action)
+        private CompletionStage<Receipt> write(final String key, final String value, final LongSupplier action)
         {
             final LongSupplier synchronizedAction = () ->
             {

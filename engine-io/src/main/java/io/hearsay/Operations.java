@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.shm.ReceiptOutcome;
 import org.agrona.DirectBuffer;
 
 /**
@@ -37,17 +38,18 @@ final class Operations
     private final GossipClient client;
     private final FutureCompleter completer;
     private final long receiptTimeoutNs;
+    private final int minMembers;
     /**
      * Newly published messages that await delivery confirmation. Concurrent publishers can add entries out of order, so
      * {@link #pollReceipts} sorts the entries by stream position.
      */
-    private final Queue<Receipt> added = new ConcurrentLinkedQueue<>();
-    private final ArrayDeque<Receipt> receipts = new ArrayDeque<>();
-    private final ArrayDeque<Receipt> displaced = new ArrayDeque<>();
+    private final Queue<PendingReceipt> added = new ConcurrentLinkedQueue<>();
+    private final ArrayDeque<PendingReceipt> receipts = new ArrayDeque<>();
+    private final ArrayDeque<PendingReceipt> displaced = new ArrayDeque<>();
     private volatile boolean isAccepting = true;
     private volatile boolean isClosed;
 
-    private record Receipt(long position, long deadlineNs, CompletableFuture<Void> future)
+    private record PendingReceipt(long position, long deadlineNs, CompletableFuture<Receipt> future)
     {
     }
 
@@ -59,19 +61,20 @@ final class Operations
         wait = new Wait(host, null);
         receiptTimeoutNs =
             settings.get(EngineOption.DELIVERY_TIMEOUT) + settings.get(EngineOption.GAP_TIMEOUT) + QUEUEING_TIMEOUT_NS;
+        minMembers = settings.getInt(EngineOption.MIN_MEMBERS);
     }
 
     /**
      * Submits a message or table write to the engine. Returns a future that completes when the engine confirms delivery
      * to the other nodes.
      */
-    CompletableFuture<Void> publish(final LongSupplier action)
+    CompletableFuture<Receipt> publish(final LongSupplier action)
     {
         return publish(action, () -> rejection(GossipClient.TOO_LONG));
     }
 
     /** Works like {@link #publish(LongSupplier)}, with a specific error message for an exceeded length limit. */
-    CompletableFuture<Void> publish(final LongSupplier action, final Supplier<String> tooLongMessage)
+    CompletableFuture<Receipt> publish(final LongSupplier action, final Supplier<String> tooLongMessage)
     {
         final long startNs = host.nanoTime();
         final long position = offer(action, startNs, OFFER_TIMEOUT_NS);
@@ -80,7 +83,7 @@ final class Operations
             return position == GossipClient.TOO_LONG ? failed(tooLongMessage.get()) : rejected(position);
         }
 
-        final Receipt receipt = new Receipt(position, startNs + receiptTimeoutNs, host.newFuture());
+        final PendingReceipt receipt = new PendingReceipt(position, startNs + receiptTimeoutNs, host.newFuture());
         added.add(receipt);
         // Fail the future here, because a concurrent close() may have missed it when failing all pending futures.
         if (isClosed)
@@ -151,33 +154,22 @@ final class Operations
     /** Completes the futures of messages whose delivery confirmation has succeeded, failed or timed out. */
     int pollReceipts(final long nowNs)
     {
-        for (Receipt receipt = added.poll(); receipt != null; receipt = added.poll())
+        for (PendingReceipt receipt = added.poll(); receipt != null; receipt = added.poll())
         {
             insertSorted(receipt);
         }
-        if (receipts.isEmpty())
-        {
-            return 0;
-        }
 
-        // Read the confirmed position before the unconfirmed position. A failed delivery advances the unconfirmed
-        // position, and a later successful delivery moves the confirmed position past the failed message. If both
-        // happened between reads in the opposite order, the failed delivery would look successful.
-        final long confirmed = client.confirmedPosition();
-        final long unconfirmed = client.unconfirmedPosition();
         int work = 0;
-        for (Receipt receipt = receipts.peek(); receipt != null; receipt = receipts.peek())
+        for (PendingReceipt receipt = receipts.peek(); receipt != null; receipt = receipts.peek())
         {
-            if (receipt.position <= unconfirmed)
+            final int outcome = client.outcome(receipt.position);
+            if (ReceiptOutcome.isConfirmed(outcome))
             {
-                completer.fail(
-                    receipt.future,
-                    "Delivery was not confirmed: no other member was reachable, a member did not acknowledge the " +
-                    "message in time, the table rejected a write, or the client was disconnected from the engine.");
+                completer.complete(receipt.future, new Receipt(ReceiptOutcome.memberCount(outcome)));
             }
-            else if (receipt.position <= confirmed)
+            else if (outcome != ReceiptOutcome.PENDING)
             {
-                completer.complete(receipt.future, null);
+                completer.fail(receipt.future, explainUnconfirmed(ReceiptOutcome.memberCount(outcome)));
             }
             else if (nowNs - receipt.deadlineNs >= 0)
             {
@@ -193,6 +185,19 @@ final class Operations
         }
 
         return work;
+    }
+
+    private String explainUnconfirmed(final int memberCount)
+    {
+        if (memberCount > 0 && memberCount < minMembers)
+        {
+            return "Delivery was not confirmed: too few members acknowledged the message (" + memberCount +
+                " including this node, but hearsay.minMembers is " + minMembers +
+                "). Check that the other members are running and reachable.";
+        }
+
+        return "Delivery was not confirmed: no other member was reachable, a member did not acknowledge the " +
+            "message in time, the table rejected a write, or the client was disconnected from the engine.";
     }
 
     /** Rejects all further operations. Any thread may call this method. */
@@ -225,7 +230,7 @@ final class Operations
      * Inserts a pending delivery confirmation into the queue, which is sorted by stream position. The queue is scanned
      * from its tail, because a new entry usually belongs there.
      */
-    private void insertSorted(final Receipt receipt)
+    private void insertSorted(final PendingReceipt receipt)
     {
         while (!receipts.isEmpty() && receipts.getLast().position > receipt.position)
         {

@@ -51,9 +51,10 @@ class EngineDeathTest
         TestEngines.closeAll(closeables);
         // Start and close one more engine to clean up the directory of the killed engine.
         engine("engine").close();
-        // The surviving node is expected to report unconfirmed messages whenever its only peer is killed.
-        assertEquals(List.of(), errors.stream()
-            .filter((error) -> !String.valueOf(error.getMessage()).startsWith("No other node acknowledged")).toList());
+        // When its only peer is killed, the surviving node reports that it is waiting, and then unconfirmed messages.
+        assertEquals(List.of(), errors.stream().map((error) -> String.valueOf(error.getMessage()))
+            .filter((text) -> !text.startsWith("Publishing is slowed down by member"))
+            .filter((text) -> !text.startsWith("No other node acknowledged")).toList());
         TestEngines.assertNoLeaks(parent);
     }
 

@@ -25,6 +25,12 @@ abstract class ForwardingTransport implements PacketTransport
     }
 
     @Override
+    public int receiveBufferLength()
+    {
+        return delegate.receiveBufferLength();
+    }
+
+    @Override
     public int resolve(final String rawAddress)
     {
         return delegate.resolve(rawAddress);

@@ -505,6 +505,7 @@ class GossipClientTest
                     final long claimed = client.tryClaim(10, claim);
                     claim.commit();
                     client.awaitConfirmed(claimed, 0);
+                    client.memberCount(1, claimed);
                     final long between = threads.getCurrentThreadAllocatedBytes();
                     invoker.invoke();
                     final long start = threads.getCurrentThreadAllocatedBytes();

@@ -166,7 +166,7 @@ class HearsayLifecycleTest extends HearsayFixture
             }
         }));
         freeze();
-        final CompletionStage<Void> receipt = a.publish("x", "");
+        final CompletionStage<Receipt> receipt = a.publish("x", "");
         final CompletionStage<String> request = a.request("a", "x", "", NEVER);
 
         release.countDown();
@@ -208,8 +208,8 @@ class HearsayLifecycleTest extends HearsayFixture
         final long position = client.offer(Message.encode("x"), 0, 1);
         assertTrue(client.awaitConfirmed(position, LONG.toNanos()));
 
-        final CompletionStage<Void> later = operations.publish(() -> position + 1);
-        final CompletionStage<Void> earlier = operations.publish(() -> position);
+        final CompletionStage<Receipt> later = operations.publish(() -> position + 1);
+        final CompletionStage<Receipt> earlier = operations.publish(() -> position);
         operations.close();
         completer.doWork(0);
         completer.close();

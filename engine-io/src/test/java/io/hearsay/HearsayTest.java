@@ -160,7 +160,7 @@ class HearsayTest
     void shouldDeliverPendingMessageOnClose()
     {
         a.subscribe("x", (message) -> received.add(message.text()));
-        final CompletableFuture<Void> last = b.publish("x", "last").toCompletableFuture();
+        final CompletableFuture<Receipt> last = b.publish("x", "last").toCompletableFuture();
 
         b.close();
 

@@ -102,7 +102,8 @@ class MulticastBridgeTest
         {
             setMulticastForwarding(i, false);
         }
-        publishUntilMulticastReaches(0);
+        // A single remaining peer is sent unicast, so it may still be marked as reachable.
+        publishUntilMulticastReaches(0, 1);
         for (int i = 0; i < HOSTS; i++)
         {
             setMulticastForwarding(i, true);
@@ -131,17 +132,23 @@ class MulticastBridgeTest
         assertEquals("ready", nodes.get(host).line());
     }
 
-    /**
-     * Publishes continuously until the given number of peers is reachable by multicast, and then verifies that every
-     * node has received all messages.
-     */
     private void publishUntilMulticastReaches(final int count)
+    {
+        publishUntilMulticastReaches(count, count);
+    }
+
+    /**
+     * Publishes continuously until the number of peers that are reachable by multicast is in the given range, and then
+     * verifies that every node has received all messages.
+     */
+    private void publishUntilMulticastReaches(final int min, final int max)
     {
         Await.until(() ->
         {
             publishBatch();
-            return multicastReachableCount() == count;
-        }, count + " peers to be reachable by multicast");
+            final long count = multicastReachableCount();
+            return count >= min && count <= max;
+        }, min + " to " + max + " peers to be reachable by multicast");
         Await.until(() -> poll() == publishedCount * (HOSTS - 1), "all messages");
         assertEquals(0, lostCount);
     }

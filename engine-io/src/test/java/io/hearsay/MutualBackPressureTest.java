@@ -114,7 +114,9 @@ class MutualBackPressureTest
             nodes.forEach((node) -> node.client.close());
             nodes.forEach((node) -> node.engine.close());
         }
-        assertEquals(List.of(), errors);
+        // Each node reports the other one if the back pressure lasts for a second.
+        assertEquals(List.of(), errors.stream()
+            .filter((error) -> !String.valueOf(error.getMessage()).startsWith("Publishing is slowed down")).toList());
         TestEngines.assertNoLeaks(parent);
     }
 }

@@ -144,5 +144,8 @@ class ReceiptTest
         assertTrue(after > client.unconfirmedPosition());
         assertTrue(client.awaitConfirmed(after, LONG_TIMEOUT_NS));
         assertTrue(client.confirmedPosition() >= after);
+        assertTrue(client.memberCount(after) > 0);
+        assertFalse(client.isConfirmed(before));
+        assertEquals(0, client.memberCount(before, after));
     }
 }

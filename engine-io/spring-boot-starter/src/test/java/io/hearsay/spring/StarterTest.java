@@ -23,6 +23,7 @@ import io.hearsay.Gap;
 import io.hearsay.Hearsay;
 import io.hearsay.Member;
 import io.hearsay.Message;
+import io.hearsay.Receipt;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -269,7 +270,7 @@ class StarterTest
         {
             return () ->
             {
-                final CompletableFuture<Void> receipt = node.publish("limits.changed", "late").toCompletableFuture();
+                final CompletableFuture<Receipt> receipt = node.publish("limits.changed", "late").toCompletableFuture();
                 if (node.awaitMembers(2, Duration.ZERO))
                 {
                     // Wait for delivery, so that a local listener that was still active would receive the message.

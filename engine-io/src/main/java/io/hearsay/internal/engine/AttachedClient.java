@@ -100,9 +100,9 @@ final class AttachedClient implements ClientPort
     }
 
     @Override
-    public void onSettled(final long confirmed, final long unconfirmed)
+    public void onSettled(final long confirmed, final long unconfirmed, final int memberCount)
     {
-        file.settled(confirmed, unconfirmed);
+        file.receipts().onSettled(confirmed, unconfirmed, memberCount);
     }
 
     @Override

@@ -43,6 +43,7 @@ final class ClientRegistry implements MessageHandler
     private final ErrorHandler errorHandler;
     private final NanoClock clock;
     private final long livenessTimeoutNs;
+    private final int minMembers;
     /** The engine's journal, or null if journaling is disabled. */
     private final Journal journal;
     private int detailedCount;
@@ -56,6 +57,7 @@ final class ClientRegistry implements MessageHandler
         errorHandler = resources.errors();
         clock = resources.clock();
         livenessTimeoutNs = resources.file().info().livenessTimeoutNs();
+        minMembers = resources.minMembers();
         journal = resources.journal();
     }
 
@@ -109,6 +111,7 @@ final class ClientRegistry implements MessageHandler
         {
             clients.add(client);
             countRequestHandler(client, 1);
+            file.minMembers(minMembers);
             file.state(ClientFileDescriptor.STATE_ATTACHED, 0);
         }
         else

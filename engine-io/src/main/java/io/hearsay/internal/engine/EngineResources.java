@@ -19,6 +19,7 @@ public record EngineResources(
     LogMemory log,
     TableFile table,
     Journal journal,
-    long closeTimeoutNs)
+    long closeTimeoutNs,
+    int minMembers)
 {
 }

@@ -6,7 +6,7 @@ import io.hearsay.internal.core.spi.MessageJournal.RangeHandler;
 
 /**
  * The sequence numbers received from one origin (publishing node), stored as sorted ranges that neither overlap nor
- * touch. Not thread-safe.
+ * touch. An origin for which only a start position is known has no ranges. Not thread-safe.
  * <p>
  * If there are too many ranges, the two lowest are merged, which marks the missing messages between them as received.
  * The alternative, discarding a range, would allow the messages in that range to be accepted twice.
@@ -20,6 +20,7 @@ final class OriginRanges
     final long origin;
     private long[] bounds = new long[2];
     private int count;
+    private long start;
 
     OriginRanges(final long origin)
     {
@@ -49,6 +50,23 @@ final class OriginRanges
     {
         older.newer = newer;
         newer.older = older;
+    }
+
+    /** Returns true if a start position was recorded for this origin. */
+    boolean hasStart()
+    {
+        return start > 0;
+    }
+
+    /** Returns the last sequence number that this node does not need. Requires {@link #hasStart()}. */
+    long start()
+    {
+        return start;
+    }
+
+    void start(final long sequence)
+    {
+        start = sequence;
     }
 
     int count()

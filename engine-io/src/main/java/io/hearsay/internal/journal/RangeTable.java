@@ -7,13 +7,14 @@ import java.util.List;
 
 import io.hearsay.internal.core.ids.SecretHash;
 import io.hearsay.internal.core.spi.MessageJournal.RangeHandler;
+import io.hearsay.internal.core.spi.MessageJournal.StartHandler;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * A bounded map from each origin (publishing node) to the ranges of sequence numbers received from that origin. When
- * there are too many origins or ranges, the least recently updated origin is evicted. An origin uses about 100 bytes,
- * and each additional range up to 32 bytes. Not thread-safe, except for {@link #evictedCount()} and
- * {@link #closedHoleCount()}.
+ * A bounded map from each origin (publishing node) to the ranges of sequence numbers received from that origin, and
+ * to the start position of its stream, if any. When there are too many origins or ranges, the least recently updated
+ * origin is evicted. An origin uses about 100 bytes, and each additional range up to 32 bytes. Not thread-safe, except
+ * for {@link #evictedCount()} and {@link #closedHoleCount()}.
  */
 final class RangeTable
 {
@@ -45,6 +46,26 @@ final class RangeTable
 
     void add(final long origin, final long first, final long last)
     {
+        final OriginRanges ranges = touch(origin);
+        final int before = ranges.count();
+        if (ranges.add(first, last, maxRanges))
+        {
+            closedHoleCount = closedHoleCount + 1;
+        }
+        total += ranges.count() - before;
+        evict();
+    }
+
+    /** Sets or replaces the start position of an origin's stream. */
+    void start(final long origin, final long sequence)
+    {
+        touch(origin).start(sequence);
+        evict();
+    }
+
+    /** Returns an origin's entry, which is created if necessary, and marks it as the most recently updated entry. */
+    private OriginRanges touch(final long origin)
+    {
         OriginRanges ranges = sentinel.older();
         if (ranges == sentinel || ranges.origin != origin)
         {
@@ -64,12 +85,11 @@ final class RangeTable
             }
         }
 
-        final int before = ranges.count();
-        if (ranges.add(first, last, maxRanges))
-        {
-            closedHoleCount = closedHoleCount + 1;
-        }
-        total += ranges.count() - before;
+        return ranges;
+    }
+
+    private void evict()
+    {
         while (byOrigin.size() > maxOrigins || total > maxTotal && sentinel.newer() != sentinel.older())
         {
             final OriginRanges oldest = sentinel.newer();
@@ -92,6 +112,24 @@ final class RangeTable
     void forEach(final RangeHandler handler)
     {
         byAge().forEach(ranges -> ranges.forEach(handler));
+    }
+
+    /** Passes every start position to the handler, in the same order of publishers as {@link #forEach}. */
+    void forEachStart(final StartHandler handler)
+    {
+        for (final OriginRanges ranges : byAge())
+        {
+            if (ranges.hasStart())
+            {
+                handler.onStart(ranges.origin, ranges.start());
+            }
+        }
+    }
+
+    /** Returns the number of publishers that have a start position. */
+    int startCount()
+    {
+        return (int)byAge().stream().filter(OriginRanges::hasStart).count();
     }
 
     /** Returns the sequence number ranges of all publishers, sorted by publisher ID. */

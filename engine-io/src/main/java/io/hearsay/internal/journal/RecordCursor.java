@@ -14,8 +14,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class RecordCursor
 {
     /**
-     * The code that {@link #next} returns after reading a valid record. The record contains either a batch of messages
-     * or the number of messages that could not be written to the journal.
+     * The code that {@link #next} returns after reading a valid record. The record contains a batch of messages, the
+     * number of messages that could not be written to the journal, or the start position of a stream.
      */
     static final int RECORD = 0;
 
@@ -156,6 +156,10 @@ final class RecordCursor
         {
             return END;
         }
+        if (kind() == RecordDescriptor.START)
+        {
+            return contents(); // The copied prefix includes the whole body of a start record.
+        }
         return kind() == RecordDescriptor.BATCH && length < PREFIX_LENGTH ? CORRUPT : RECORD;
     }
 
@@ -194,6 +198,9 @@ final class RecordCursor
 
             case RecordDescriptor.GAP:
                 return bodyLength() == RecordDescriptor.GAP_LENGTH && gapCount() > 0 ? RECORD : CORRUPT;
+
+            case RecordDescriptor.START:
+                return bodyLength() == RecordDescriptor.START_LENGTH && startSequence() > 0 ? RECORD : CORRUPT;
 
             case RecordDescriptor.END:
                 return bodyLength() == 0 ? END : CORRUPT;
@@ -274,6 +281,16 @@ final class RecordCursor
     long gapCount()
     {
         return record.getLong(bodyOffset());
+    }
+
+    long startOrigin()
+    {
+        return record.getLong(bodyOffset() + RecordDescriptor.START_ORIGIN_OFFSET);
+    }
+
+    long startSequence()
+    {
+        return record.getLong(bodyOffset() + RecordDescriptor.START_SEQUENCE_OFFSET);
     }
 
     long origin()

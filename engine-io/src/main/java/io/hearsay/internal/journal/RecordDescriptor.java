@@ -16,7 +16,7 @@ import io.hearsay.internal.core.wire.PacketFlyweight;
  *  +---------------+---------------+-------------------------------+
  *  |      kind     |     flags     |               0               |
  *  +---------------+---------------+-------------------------------+
- *  |   body: wire-format batch, gap count (8), or empty           ...
+ *  |   body: batch, gap count (8), start position (16), or empty  ...
  *  +---------------------------------------------------------------+
  * </pre>
  * The writer stores the negated length first, and commits the record by storing the positive length last. A process
@@ -33,6 +33,12 @@ final class RecordDescriptor
     /** The record type code that marks the end of a journal segment. */
     static final byte END = 3;
 
+    /**
+     * The record kind that stores where this node starts a publisher's stream. The body contains the origin and the
+     * last sequence number that this node does not need.
+     */
+    static final byte START = 4;
+
     /** Flag that marks messages as published by a client of the local engine. */
     static final byte LOCAL = 1;
 
@@ -45,6 +51,9 @@ final class RecordDescriptor
     static final int RESERVED_OFFSET = FLAGS_OFFSET + Byte.BYTES;
     static final int BODY_OFFSET = RESERVED_OFFSET + Short.BYTES;
     static final int GAP_LENGTH = Long.BYTES;
+    static final int START_ORIGIN_OFFSET = 0;
+    static final int START_SEQUENCE_OFFSET = START_ORIGIN_OFFSET + Long.BYTES;
+    static final int START_LENGTH = START_SEQUENCE_OFFSET + Long.BYTES;
     static final int MAX_BODY_LENGTH = PacketFlyweight.MAX_PACKET_LENGTH;
     static final int MAX_LENGTH = BODY_OFFSET + MAX_BODY_LENGTH;
 

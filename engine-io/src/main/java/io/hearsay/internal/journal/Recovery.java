@@ -68,7 +68,7 @@ final class Recovery
             try
             {
                 final StoredSegment segment = SegmentIndex.read(index.getValue(), index.getKey());
-                segment.index().forEachInHistory(history::add);
+                segment.index().readHistory(history);
                 nextFirst = segment.nextPosition();
                 return segment.firstPosition;
             }

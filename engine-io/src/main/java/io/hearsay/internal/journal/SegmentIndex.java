@@ -28,7 +28,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 /**
  * The index file of a completed journal segment. Its first section lists the sequence numbers of the messages in that
  * segment, as ranges. Its second section lists the sequence numbers received so far across all segments, and is used to
- * detect duplicates. JOURNAL.md specifies the format.
+ * detect duplicates. That section also holds the start position of each stream. JOURNAL.md specifies the format.
  * <p>
  * The file is written under a temporary name and renamed atomically. Only one block of the file is cached in memory.
  * Not thread-safe.
@@ -38,7 +38,7 @@ final class SegmentIndex
     /** The magic number that identifies an index file: the ASCII bytes of "HEARSAYI" as a big-endian long. */
     static final long MAGIC = 0x4845_4152_5341_5949L;
 
-    static final int VERSION = 2;
+    static final int VERSION = 3;
 
     private static final int VERSION_OFFSET = Long.BYTES;
     private static final int LENGTH_OFFSET = VERSION_OFFSET + Integer.BYTES;
@@ -56,6 +56,9 @@ final class SegmentIndex
      * rejected as corrupt.
      */
     private static final int MAX_COUNT = 4 * 1024 * 1024;
+
+    /** The first sequence number of a history entry that holds a start position instead of a range. */
+    private static final long START_MARKER = 0;
 
     private static final int BLOCK_COUNT = 512;
 
@@ -107,7 +110,7 @@ final class SegmentIndex
             out.writeLong(segment.lastMs());
             out.writeLong(segment.recordCount());
             out.writeInt(segment.ranges().total());
-            out.writeInt(history.total());
+            out.writeInt(history.total() + history.startCount());
             for (final OriginRanges ranges : segment.ranges().sorted())
             {
                 write(out, ranges);
@@ -135,6 +138,12 @@ final class SegmentIndex
 
     private static void write(final DataOutputStream out, final OriginRanges ranges) throws IOException
     {
+        if (ranges.hasStart())
+        {
+            out.writeLong(ranges.origin);
+            out.writeLong(START_MARKER);
+            out.writeLong(ranges.start());
+        }
         for (int i = 0; i < ranges.count(); i++)
         {
             out.writeLong(ranges.origin);
@@ -200,7 +209,8 @@ final class SegmentIndex
             {
                 lastOrigins[i / BLOCK_COUNT] = origin(i);
             }
-            areRanges &= first(i) > 0 && first(i) <= last(i);
+            final boolean isStart = i >= storedCount && first(i) == START_MARKER;
+            areRanges &= isStart ? last(i) > 0 : first(i) > 0 && first(i) <= last(i);
         }
 
         final UnsafeBuffer trailer = new UnsafeBuffer(new byte[Integer.BYTES]);
@@ -350,23 +360,28 @@ final class SegmentIndex
     /** Visits the sequence ranges stored in the segment, in order of origin ID. */
     void forEach(final RangeHandler handler) throws IOException
     {
-        forEach(0, storedCount, handler);
+        for (int i = 0; i < storedCount; i++)
+        {
+            handler.onRange(origin(i), first(i), last(i));
+        }
     }
 
     /**
-     * Visits the ranges of received sequence numbers that this index stores for duplicate detection. The ranges are
-     * grouped by publisher, starting with the least recently updated publisher.
+     * Adds the start positions and the ranges of received sequence numbers that this index stores to a history. The
+     * least recently updated publisher is added first.
      */
-    void forEachInHistory(final RangeHandler handler) throws IOException
+    void readHistory(final RangeTable history) throws IOException
     {
-        forEach(storedCount, storedCount + historyCount, handler);
-    }
-
-    private void forEach(final int from, final int to, final RangeHandler handler) throws IOException
-    {
-        for (int i = from; i < to; i++)
+        for (int i = storedCount; i < storedCount + historyCount; i++)
         {
-            handler.onRange(origin(i), first(i), last(i));
+            if (first(i) == START_MARKER)
+            {
+                history.start(origin(i), last(i));
+            }
+            else
+            {
+                history.add(origin(i), first(i), last(i));
+            }
         }
     }
 }

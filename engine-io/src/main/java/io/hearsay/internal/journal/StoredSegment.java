@@ -146,6 +146,7 @@ final class StoredSegment
     /**
      * Adds the journal record at the cursor to this segment's statistics. If the record contains messages, their
      * sequence numbers are recorded for this segment, and also in <code>history</code> if that argument is not null.
+     * A start position is recorded only in <code>history</code>.
      */
     void onRecord(final RecordCursor cursor, final RangeTable history)
     {
@@ -156,6 +157,10 @@ final class StoredSegment
                 history.add(cursor.origin(), cursor.firstSequence(), cursor.lastSequence());
             }
             ranges.add(cursor.origin(), cursor.firstSequence(), cursor.lastSequence());
+        }
+        else if (cursor.kind() == RecordDescriptor.START && history != null)
+        {
+            history.start(cursor.startOrigin(), cursor.startSequence());
         }
         final long timeMs = cursor.timeMs();
         firstMs = recordCount == 0 ? timeMs : firstMs;

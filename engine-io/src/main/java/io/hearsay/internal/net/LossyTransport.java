@@ -45,6 +45,12 @@ public final class LossyTransport implements PacketTransport
     }
 
     @Override
+    public int receiveBufferLength()
+    {
+        return delegate.receiveBufferLength();
+    }
+
+    @Override
     public int resolve(final String rawAddress)
     {
         return delegate.resolve(rawAddress);

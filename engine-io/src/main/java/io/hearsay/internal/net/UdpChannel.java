@@ -27,6 +27,8 @@ final class UdpChannel
     final int address;
     /** The remote address to which this channel's socket is connected, or null if the socket is not connected. */
     final InetSocketAddress peer;
+    /** The receive buffer length that the kernel granted. The JDK already halves the doubled value of Linux. */
+    final int receiveBufferLength;
     /** The datagrams queued for the next GSO send. Null until the first datagram is queued. */
     private DatagramBatch batch;
     /** True if GRO is enabled, in which case one read may return several coalesced datagrams. */
@@ -36,10 +38,12 @@ final class UdpChannel
     private boolean isBusy;
 
     private UdpChannel(final DatagramChannel channel, final int address, final InetSocketAddress peer)
+        throws IOException
     {
         this.channel = channel;
         this.address = address;
         this.peer = peer;
+        receiveBufferLength = channel.getOption(SO_RCVBUF);
     }
 
     DatagramBatch batch()

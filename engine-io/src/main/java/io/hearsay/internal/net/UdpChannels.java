@@ -44,6 +44,7 @@ final class UdpChannels
     private UdpChannel multicastSender;
     private int limit;
     private int connectedCount;
+    private int receiveBufferLength;
     private int failureCount;
     private int readyCount;
     private int readyIndex;
@@ -78,6 +79,7 @@ final class UdpChannels
         this.bufferLength = bufferLength;
         this.limit = limit > 0 && unconnected.share() ? limit : 0;
         local = unconnected.localAddress();
+        receiveBufferLength = unconnected.receiveBufferLength;
         ready = new UdpChannel[2 * limit + 1];
         unconnected.register(selector);
     }
@@ -124,6 +126,12 @@ final class UdpChannels
         return connectedCount;
     }
 
+    /** Returns the smallest receive buffer length of the channels that receive datagrams. */
+    int receiveBufferLength()
+    {
+        return receiveBufferLength;
+    }
+
     /** Returns a peer's connected channel, or null if the peer has none. */
     UdpChannel get(final int address)
     {
@@ -155,6 +163,7 @@ final class UdpChannels
             byAddress[address] = UdpChannel.connect(local, peer, address, bufferLength, selector);
             connectedCount++;
             failureCount = 0;
+            updateReceiveBufferLength();
         }
         catch (final IOException ex)
         {
@@ -189,6 +198,7 @@ final class UdpChannels
         if (group != null)
         {
             multicastReceivers[address] = UdpChannel.join(group, get(address).peer, address, bufferLength, selector);
+            updateReceiveBufferLength();
         }
         return multicastReceivers[address];
     }
@@ -202,6 +212,7 @@ final class UdpChannels
             connectedCount--;
             final UdpChannel multicastReceiver = multicastReceivers[address];
             multicastReceivers[address] = null;
+            updateReceiveBufferLength();
             directPollChannel =
                 directPollChannel == channel || directPollChannel == multicastReceiver ? null : directPollChannel;
             CloseHelper.closeAll(channel.channel, multicastReceiver == null ? null : multicastReceiver.channel);
@@ -274,6 +285,27 @@ final class UdpChannels
         CloseHelper.close(errorReporter::onError, unconnected.channel);
         // The port is not released until the selector is closed.
         CloseHelper.close(errorReporter::onError, selector);
+    }
+
+    /** Recomputes the minimum. The channels differ if the kernel's limit changed while the transport was open. */
+    private void updateReceiveBufferLength()
+    {
+        receiveBufferLength = minReceiveBufferLength(
+            multicastReceivers, minReceiveBufferLength(byAddress, unconnected.receiveBufferLength));
+    }
+
+    private static int minReceiveBufferLength(final UdpChannel[] channels, final int maxLength)
+    {
+        int length = maxLength;
+        for (final UdpChannel channel : channels)
+        {
+            if (channel != null)
+            {
+                length = Math.min(length, channel.receiveBufferLength);
+            }
+        }
+
+        return length;
     }
 
     private void onReady(final SelectionKey key)

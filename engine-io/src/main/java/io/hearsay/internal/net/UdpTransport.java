@@ -162,6 +162,12 @@ public final class UdpTransport implements PacketTransport
         return maxDatagramLength;
     }
 
+    @Override
+    public int receiveBufferLength()
+    {
+        return channels.receiveBufferLength();
+    }
+
     /**
      * Returns the handle for a literal unicast address. Returns NULL_ADDRESS for a host name, port 0, or a wildcard,
      * multicast, broadcast or unreachable address.

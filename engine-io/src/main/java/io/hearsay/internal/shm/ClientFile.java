@@ -17,16 +17,15 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 import static io.hearsay.internal.shm.ClientFileDescriptor.ALL_TOPICS;
 import static io.hearsay.internal.shm.ClientFileDescriptor.LIVE_REQUESTED_OFFSET;
 import static io.hearsay.internal.shm.ClientFileDescriptor.CLIENT_ID_OFFSET;
-import static io.hearsay.internal.shm.ClientFileDescriptor.CONFIRMED_OFFSET;
 import static io.hearsay.internal.shm.ClientFileDescriptor.DELIVERY_RING_LENGTH_OFFSET;
 import static io.hearsay.internal.shm.ClientFileDescriptor.DROPPED_OFFSET;
 import static io.hearsay.internal.shm.ClientFileDescriptor.FLAGS_OFFSET;
-import static io.hearsay.internal.shm.ClientFileDescriptor.UNCONFIRMED_OFFSET;
 import static io.hearsay.internal.shm.ClientFileDescriptor.HEARTBEAT_OFFSET;
 import static io.hearsay.internal.shm.ClientFileDescriptor.LAYOUT_VERSION;
 import static io.hearsay.internal.shm.ClientFileDescriptor.LIVE_POSITION_OFFSET;
 import static io.hearsay.internal.shm.ClientFileDescriptor.MAGIC;
 import static io.hearsay.internal.shm.ClientFileDescriptor.MAX_TOPICS;
+import static io.hearsay.internal.shm.ClientFileDescriptor.MIN_MEMBERS_OFFSET;
 import static io.hearsay.internal.shm.ClientFileDescriptor.PID_OFFSET;
 import static io.hearsay.internal.shm.ClientFileDescriptor.PUBLICATION_RING_LENGTH_OFFSET;
 import static io.hearsay.internal.shm.ClientFileDescriptor.PUBLICATION_RING_OFFSET;
@@ -55,6 +54,7 @@ public final class ClientFile implements AutoCloseable
     private final UnsafeBuffer header;
     private final ManyToOneRingBuffer publication;
     private final ManyToOneRingBuffer delivery;
+    private final ReceiptHistory receipts;
     private boolean isClosed;
 
     private ClientFile(
@@ -70,6 +70,7 @@ public final class ClientFile implements AutoCloseable
         this.tail = tail;
         this.info = info;
         header = new UnsafeBuffer(head, 0, PageAlignment.PAGE_SIZE);
+        receipts = new ReceiptHistory(header);
         publication = new ManyToOneRingBuffer(new UnsafeBuffer(
             head, PUBLICATION_RING_OFFSET, info.publicationRingLength() + RingBufferDescriptor.TRAILER_LENGTH));
         delivery = new ManyToOneRingBuffer(new UnsafeBuffer(
@@ -315,34 +316,20 @@ public final class ClientFile implements AutoCloseable
         header.putIntRelease(LIVE_REQUESTED_OFFSET, 1);
     }
 
-    /**
-     * Returns the position in the client's publication ring up to which delivery has finished. Every live node has
-     * received the messages before this position, unless {@link #unconfirmed()} reports a possible loss.
-     */
-    public long confirmed()
+    public ReceiptHistory receipts()
     {
-        return header.getLongVolatile(CONFIRMED_OFFSET);
+        return receipts;
     }
 
-    /**
-     * Returns the position in the client's publication ring just after the latest message whose delivery could not be
-     * confirmed. A caller that also needs {@link #confirmed()} must call that method first, or the two results may be
-     * inconsistent.
-     */
-    public long unconfirmed()
+    public int minMembers()
     {
-        return header.getLongVolatile(UNCONFIRMED_OFFSET);
+        return header.getInt(MIN_MEMBERS_OFFSET);
     }
 
-    /**
-     * Reports delivery progress to the client by updating the {@link #confirmed()} and {@link #unconfirmed()}
-     * positions. The unconfirmed position marks the latest message that may have been lost. It is written first, so
-     * that the client learns of a loss before the confirmed position moves past the lost message.
-     */
-    public void settled(final long confirmed, final long unconfirmed)
+    /** Stores the engine's <code>minMembers</code> option. The engine calls this method before it sets the state. */
+    public void minMembers(final int count)
     {
-        header.putLongRelease(UNCONFIRMED_OFFSET, unconfirmed);
-        header.putLongRelease(CONFIRMED_OFFSET, confirmed);
+        header.putInt(MIN_MEMBERS_OFFSET, count);
     }
 
     public long dropped()

@@ -64,25 +64,35 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  *  |          unconfirmed position in the publication ring         |
  *  |                                                               |
  *  +---------------------------------------------------------------+
+ *  |      number of entries ever added to the receipt history      |
+ *  |                                                               |
+ *  +---------------------------------------------------------------+
+ *  |          lowest member count of any confirmed message         |
+ *  +---------------------------------------------------------------+
+ *  |                 the engine's minMembers option                |
+ *  +---------------------------------------------------------------+
  *  |                              ...  to offset 1024              |
  *  +---------------------------------------------------------------+
  *  |   topics, four bytes each, at most 256                       ...
  *  +---------------------------------------------------------------+
- *  |                              ...  to offset 4096              |
+ *  |                              ...  to offset 2048              |
+ *  +---------------------------------------------------------------+
+ *  |   receipt history, 128 entries of 16 bytes each              ...
  *  +---------------------------------------------------------------+
  *  |   publication ring and its trailer, padded to whole pages    ...
  *  +---------------------------------------------------------------+
  *  |   delivery ring and its trailer, padded to whole pages       ...
  *  +---------------------------------------------------------------+
  * </pre>
- * The engine writes the state, the reason and the positions. The client writes all other fields. The system clock can
- * jump, so the engine checks only whether the heartbeat timestamp changes, not how old it is.
+ * The engine writes the state, the reason, the positions, minMembers and the fields of the {@link ReceiptHistory}. The
+ * client writes all other fields. The system clock can jump, so the engine checks only whether the heartbeat timestamp
+ * changes, not how old it is.
  */
 public final class ClientFileDescriptor
 {
     /** The magic number that identifies a client's shared memory file: "HEARSAYC" in ASCII, as a big-endian long. */
     public static final long MAGIC = 0x4845_4152_5341_5943L;
-    public static final int LAYOUT_VERSION = 7;
+    public static final int LAYOUT_VERSION = 8;
     public static final int MAGIC_OFFSET = 0;
     public static final int VERSION_OFFSET = MAGIC_OFFSET + Long.BYTES;
     public static final int FLAGS_OFFSET = VERSION_OFFSET + Integer.BYTES;
@@ -99,8 +109,12 @@ public final class ClientFileDescriptor
     public static final int LIVE_REQUESTED_OFFSET = 8 * BitUtil.CACHE_LINE_LENGTH;
     public static final int CONFIRMED_OFFSET = 10 * BitUtil.CACHE_LINE_LENGTH;
     public static final int UNCONFIRMED_OFFSET = CONFIRMED_OFFSET + Long.BYTES;
+    public static final int RECEIPT_ENTRY_COUNT_OFFSET = UNCONFIRMED_OFFSET + Long.BYTES;
+    public static final int LOWEST_MEMBER_COUNT_OFFSET = RECEIPT_ENTRY_COUNT_OFFSET + Long.BYTES;
+    public static final int MIN_MEMBERS_OFFSET = LOWEST_MEMBER_COUNT_OFFSET + Integer.BYTES;
     public static final int TOPICS_OFFSET = 16 * BitUtil.CACHE_LINE_LENGTH;
     public static final int MAX_TOPICS = 256;
+    public static final int RECEIPT_HISTORY_OFFSET = TOPICS_OFFSET + MAX_TOPICS * Integer.BYTES;
 
     /** The sentinel value that a client stores in the topic count field to subscribe to all topics. */
     public static final int ALL_TOPICS = -1;

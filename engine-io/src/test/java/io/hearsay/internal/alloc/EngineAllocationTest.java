@@ -109,7 +109,7 @@ class EngineAllocationTest
                 assertTrue(position > 0);
                 long cycles = 0;
                 while (reader.get(key, 0, 8, read, 0) < 0 || read.getLong(0) != sent ||
-                    clients.get(0).confirmedPosition() < position)
+                    !clients.get(0).isConfirmed(position) || clients.get(0).memberCount(position) == 0)
                 {
                     assertTrue(cycles++ < MAX_IDLE_CYCLES, "The cluster stopped making progress.");
                     cycle();

@@ -78,6 +78,7 @@ class JournalAllocationTest implements MessageJournal.ReadHandler
             {
                 journal.requestRead(sequence, 0, sequence - 10, sequence);
                 journal.appendGap(1, sequence);
+                journal.appendStart(ORIGINS + sequence, sequence, sequence);
             }
             journal.poll(this, 16);
             final long from = journal.storedFrom(origin(sequence));

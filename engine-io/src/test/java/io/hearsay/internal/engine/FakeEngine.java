@@ -104,7 +104,8 @@ public final class FakeEngine implements Agent
             null,
             null,
             null,
-            EngineOption.CLOSE_TIMEOUT.defaultValue());
+            EngineOption.CLOSE_TIMEOUT.defaultValue(),
+            (int)EngineOption.MIN_MEMBERS.defaultValue());
         protocol = new ProtocolAgent(
             this, () -> this.nodeId, this::attach, this::detach, this::abandon, () -> {}, () -> hasLeft);
         agent = new EngineAgent(resources, protocol, keys, "fake");

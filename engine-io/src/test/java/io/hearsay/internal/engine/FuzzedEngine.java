@@ -83,7 +83,7 @@ final class FuzzedEngine
                 new InitialKeys("", Map.of()), file.responses(), log);
             agent = new EngineAgent(
                 new EngineResources(
-                    claimed, file, counters, counterReader, log, clock, null, null, null, 0),
+                    claimed, file, counters, counterReader, log, clock, null, null, null, 0, 1),
                 gossip, keys, "fuzzed");
             honest = ClientFile.create(directory, clientInfo(HONEST_ID, ClientFileDescriptor.FLAG_LOCAL, null));
         }

@@ -70,6 +70,7 @@ class JournalFuzzer
                 fixture.append(2, sequence, 1, sequence % 16 == 0 ? sequence : LARGE);
                 if (sequence % 10 == 0)
                 {
+                    fixture.journal.appendStart(3 + sequence / 10, sequence - 1, fixture.nowMs);
                     fixture.append(3 + sequence / 10, sequence, 3, 5);
                 }
             }
@@ -277,6 +278,7 @@ class JournalFuzzer
             assertTrue(first >= 1 && last >= first && last <= SEQUENCES + 2, () -> first + "-" + last);
         });
         assertFalse(origins.size() > 1 + SEQUENCES / 10);
+        fixture.journal.restoreStarts((origin, sequence) -> assertEquals(10 * (origin - 3) - 1, sequence));
     }
 
     static List<byte[]> seeds()

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -37,6 +38,7 @@ class JournalGoldenTest
             fixture.nowMs = 1_700_000_000_000L;
             fixture.open();
             fixture.append(1, 1, 2, 5); // Origin 1 is the local node.
+            fixture.journal.appendStart(2, 6, fixture.nowMs);
             fixture.append(2, 7, 1, 1_000);
             fixture.journal.appendGap(3, fixture.nowMs);
             fixture.fill(3, 1, 131); // This fills the first segment.
@@ -57,6 +59,9 @@ class JournalGoldenTest
         {
             fixture.open();
             assertEquals("1:1-2 2:7-7 3:1-131", fixture.restored());
+            final Map<Long, Long> starts = new HashMap<>();
+            fixture.journal.restoreStarts(starts::put);
+            assertEquals(Map.of(2L, 6L), starts);
             assertEquals(131, fixture.readRange(3, 1, 200).size());
             fixture.append(1, 3, 1, 5);
 

@@ -70,12 +70,13 @@ class SegmentFormatTest
             fixture.open();
             assertEquals(64 + 56, fixture.append(1, 0x77, 1, 3));
             assertEquals(64 + 56 + 32, fixture.journal.appendGap(9, 6));
+            assertTrue(fixture.journal.appendStart(2, 0x33, 7));
         }
 
         final byte[] bytes = Files.readAllBytes(directory.resolve("0000000000000000.journal"));
         assertEquals(1 << 20, bytes.length);
         assertEquals(
-            "4a59415352414548" + "03000000" + "00001000" + "0000000000000000" + "0504030201000000" +
+            "4a59415352414548" + "04000000" + "00001000" + "0000000000000000" + "0504030201000000" +
             crc(bytes, 0, 32) + "00".repeat(28),
             hex(bytes, 0, 64));
         assertEquals(
@@ -87,7 +88,11 @@ class SegmentFormatTest
             "1c000000" + recordCrc(bytes, 128, 148) + "0600000000000000" + "02" + "00" + "0000" + "0900000000000000" +
             "00000000",
             hex(bytes, 120, 152));
-        assertEquals("00".repeat(8), hex(bytes, 152, 160));
+        assertEquals(
+            "24000000" + recordCrc(bytes, 160, 188) + "0700000000000000" + "04" + "00" + "0000" + "0200000000000000" +
+            "3300000000000000" + "00000000",
+            hex(bytes, 152, 192));
+        assertEquals("00".repeat(8), hex(bytes, 192, 200));
     }
 
     @Test
@@ -102,26 +107,32 @@ class SegmentFormatTest
         segment.ranges().add(2, 4, 5);
         segment.ranges().add(1, 9, 9);
         final RangeTable history = new RangeTable(3, 3);
-        history.add(2, 1, 3);
+        history.start(3, 8);
+        history.start(2, 1);
+        history.add(2, 2, 3);
         history.add(2, 5, 7);
         SegmentIndex.write(segment, history, true);
 
         final byte[] bytes = Files.readAllBytes(directory.resolve("0000000000100000.index"));
         final String expected =
-            "4845415253415949" + "00000002" + "00100000" + "0000000000100000" + "0000000000100120" +
+            "4845415253415949" + "00000003" + "00100000" + "0000000000100000" + "0000000000100120" +
             "0000000000000005" + "0000000000000006" + "0000000000000007" +
-            "00000002" + "00000002" +
+            "00000002" + "00000004" +
             "0000000000000001" + "0000000000000009" + "0000000000000009" +
             "0000000000000002" + "0000000000000004" + "0000000000000005" +
-            "0000000000000002" + "0000000000000001" + "0000000000000003" +
+            "0000000000000003" + "0000000000000000" + "0000000000000008" +
+            "0000000000000002" + "0000000000000000" + "0000000000000001" +
+            "0000000000000002" + "0000000000000002" + "0000000000000003" +
             "0000000000000002" + "0000000000000005" + "0000000000000007";
         assertEquals(expected, hex(bytes, 0, bytes.length - 4));
         final StoredSegment read = SegmentIndex.read(directory.resolve("0000000000100000.index"), 1 << 20);
         assertEquals(7, read.recordCount());
         assertEquals(2, read.originCount());
         final RangeTable known = new RangeTable(3, 3);
-        read.index().forEachInHistory(known::add);
+        read.index().readHistory(known);
         assertEquals(7, known.get(2).highest());
+        assertEquals(1, known.get(2).start());
+        assertEquals(8, known.get(3).start());
         for (int i = 0; i < bytes.length; i++)
         {
             assertRejected(bytes, i);
@@ -203,7 +214,7 @@ class SegmentFormatTest
             final StoredSegment segment = SegmentIndex.read(file, 1 << 20);
             final RangeTable all = new RangeTable(100, 100);
             segment.forEach(all::add);
-            segment.index().forEachInHistory(all::add);
+            segment.index().readHistory(all);
             for (int origin = -1; origin < 7; origin++)
             {
                 segment.countWithin(origin, 1, Long.MAX_VALUE);

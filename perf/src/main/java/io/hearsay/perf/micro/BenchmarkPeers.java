@@ -1,7 +1,5 @@
 package io.hearsay.perf.micro;
 
-import java.nio.ByteOrder;
-
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.testing.InMemoryTransport;
 import io.hearsay.internal.core.testing.PacketBuilder;
@@ -9,6 +7,7 @@ import io.hearsay.internal.core.testing.PassThroughProtection;
 import io.hearsay.internal.core.wire.AckFlyweight;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.core.wire.StatusFlyweight;
 import org.agrona.BitUtil;
 import org.agrona.BufferUtil;
 import org.agrona.DirectBuffer;
@@ -24,7 +23,8 @@ final class BenchmarkPeers implements InMemoryTransport.Link
     /** The maximum number of pushes that may be queued between two duty cycles. */
     static final int MAX_QUEUED = 1_024;
 
-    private static final int MAX_ACKS_LENGTH = 4_096;
+    /** The advertised receive window, which is large enough that it never limits the agent. */
+    private static final int WINDOW_LENGTH = 1 << 30;
 
     private final InMemoryTransport transport;
     private final Peer[] peers;
@@ -36,14 +36,14 @@ final class BenchmarkPeers implements InMemoryTransport.Link
     private long sentCopies;
     private long sentPushes;
     private long sentBatches;
-    private long acknowledgedCount;
+    private long ackCount;
 
     BenchmarkPeers(final int peerCount, final long nodeId, final int messageLength)
     {
         this.nodeId = nodeId;
         entryLength = BatchFlyweight.ENTRY_HEADER_LENGTH + messageLength;
         waiting = new int[peerCount];
-        transport = new InMemoryTransport(MAX_QUEUED + peerCount, PacketFlyweight.MAX_PACKET_LENGTH, this)
+        transport = new InMemoryTransport(MAX_QUEUED + 2 * peerCount, PacketFlyweight.MAX_PACKET_LENGTH, this)
             .ignorePollLimit();
         peers = new Peer[peerCount];
         for (int i = 0; i < peerCount; i++)
@@ -68,52 +68,63 @@ final class BenchmarkPeers implements InMemoryTransport.Link
         }
     }
 
-    /**
-     * The state of one peer. ACKs are double-buffered, because the agent may send pushes while it reads earlier ACKs.
-     */
+    /** The state of one peer. */
     private final class Peer
     {
-        private final UnsafeBuffer[] acks = {newAcks(), newAcks()};
+        private final UnsafeBuffer probeAck = newAck(AckFlyweight.PROBE_LENGTH);
+        private final UnsafeBuffer cumulativeAck = newAck(AckFlyweight.LENGTH);
         private final long id;
-        private int openAcks;
-        private int acksEnd = PacketFlyweight.BODY_OFFSET;
         private long packetNumber;
         private long publishedCount;
+        private long pendingProbe = AckFlyweight.NONE;
+        private long pendingPacket = AckFlyweight.NONE;
+        private int receivedLength;
+
+        /** The highest sequence number of the agent's broadcasts. No datagram is lost, so there are no holes. */
+        private long contiguous;
 
         Peer(final long id)
         {
             this.id = id;
+            AckFlyweight.putStream(
+                cumulativeAck, PacketFlyweight.BODY_OFFSET + AckFlyweight.POINT_TO_POINT_OFFSET, AckFlyweight.NONE, 0);
         }
 
-        private static UnsafeBuffer newAcks()
+        private static UnsafeBuffer newAck(final int bodyLength)
         {
-            return new UnsafeBuffer(BufferUtil.allocateDirectAligned(MAX_ACKS_LENGTH, BitUtil.CACHE_LINE_LENGTH));
+            final int length = PacketFlyweight.BODY_OFFSET + bodyLength + PassThroughProtection.TAG_LENGTH;
+            return new UnsafeBuffer(BufferUtil.allocateDirectAligned(length, BitUtil.CACHE_LINE_LENGTH));
         }
 
-        /** Appends an ACK record, and returns true if it is the first record in the pending datagram. */
-        boolean acknowledge(final long pushNumber, final int count)
+        boolean hasPendingAck()
         {
-            final UnsafeBuffer buffer = acks[openAcks];
-            final boolean isFirst = acksEnd == PacketFlyweight.BODY_OFFSET;
-            if (isFirst)
-            {
-                buffer.putLong(acksEnd, nodeId, ByteOrder.BIG_ENDIAN);
-                acksEnd += AckFlyweight.TO_LENGTH;
-            }
-            AckFlyweight.put(buffer, acksEnd, pushNumber, count);
-            acksEnd += AckFlyweight.LENGTH;
-            return isFirst;
+            return pendingProbe != AckFlyweight.NONE || pendingPacket != AckFlyweight.NONE;
         }
 
         void sendAcks(final int address)
         {
-            final UnsafeBuffer buffer = acks[openAcks];
-            final int length = acksEnd + PassThroughProtection.TAG_LENGTH;
-            PacketFlyweight.putHeader(buffer, 0, PacketFlyweight.PUSH_ACK, id, packetNumber++, nowUs);
-            PacketFlyweight.putProtection(buffer, 0, (byte)0, length, 0);
-            openAcks ^= 1;
-            acksEnd = PacketFlyweight.BODY_OFFSET;
-            transport.enqueue(address, buffer, length);
+            final int body = PacketFlyweight.BODY_OFFSET;
+            if (pendingProbe != AckFlyweight.NONE)
+            {
+                send(address, probeAck, pendingProbe);
+                pendingProbe = AckFlyweight.NONE;
+            }
+            if (pendingPacket != AckFlyweight.NONE)
+            {
+                AckFlyweight.putPath(cumulativeAck, body, receivedLength, 0, WINDOW_LENGTH, WINDOW_LENGTH);
+                AckFlyweight.putStream(cumulativeAck, body + AckFlyweight.BROADCAST_OFFSET, contiguous, 0);
+                send(address, cumulativeAck, pendingPacket);
+                pendingPacket = AckFlyweight.NONE;
+            }
+        }
+
+        private void send(final int address, final UnsafeBuffer ack, final long acknowledgedNumber)
+        {
+            PacketFlyweight.putHeader(ack, 0, PacketFlyweight.PUSH_ACK, id, packetNumber++, nowUs);
+            PacketFlyweight.putProtection(ack, 0, (byte)0, ack.capacity(), 0);
+            AckFlyweight.putHeader(ack, PacketFlyweight.BODY_OFFSET, nodeId, acknowledgedNumber);
+            transport.enqueue(address, ack, ack.capacity());
+            ackCount++;
         }
     }
 
@@ -147,6 +158,15 @@ final class BenchmarkPeers implements InMemoryTransport.Link
             BatchFlyweight.putHeader(push.buffer, PacketFlyweight.BODY_OFFSET, origin, firstSequence, 0, 1, push.count);
         }
         transport.enqueue(push.peer, push.buffer, push.buffer.capacity());
+    }
+
+    /** Queues a PullSync that advertises the first messages of a new stream, so that the agent starts the stream. */
+    void advertise(final int peerIndex, final long origin, final long highest)
+    {
+        final Peer peer = peers[peerIndex];
+        final byte[] bytes = PacketBuilder.of(PacketFlyweight.PULL_SYNC, peer.id, peer.packetNumber++, nowUs)
+            .status(origin, 1, highest).bytes();
+        transport.enqueue(peerIndex, new UnsafeBuffer(bytes), bytes.length);
     }
 
     void nowUs(final long epochUs)
@@ -189,10 +209,10 @@ final class BenchmarkPeers implements InMemoryTransport.Link
         return sentBatches;
     }
 
-    /** Returns the number of pushes, including probes, that the peers have acknowledged. */
-    long acknowledgedCount()
+    /** Returns the number of ACK datagrams, including the ACKs of probes, that the peers have sent. */
+    long ackCount()
     {
-        return acknowledgedCount;
+        return ackCount;
     }
 
     PacketTransport transport()
@@ -213,31 +233,70 @@ final class BenchmarkPeers implements InMemoryTransport.Link
     @Override
     public void onSend(final int address, final DirectBuffer packet, final int offset, final int length)
     {
-        if (PacketFlyweight.type(packet, offset) == PacketFlyweight.PUSH_MESSAGE)
+        final Peer peer = peers[address];
+        final boolean wasWaiting = peer.hasPendingAck();
+        final byte type = PacketFlyweight.type(packet, offset);
+        final long number = PacketFlyweight.packetNumber(packet, offset);
+        final int body = offset + PacketFlyweight.BODY_OFFSET;
+        final int end = offset + length - PassThroughProtection.TAG_LENGTH;
+        if (type == PacketFlyweight.PUSH_MESSAGE && body == end)
         {
-            final int end = offset + length - PassThroughProtection.TAG_LENGTH;
-            int count = 0;
-            int at = offset + PacketFlyweight.BODY_OFFSET;
-            while (at < end)
+            peer.pendingProbe = number;
+        }
+        else if (type == PacketFlyweight.PUSH_MESSAGE)
+        {
+            onPush(peer, packet, body, end);
+            peer.pendingPacket = number;
+        }
+        else if (type == PacketFlyweight.PULL_SYNC &&
+            (PacketFlyweight.flags(packet, offset) & PacketFlyweight.ACK_NOW) != 0)
+        {
+            onSync(peer, packet, body, end);
+            peer.pendingPacket = number;
+        }
+        if (!wasWaiting && peer.hasPendingAck())
+        {
+            waiting[waitingCount++] = address;
+        }
+    }
+
+    private void onPush(final Peer peer, final DirectBuffer packet, final int body, final int end)
+    {
+        int at = body;
+        while (at < end)
+        {
+            final int count = BatchFlyweight.count(packet, at);
+            if (BatchFlyweight.origin(packet, at) == nodeId)
             {
-                final int batchSize = BatchFlyweight.count(packet, at);
-                at += BatchFlyweight.HEADER_LENGTH + batchSize * entryLength;
-                count += batchSize;
+                peer.contiguous = BatchFlyweight.firstSequence(packet, at) + count - 1;
+            }
+            if (BatchFlyweight.topic(packet, at) == BatchFlyweight.TABLE_TOPIC)
+            {
+                at = BatchFlyweight.skipEntries(packet, at + BatchFlyweight.HEADER_LENGTH, count);
+            }
+            else
+            {
+                at += BatchFlyweight.HEADER_LENGTH + count * entryLength;
+                sentCopies += count;
                 sentBatches++;
             }
-            if (at != end)
-            {
-                throw new IllegalStateException(
-                    "The agent sent a push that contains data other than benchmark messages.");
-            }
+        }
+        if (at != end)
+        {
+            throw new IllegalStateException("The agent sent a push that contains data other than benchmark messages.");
+        }
+        sentPushes++;
+        peer.receivedLength += end - body;
+    }
 
-            sentCopies += count;
-            sentPushes += count > 0 ? 1 : 0;
-            acknowledgedCount++;
-            final int newCount = count == 0 ? AckFlyweight.PROBE : count;
-            if (peers[address].acknowledge(PacketFlyweight.packetNumber(packet, offset), newCount))
+    /** Acknowledges the agent's member entry without pulling it, if it was published before this peer was live. */
+    private void onSync(final Peer peer, final DirectBuffer packet, final int body, final int end)
+    {
+        for (int at = StatusFlyweight.firstStatus(packet, body); at < end; at += StatusFlyweight.LENGTH)
+        {
+            if (StatusFlyweight.origin(packet, at) == nodeId)
             {
-                waiting[waitingCount++] = address;
+                peer.contiguous = Math.max(peer.contiguous, Math.min(1, StatusFlyweight.highest(packet, at)));
             }
         }
     }

@@ -40,7 +40,7 @@ final class DrivenAgent
         CounterDescriptor.REJECTED_LOG_FULL,
         CounterDescriptor.REJECTED_BEYOND_WINDOW,
         CounterDescriptor.REJECTED_ORIGINS_FULL,
-        CounterDescriptor.REJECTED_HOLES_FULL,
+        CounterDescriptor.REJECTED_NOT_STARTED,
         CounterDescriptor.ACKS_UNSOLICITED,
         CounterDescriptor.ACKS_DROPPED,
         CounterDescriptor.PUSHES_WITHOUT_MAJORITY,

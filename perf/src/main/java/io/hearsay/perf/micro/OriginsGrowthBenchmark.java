@@ -98,8 +98,13 @@ public class OriginsGrowthBenchmark
 
     private long receive(final int origin)
     {
+        final long id = (origin + 1) * ID_STEP;
         final long first = nextSequences[origin] + 1;
+        if (first == 1)
+        {
+            fixture.agent().wire().advertise(0, id, DrivenAgent.MESSAGES_PER_DATAGRAM);
+        }
         nextSequences[origin] += DrivenAgent.MESSAGES_PER_DATAGRAM;
-        return fixture.receiveBatch((origin + 1) * ID_STEP, first);
+        return fixture.receiveBatch(id, first);
     }
 }

@@ -12,11 +12,17 @@ final class ReceiveFixture
 {
     private static final int PUSHING_PEERS = 7;
 
+    /** A relay skips peers whose pacer is not due, so it sends slightly fewer copies than the fanout. */
+    private static final int MIN_RELAYED_PERCENT = 90;
+    private static final int MAX_WARM_UP_ROUNDS = 20;
+
     private final DrivenAgent agent;
     private final BenchmarkPeers.Push[] single;
     private final BenchmarkPeers.Push[] batched;
     private int nextPeer;
     private long receivedCount;
+    private long warmUpCount;
+    private long warmUpCopies;
 
     ReceiveFixture(final int peerCount, final Settings settings)
     {
@@ -35,6 +41,23 @@ final class ReceiveFixture
     long receivedCount()
     {
         return receivedCount;
+    }
+
+    /**
+     * Fills the message log repeatedly until messages are relayed to {@code fanout} peers. The first RTT samples
+     * include class loading, so pacing suppresses many pushes at first.
+     */
+    void warmUpRelay(final int fanout)
+    {
+        int rounds = 0;
+        do
+        {
+            warmUpCount = receivedCount;
+            warmUpCopies = agent.wire().sentCopies();
+            agent.receiveHeartbeats();
+            agent.fillLog(DrivenAgent.MESSAGES_PER_DATAGRAM, this::receiveBatch);
+        }
+        while (!isRelayed(fanout) && ++rounds < MAX_WARM_UP_ROUNDS);
     }
 
     /** Runs a duty cycle that receives a datagram with a single message. */
@@ -67,13 +90,24 @@ final class ReceiveFixture
         return nextPeer;
     }
 
-    /** Fails unless every message was accepted, delivered, and relayed to {@code fanout} peers. */
+    /** Fails unless every message was accepted, delivered, and relayed to about {@code fanout} peers. */
     void check(final int fanout)
     {
         agent.requireNoErrors();
         agent.require(receivedCount, CounterDescriptor.MESSAGES_BY_PUSH);
         agent.require(receivedCount, CounterDescriptor.MESSAGES_DELIVERED);
         agent.require(receivedCount, agent.client().receivedCount(), "polled messages");
-        agent.require(fanout * receivedCount, agent.wire().sentCopies(), "copies that were sent");
+        if (!isRelayed(fanout))
+        {
+            agent.require(fanout * (receivedCount - warmUpCount), agent.wire().sentCopies() - warmUpCopies,
+                "copies that were sent");
+        }
+    }
+
+    private boolean isRelayed(final int fanout)
+    {
+        final long expected = fanout * (receivedCount - warmUpCount);
+        final long copies = agent.wire().sentCopies() - warmUpCopies;
+        return copies <= expected && copies >= expected * MIN_RELAYED_PERCENT / 100;
     }
 }

@@ -71,7 +71,7 @@ public class ReceivePathBenchmark
         public void setUp()
         {
             fixture = new ReceiveFixture(peers, new Settings().set(EngineOption.FULL_MESH_MAX_PEERS, 0));
-            fixture.agent().fillLog(DrivenAgent.MESSAGES_PER_DATAGRAM, fixture::receiveBatch);
+            fixture.warmUpRelay(FANOUT);
         }
 
         /** Receives a heartbeat from every peer, so that no peer times out. */

@@ -58,7 +58,7 @@ public class SendPathBenchmark
         agent.requireNoErrors();
         agent.require(offered + 1, CounterDescriptor.MESSAGES_PUBLISHED); // The agent also publishes its member entry.
         agent.require(agent.wire().sentPushes(), CounterDescriptor.PUSHES_SENT);
-        agent.require(agent.wire().acknowledgedCount(), CounterDescriptor.ACKS_RECEIVED);
+        agent.require(agent.wire().ackCount(), CounterDescriptor.ACKS_RECEIVED);
         agent.require(PEERS * offered, agent.wire().sentCopies(), "copies that were sent");
         final long batches = agent.wire().sentBatches() - initialBatches;
         final long pushes = agent.wire().sentPushes() - initialPushes;

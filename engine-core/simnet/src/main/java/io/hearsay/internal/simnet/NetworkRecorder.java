@@ -1,12 +1,16 @@
 package io.hearsay.internal.simnet;
 
-import java.util.Arrays;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 
 /**
  * Counts and hashes the events of a simulated network, and forwards them to the optional trace and observer.
  */
 final class NetworkRecorder
 {
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
     private final long[] counts = new long[NetworkEvent.values().length];
     private final SimulatedAddresses addresses;
     private NetworkObserver observer;
@@ -53,7 +57,7 @@ final class NetworkRecorder
         {
             // Hash a datagram's payload only when the datagram is sent or corrupted. Other network events do not change
             // the payload, so it has already been hashed.
-            mix(Arrays.hashCode(packet));
+            mix(hashOf(packet));
         }
         if (trace != null)
         {
@@ -63,6 +67,22 @@ final class NetworkRecorder
         {
             observer.onEvent(nowNs, event, addresses.name(from), addresses.name(to), packet);
         }
+    }
+
+    /** Hashes eight bytes per step, which is several times faster than {@code Arrays.hashCode} on Java 17. */
+    private static long hashOf(final byte[] packet)
+    {
+        long result = 0;
+        int i = 0;
+        for (; i + Long.BYTES <= packet.length; i += Long.BYTES)
+        {
+            result = 31 * result + (long)LONGS.get(packet, i);
+        }
+        for (; i < packet.length; i++)
+        {
+            result = 31 * result + packet[i];
+        }
+        return result;
     }
 
     private void mix(final long value)

@@ -1,16 +1,17 @@
 package io.hearsay.internal.simnet;
 
-import java.io.Flushable;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.util.Locale;
-
 import io.hearsay.internal.core.wire.AckFlyweight;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.PacketValidator;
 import io.hearsay.internal.core.wire.RangeFlyweight;
+import io.hearsay.internal.core.wire.StatusFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import java.io.Flushable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Locale;
 
 /**
  * Writes a human-readable log of a simulation, with one line per event. The body of an unencrypted datagram is decoded
@@ -19,7 +20,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  *    300.000000 ms  node      10.0.0.0:7400 client 1 offers 5 bytes on topic 0
  *    300.000000 ms  sent      10.0.0.0:7400 &gt; 10.0.0.1:7400 push #7 of 7a31 batch 7a31/1-3 topic 0 hops 1
  *    300.052114 ms  arrived   10.0.0.0:7400 &gt; 10.0.0.1:7400 push #7 of 7a31
- *    300.552114 ms  sent      10.0.0.1:7400 &gt; 10.0.0.0:7400 ack #4 of 9c02 to 7a31, #7 3 new
+ *    300.552114 ms  sent      10.0.0.1:7400 &gt; 10.0.0.0:7400 ack #4 of 9c02 to 7a31, #7 up to 3 window 65536
  *    300.552114 ms  sent      10.0.0.1:7400 &gt; 10.0.0.2:7400 sync #5 of 9c02 advertises 7a31/1-3
  * </pre>
  * Node IDs are hexadecimal, and packet numbers start with #.
@@ -110,12 +111,12 @@ public final class SimulatedTrace
                 break;
 
             case PacketFlyweight.PUSH_ACK:
-                describeAcks(body, end);
+                describeAck(body, end);
                 break;
 
             case PacketFlyweight.PULL_SYNC:
                 line.append(" advertises");
-                describeRanges(body, end);
+                describeStatuses(body, end);
                 break;
 
             case PacketFlyweight.KEY_EXCHANGE:
@@ -165,23 +166,34 @@ public final class SimulatedTrace
         appendOmittedCount(records);
     }
 
-    private void describeAcks(final int body, final int end)
+    private void describeStatuses(final int body, final int end)
     {
-        line.append(" to ");
-        hex(RangeFlyweight.origin(view, body));
-        int records = 0;
-        int at = body + AckFlyweight.TO_LENGTH;
-        for (; at < end; at += AckFlyweight.LENGTH)
+        final int statuses = StatusFlyweight.firstStatus(view, body);
+        describeRanges(body + StatusFlyweight.DIGEST_COUNT_LENGTH, statuses);
+        for (int at = statuses; at < end; at += StatusFlyweight.LENGTH)
         {
-            if (records++ < MAX_RECORDS)
+            range(StatusFlyweight.origin(view, at), StatusFlyweight.first(view, at), StatusFlyweight.highest(view, at));
+            if (StatusFlyweight.start(view, at) != StatusFlyweight.NO_START)
             {
-                final int newCount = AckFlyweight.newCount(view, at);
-                line.append(", #").append(AckFlyweight.packetNumber(view, at)).append(' ').append(
-                    newCount == AckFlyweight.BACK_PRESSURE ? "back pressure" :
-                        newCount == AckFlyweight.PROBE ? "alive" : newCount + " new");
+                line.append(" start ").append(StatusFlyweight.start(view, at));
             }
         }
-        appendOmittedCount(records);
+    }
+
+    private void describeAck(final int body, final int end)
+    {
+        line.append(" to ");
+        hex(AckFlyweight.to(view, body));
+        line.append(", #").append(AckFlyweight.packetNumber(view, body));
+        if (end - body == AckFlyweight.PROBE_LENGTH)
+        {
+            line.append(" alive");
+        }
+        else
+        {
+            line.append(" up to ").append(AckFlyweight.contiguous(view, body + AckFlyweight.BROADCAST_OFFSET));
+            line.append(" window ").append(AckFlyweight.pushWindow(view, body));
+        }
     }
 
     private void range(final long origin, final long first, final long last)

@@ -130,6 +130,12 @@ public final class SimulatedTransport implements PacketTransport
     }
 
     @Override
+    public int receiveBufferLength()
+    {
+        return (int)Math.min(Integer.MAX_VALUE, (long)receiveCapacity * maxDatagramLength);
+    }
+
+    @Override
     public int resolve(final String rawAddress)
     {
         final int resolved = network.addresses().resolve(rawAddress);

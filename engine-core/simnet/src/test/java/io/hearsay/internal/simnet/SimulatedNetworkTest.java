@@ -186,6 +186,14 @@ class SimulatedNetworkTest
     }
 
     @Test
+    void shouldReportReceiveCapacityInBytes()
+    {
+        assertEquals(Integer.MAX_VALUE, b.receiveBufferLength());
+        assertEquals(3_000, b.receiveCapacity(3).maxDatagramLength(1_000).receiveBufferLength());
+        assertEquals(Integer.MAX_VALUE, b.receiveCapacity(3_000_000).receiveBufferLength());
+    }
+
+    @Test
     void shouldAllowRebindingClosedAddress()
     {
         b.close();

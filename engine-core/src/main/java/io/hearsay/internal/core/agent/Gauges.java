@@ -6,13 +6,17 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.LogBudget;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.node.RttStats;
 import io.hearsay.internal.core.origin.OriginTable;
+import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.reliability.AckWindows;
-import io.hearsay.internal.core.reliability.CongestionWindow;
+import io.hearsay.internal.core.reliability.OutboundStreams;
 import io.hearsay.internal.core.spi.MessageJournal;
+
+import java.util.ArrayList;
 
 /**
  * Refreshes the monitoring data once per millisecond: the gauge counters, and the status tables that list peers,
@@ -25,11 +29,12 @@ final class Gauges
     private final CycleClock clock;
     private final RttStats rtt;
     private final MessageLog log;
+    private final LogBudget budget;
     private final OriginTable origins;
     private final MessageJournal journal;
     private final PeerTable peers;
     private final EngineCounters counters;
-    private final CongestionWindow congestionWindow;
+    private final OutboundStreams streams;
     private final AckWindows ackWindows;
     private final ClientSessions clients;
     /**
@@ -46,7 +51,7 @@ final class Gauges
         final MessageStore store,
         final PeerTable peers,
         final EngineCounters counters,
-        final CongestionWindow congestionWindow,
+        final OutboundStreams streams,
         final AckWindows ackWindows,
         final ClientSessions clients,
         final JournalCursor journalCursor,
@@ -55,11 +60,12 @@ final class Gauges
         this.clock = clock;
         this.rtt = rtt;
         this.log = store.log();
+        this.budget = store.budget();
         this.origins = store.origins();
         this.journal = store.journal();
         this.peers = peers;
         this.counters = counters;
-        this.congestionWindow = congestionWindow;
+        this.streams = streams;
         this.ackWindows = ackWindows;
         this.clients = clients;
         this.journalCursor = journalCursor;
@@ -85,15 +91,26 @@ final class Gauges
         counters.set(CounterDescriptor.ORIGINS, origins.count());
         counters.set(CounterDescriptor.LOG_USED, log.head() - log.tail());
         counters.set(CounterDescriptor.LOG_LENGTH, log.capacity());
-        counters.set(CounterDescriptor.UNACKED_BYTES, log.unackedLength());
+        counters.set(CounterDescriptor.UNACKED_BYTES, budget.outbound());
         counters.set(CounterDescriptor.ACK_WINDOWS_OPEN, ackWindows.openCount());
         counters.set(CounterDescriptor.CLIENTS, clients.count());
         counters.set(CounterDescriptor.RTT, rtt.rttNs());
-        counters.set(CounterDescriptor.CONGESTION_WINDOW, congestionWindow.limit());
+        counters.set(CounterDescriptor.CONGESTION_WINDOW, smallestCongestionWindow());
         if (journalCursor != null)
         {
             counters.set(CounterDescriptor.JOURNAL_LAG, journalCursor.lag());
             counters.set(CounterDescriptor.JOURNAL_POSITION, journal.position());
         }
+    }
+
+    private long smallestCongestionWindow()
+    {
+        final ArrayList<Peer> members = streams.broadcast().members();
+        long smallest = members.isEmpty() ? 0 : Long.MAX_VALUE;
+        for (int i = 0; i < members.size(); i++)
+        {
+            smallest = Math.min(smallest, members.get(i).path().congestionWindow());
+        }
+        return smallest;
     }
 }

@@ -1,8 +1,5 @@
 package io.hearsay.internal.core.agent;
 
-import java.util.Objects;
-import java.util.stream.Stream;
-
 import io.hearsay.internal.core.clients.ClientSessions;
 import io.hearsay.internal.core.clients.JournalCursor;
 import io.hearsay.internal.core.counters.CounterDescriptor;
@@ -17,16 +14,9 @@ import io.hearsay.internal.core.node.GossipContext;
 import io.hearsay.internal.core.probe.MulticastProber;
 import io.hearsay.internal.core.probe.PathMtuProber;
 import io.hearsay.internal.core.probe.Prober;
-import io.hearsay.internal.core.pull.OriginLifecycle;
 import io.hearsay.internal.core.pull.PeriodicSync;
-import io.hearsay.internal.core.pull.PullRequester;
-import io.hearsay.internal.core.push.Pusher;
-import io.hearsay.internal.core.receive.AckCollector;
 import io.hearsay.internal.core.receive.IdRenewal;
 import io.hearsay.internal.core.receive.PacketReceiver;
-import io.hearsay.internal.core.reliability.AckWindows;
-import io.hearsay.internal.core.reliability.CongestionWindow;
-import io.hearsay.internal.core.reliability.RetransmitBuffer;
 import io.hearsay.internal.core.replication.TablePublisher;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.spi.PacketProtection;
@@ -36,6 +26,9 @@ import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.EpochMicroClock;
 import org.agrona.concurrent.NanoClock;
+
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * The agent that runs the gossip protocol for one node. Each call to {@link #doWork()} is one duty cycle. A cycle
@@ -64,10 +57,8 @@ public final class GossipAgent implements Agent
     private final MemberLookup memberLookup;
     private final PacketReceiver packetReceiver;
     private final IdRenewal idRenewal;
-    private final CongestionWindow congestionWindow;
-    private final RetransmitBuffer retransmitBuffer;
-    private final AckWindows ackWindows;
-    private final OriginLifecycle lifecycle;
+    private final PullWiring pull;
+    private final PushWiring push;
     /**
      * The component that exchanges per-node encryption keys with peers, or null if all nodes encrypt with the shared
      * cluster key.
@@ -89,6 +80,7 @@ public final class GossipAgent implements Agent
 
     private final long clockOffsetNs;
     private boolean isClosed;
+    private boolean isRespondingFirst;
 
     /**
      * Creates and connects the protocol components, and restores state from the journal if journaling is enabled.
@@ -113,17 +105,13 @@ public final class GossipAgent implements Agent
         pathMtuProber = probes.pathMtuProber;
         multicastProber = probes.multicastProber;
 
-        final PullWiring pull = new PullWiring(node);
-        lifecycle = pull.lifecycle;
-
-        final PushWiring push = new PushWiring(node, probes, pull);
-        congestionWindow = push.congestionWindow;
-        retransmitBuffer = push.retransmitBuffer;
-        ackWindows = push.ackWindows;
+        pull = new PullWiring(node, transport);
+        push = new PushWiring(node, pull);
 
         final MembershipWiring membership =
             new MembershipWiring(node, transport, probes, pull, self, this::attachInternal, this::onMemberEvent);
         members = membership.members;
+        push.monitor.describer(members::describe);
         memberLookup = membership.memberLookup;
         addressBook = membership.addressBook;
         trustListDistributor = membership.trustListDistributor;
@@ -135,19 +123,19 @@ public final class GossipAgent implements Agent
         packetReceiver = inbound.packetReceiver;
 
         final PeriodicSync periodicSync = new PeriodicSync(
-            node.clock, node.localNode, node.store.origins(), node.peers, node.sender, node.table, node.random,
+            node.clock, node.store.origins(), node.peers, node.sender, node.table, node.random,
             node.settings, node.counters, pull.syncWriter, nowNs());
         journalCursor = node.store.journal() == null ? null :
             new JournalCursor(node.clock, node.store, node.settings, node.counters);
         clients = new ClientSessions(
             node.clock, node.localNode, node.topology, node.store, node.peers, node.settings, node.counters,
-            node.errorHandler, push.publisher, pull.reserve, journalCursor, memberLookup);
-        lifecycle.originHandler(clients);
+            node.errorHandler, push.publisher, journalCursor, memberLookup);
+        pull.lifecycle.addHandler(clients);
         departure = new Departure(
-            node.clock, node.localNode, node.rtt, node.store, node.peers, node.sender, node.settings, node.counters,
-            clients, retransmitBuffer, inbound.ackCollector);
+            node.clock, node.peers, node.sender, node.settings, node.counters, clients, push.streams, pull.ackSender);
+
         gauges = newGauges();
-        steps = dutyCycle(push.pusher, pull, membership.tablePublisher, periodicSync, inbound.ackCollector);
+        steps = dutyCycle(membership.tablePublisher, periodicSync);
         restoreFromJournal();
     }
 
@@ -156,50 +144,53 @@ public final class GossipAgent implements Agent
         final StatusTables statusTables = new StatusTables(
             node.clock, node.localNode, node.store.origins(), node.peers, node.sender, node.counters, transport);
         return new Gauges(
-            node.clock, node.rtt, node.store, node.peers, node.counters, congestionWindow, ackWindows, clients,
+            node.clock, node.rtt, node.store, node.peers, node.counters, push.streams, push.ackWindows, clients,
             journalCursor, statusTables);
     }
 
     /** Returns the steps of the duty cycle in execution order. */
-    private DutyStep[] dutyCycle(
-        final Pusher pusher,
-        final PullWiring pull,
-        final TablePublisher tablePublisher,
-        final PeriodicSync periodicSync,
-        final AckCollector ackCollector)
+    private DutyStep[] dutyCycle(final TablePublisher tablePublisher, final PeriodicSync periodicSync)
     {
-        final PullRequester requester = pull.requester;
         return Stream.of(
-            // Add newly discovered addresses before publishing, so that even the first messages are kept for
-            // retransmission to the nodes at those addresses.
+            // Add newly discovered addresses before publishing, so that even the first messages are retained for them.
             (DutyStep)addressBook::onCycle,
             this::publish, // Publish before receiving, so that a message is not delayed by polling the socket.
-            pusher::onCycle,
+            this::send,
             this::flush,
             this::receive,
-            pusher::onCycle, // Relay the messages that were just received.
+            periodicSync::onCycle, // A new peer must get its start position before any push.
+            push.streams::onCycle,
+            this::send,
+            push.relay::onCycle,
             this::onTimers,
             // A node that is leaving no longer requests missing messages.
-            () -> departure.hasStarted() ? 0 : requester.onCycle(),
-            pull.responder::onCycle,
+            () -> departure.hasStarted() ? 0 : pull.requester.onCycle(),
             tablePublisher::onCycle,
             pull.hotOrigins::onCycle,
-            periodicSync::onCycle,
             // Append messages to the journal before delivering them.
             journalCursor == null ? null : (DutyStep)journalCursor::onCycle,
-            // Deliver messages to clients, and detect slow clients whose unread messages have filled the message log.
             clients::deliver,
             // Send ACKs after delivering to clients, so that the send system call does not delay delivery.
-            ackCollector::onCycle,
+            pull.ackSender::onCycle,
             this::flush).filter(Objects::nonNull).toArray(DutyStep[]::new);
+    }
+
+    /** Sends pushes and pull responses. They share each path's window, so the one that sent last goes second. */
+    private int send()
+    {
+        final int responses = isRespondingFirst ? pull.responder.onCycle() : 0;
+        final int pushes = push.pusher.onCycle();
+        final int work = pushes + (isRespondingFirst ? responses : pull.responder.onCycle());
+        isRespondingFirst = isRespondingFirst ? responses == 0 : pushes > 0;
+        return work;
     }
 
     private void restoreFromJournal()
     {
         if (node.store.journal() != null &&
-            new JournalRestore(node.localNode, node.store, node.settings, node.counters).restore())
+            new JournalRestore(node.localNode, node.store, node.counters).restore())
         {
-            lifecycle.onRestored();
+            pull.startPositions.onRestored();
         }
     }
 
@@ -365,7 +356,7 @@ public final class GossipAgent implements Agent
 
     private void reportAbandoned()
     {
-        node.counters.add(CounterDescriptor.CLOSE_ABANDONED, retransmitBuffer.unconfirmedCount());
+        node.counters.add(CounterDescriptor.CLOSE_ABANDONED, push.streams.unconfirmedCount());
         final long count = node.counters.get(CounterDescriptor.CLOSE_ABANDONED);
         if (departure.hasStarted() && count > 0)
         {
@@ -407,12 +398,10 @@ public final class GossipAgent implements Agent
 
     private int onTimers()
     {
-        int work = ackWindows.onCycle(node.clock.nowNs());
-        congestionWindow.onCycle(
-            node.clock.nowNs(), node.rtt.rttNs(),
-            node.topology.isFullMesh() ? Long.MAX_VALUE : PullRequester.PULL_BUDGET);
-        work += retransmitBuffer.onCycle();
-        work += lifecycle.onCycle();
+        int work = push.ackWindows.onCycle(node.clock.nowNs());
+        work += push.probeTimer.onCycle();
+        push.monitor.onCycle();
+        work += pull.lifecycle.onCycle();
         if (keyExchange != null)
         {
             trustListDistributor.onCycle();

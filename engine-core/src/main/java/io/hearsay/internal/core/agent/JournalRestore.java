@@ -1,7 +1,5 @@
 package io.hearsay.internal.core.agent;
 
-import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
@@ -9,196 +7,113 @@ import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.OriginTable;
+import io.hearsay.internal.core.origin.ReceiveWindow;
 import io.hearsay.internal.core.spi.MessageJournal;
 import org.agrona.collections.LongArrayList;
 
+import java.util.LinkedHashMap;
+import java.util.Map;
+
 /**
- * Rebuilds the receive window of each message stream from the journal at startup. Sequence numbers that are absent
- * between journaled messages are marked as missing, so that this node requests those messages from peers. The messages
- * just before the first journaled message are also marked as missing, because they may have been in flight at shutdown.
+ * Rebuilds the receive window of each stream from the journal at startup. Messages between a stream's start position
+ * and its last journaled message that are not in the journal count as missing, and are requested from peers.
  * <p>
  * A node gets a new ID at every start. Its messages from before the restart are therefore restored like those of any
  * other node.
  * <p>
- * Restored streams may use at most half of the table that tracks streams. If there are too many, the least recently
- * written streams keep only their highest sequence number.
- * <p>
- * Restored ranges of missing messages may use at most half of the pool that tracks missing ranges. If there are too
- * many, the oldest ranges are not requested, which the <code>history-skipped</code> counter reports.
+ * Restored streams may use at most half of the origin table. The least recently written streams beyond that limit, and
+ * streams without stored messages, keep only their highest sequence number as a tombstone.
  */
 public final class JournalRestore
 {
     private final LocalNode localNode;
+    private final EngineCounters counters;
     private final OriginTable origins;
     private final MessageJournal journal;
-    private final Settings settings;
-    private final EngineCounters counters;
-    private final int maxRestored;
-    private final int spareHoles;
-    private int excessCount;
-    private int restoredCount;
-    private boolean isStarted;
-    /**
-     * True if the publisher being restored from the journal has more ranges of missing messages than this node can
-     * track. The node then drops the oldest ranges and never requests their messages from peers.
-     */
-    private boolean isTruncated;
-    private long id;
-    private long highest;
-    private Origin origin;
 
-    public JournalRestore(
-        final LocalNode localNode,
-        final MessageStore store,
-        final Settings settings,
-        final EngineCounters counters)
+    public JournalRestore(final LocalNode localNode, final MessageStore store, final EngineCounters counters)
     {
         this.localNode = localNode;
-        this.origins = store.origins();
-        this.journal = store.journal();
-        this.settings = settings;
         this.counters = counters;
-        maxRestored = origins.capacity() / 2;
-        spareHoles = origins.holes().freeCount() / 2;
+        origins = store.origins();
+        journal = store.journal();
     }
 
-    /**
-     * Marks the messages recorded in the journal as already received. Returns false if the journal contains no valid
-     * range of sequence numbers.
-     */
+    /** Restores the positions. Returns false if the journal contains none. */
     public boolean restore()
     {
-        // Collect all sequence ranges before processing them. Processing a range queries the journal, and the journal
-        // allows queries only after journal.restore() has returned.
-        final LongArrayList ranges = new LongArrayList();
-        journal.restore((id, first, last) ->
-        {
-            ranges.addLong(id);
-            ranges.addLong(first);
-            ranges.addLong(last);
-        });
+        // The journal allows queries only after it has reported its contents, so they are collected first.
+        final Map<Long, LongArrayList> rangesById = new LinkedHashMap<>();
+        final Map<Long, Long> startById = new LinkedHashMap<>();
+        journal.restore((id, first, last) -> collect(rangesById, id, first, last));
+        journal.restoreStarts((id, start) -> startById.put(id, start));
+        startById.entrySet().removeIf((entry) -> !isValid(entry.getKey(), entry.getValue(), entry.getValue()));
+        startById.forEach((id, start) -> restoreUnused(rangesById.containsKey(id), id, start));
 
-        count(ranges);
-        for (int i = 0; i < ranges.size(); i += 3)
+        long excess = rangesById.keySet().stream().filter(this::isStored).count() - origins.capacity() / 2;
+        for (final Map.Entry<Long, LongArrayList> entry : rangesById.entrySet())
         {
-            onRange(ranges.getLong(i), ranges.getLong(i + 1), ranges.getLong(i + 2));
+            final long id = entry.getKey();
+            final LongArrayList ranges = entry.getValue();
+            if (isStored(id) && excess-- <= 0)
+            {
+                restore(origins.add(id, CycleClock.START_NS), startById.getOrDefault(id, 0L), ranges);
+            }
+            else
+            {
+                counters.add(CounterDescriptor.ORIGINS_EVICTED, isStored(id) ? 1 : 0);
+                addTombstone(id, ranges.getLong(ranges.size() - 1));
+            }
         }
-        end();
-        return isStarted;
+        return !rangesById.isEmpty() || !startById.isEmpty();
     }
 
-    /**
-     * Computes how many of the journal's publishers exceed the limit of <code>maxRestored</code>. For that many
-     * publishers, only the highest sequence number is restored, starting with the publisher that has been inactive the
-     * longest.
-     */
-    private void count(final LongArrayList ranges)
+    private void collect(final Map<Long, LongArrayList> rangesById, final long id, final long first, final long last)
     {
-        int storedCount = 0;
-        for (int i = 0; i < ranges.size(); i += 3)
-        {
-            final long originId = ranges.getLong(i);
-            final boolean isNext = i == 0 || originId != ranges.getLong(i - 3);
-            storedCount += isNext && isStored(originId) ? 1 : 0;
-        }
-
-        excessCount = Math.max(0, storedCount - maxRestored);
-    }
-
-    private boolean isStored(final long originId)
-    {
-        return journal.storedFrom(originId) != Long.MAX_VALUE;
-    }
-
-    private void onRange(final long originId, final long first, final long last)
-    {
-        final boolean isNew = !isStarted || originId != id;
-        if (first < 1 || first > last || last > Origin.MAX_SEQUENCE || originId == localNode.id() ||
-            (isNew ? isKnown(originId) : first <= highest))
+        final LongArrayList earlier = rangesById.get(id);
+        if (!isValid(id, first, last) || earlier != null && first <= earlier.getLong(earlier.size() - 1))
         {
             counters.increment(CounterDescriptor.JOURNAL_RANGES_IGNORED);
             return;
         }
-
-        if (isNew)
-        {
-            end();
-            begin(originId, first);
-        }
+        final LongArrayList ranges = rangesById.computeIfAbsent(id, (ignore) -> new LongArrayList());
+        ranges.addLong(first);
+        ranges.addLong(last);
         counters.add(CounterDescriptor.JOURNAL_RESTORED, last - first + 1);
-        counters.add(
-            CounterDescriptor.HISTORY_SKIPPED,
-            origin != null ? restore(first, last) :
-                // Count this publisher's missing messages as skipped. This node restores only the publisher's highest
-                // sequence number, so it will never request them.
-                isNew ? first - 1 : first - 1 - highest);
-        highest = last;
     }
 
-    private long restore(final long first, final long last)
+    private boolean isValid(final long id, final long first, final long last)
     {
-        final long base = origin.window.base();
-        final long skipped = origin.restore(first, last, spareHoles, CycleClock.START_NS);
-        final boolean isFirstTruncation = skipped > 0 && !isTruncated;
-        isTruncated |= isFirstTruncation;
-        return isFirstTruncation ? base + skipped : skipped;
+        return first >= 1 && first <= last && last <= Origin.MAX_SEQUENCE && id != localNode.id();
     }
 
-    private boolean isKnown(final long originId)
+    private boolean isStored(final long id)
     {
-        return origins.find(originId) != null || origins.tombstone(originId) > 0;
+        return journal.storedFrom(id) != Long.MAX_VALUE;
     }
 
-    private void begin(final long originId, final long first)
+    private void restoreUnused(final boolean hasMessages, final long id, final long start)
     {
-        isStarted = true;
-        id = originId;
-        origin = null;
-        if (!isStored(originId))
+        if (!hasMessages)
         {
-            return;
-        }
-
-        if (excessCount == 0 && restoredCount < maxRestored)
-        {
-            origin = origins.add(originId, first - 1, CycleClock.START_NS);
-            isTruncated = false;
-            restoredCount++;
-        }
-        else
-        {
-            counters.increment(CounterDescriptor.ORIGINS_EVICTED);
-        }
-        excessCount = Math.max(0, excessCount - 1);
-    }
-
-    private void end()
-    {
-        if (origin != null)
-        {
-            addHistory();
-            origin.onRestored();
-        }
-        else if (isStarted)
-        {
-            counters.add(CounterDescriptor.TOMBSTONES_EVICTED, origins.addTombstone(id, highest));
+            addTombstone(id, start);
         }
     }
 
-    /**
-     * Makes this node request a publisher's messages that are older than the first message restored from the journal.
-     * Those older messages may have been in flight when this node shut down.
-     * <p>
-     * The request is limited to the publisher's latest <code>joinHistory</code> messages. Without this limit, each
-     * restart would fetch even older messages.
-     */
-    private void addHistory()
+    private void addTombstone(final long id, final long highest)
     {
-        final long base = Math.max(0, highest - settings.get(EngineOption.JOIN_HISTORY));
-        if (!isTruncated && base < origin.window.base() && origins.holes().freeCount() > spareHoles)
+        counters.add(CounterDescriptor.TOMBSTONES_EVICTED, origins.addTombstone(id, highest, CycleClock.START_NS));
+    }
+
+    /** Restores the newest ranges of a stream. Holes before them are too many to track, and are not requested again. */
+    private void restore(final Origin origin, final long start, final LongArrayList ranges)
+    {
+        final int from = Math.max(0, ranges.size() - 2 * ReceiveWindow.MAX_RESTORED_RANGES);
+        origin.window.start(from > 0 ? ranges.getLong(from - 1) : Math.min(start, ranges.getLong(0) - 1));
+        counters.add(CounterDescriptor.JOURNAL_RANGES_IGNORED, from / 2);
+        for (int i = from; i < ranges.size(); i += 2)
         {
-            origin.window.addHistory(base, CycleClock.START_NS);
+            origin.restore(ranges.getLong(i), ranges.getLong(i + 1));
         }
-        counters.add(CounterDescriptor.HISTORY_SKIPPED, isTruncated ? 0 : origin.window.base());
     }
 }

@@ -1,7 +1,5 @@
 package io.hearsay.internal.core.agent;
 
-import java.util.function.Predicate;
-
 import io.hearsay.internal.core.membership.AddressBook;
 import io.hearsay.internal.core.membership.MemberLookup;
 import io.hearsay.internal.core.membership.Members;
@@ -11,6 +9,8 @@ import io.hearsay.internal.core.replication.TableSync;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.table.MemberEntry;
+
+import java.util.function.Predicate;
 
 /**
  * Creates the components that replicate the shared key-value table and maintain the cluster membership stored in that
@@ -40,10 +40,10 @@ final class MembershipWiring
             node.clock, node.localNode, node.peers, node.sender, node.table, node.entryReceiver, node.counters,
             pull.syncWriter, tablePublisher);
         members = new Members(
-            node.clock, node.localNode, node.store.origins(), node.peers, node.table, node.keys, node.settings,
+            node.clock, node.localNode, node.peers, node.table, node.keys, node.settings,
             node.counters, node.errorHandler, transport, tablePublisher, self, onMemberEvent);
         memberLookup = new MemberLookup(
-            node.clock, node.localNode, node.rtt, node.store, node.peers, node.table, members, tableSync);
+            node.clock, node.localNode, node.store, node.peers, node.table, members, tableSync);
         addressBook = new AddressBook(
             node.clock, node.localNode, node.peers, node.counters, node.errorHandler, transport, members);
         trustListDistributor = probes.keyExchange == null ? null :

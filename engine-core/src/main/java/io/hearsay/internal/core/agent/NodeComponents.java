@@ -1,7 +1,5 @@
 package io.hearsay.internal.core.agent;
 
-import java.util.random.RandomGenerator;
-
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.EngineCounters;
@@ -11,15 +9,15 @@ import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.node.RttStats;
-import io.hearsay.internal.core.node.StalePeerBits;
 import io.hearsay.internal.core.node.Topology;
-import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.OriginAuthenticator;
 import io.hearsay.internal.core.spi.SenderKeys;
 import io.hearsay.internal.core.table.EntryReceiver;
 import io.hearsay.internal.core.table.TableStore;
 import org.agrona.ErrorHandler;
+
+import java.util.random.RandomGenerator;
 
 /**
  * Creates and holds the stateful components that the protocol classes of one node share. This holder is used only by
@@ -33,7 +31,6 @@ public final class NodeComponents
     public final RttStats rtt;
     public final MessageStore store;
     public final PeerTable peers;
-    public final StalePeerBits staleBits;
     public final PacketSender sender;
     public final TableStore table;
     public final EntryReceiver entryReceiver;
@@ -57,22 +54,16 @@ public final class NodeComponents
         clock = new CycleClock();
 
         final long nodeId = keys == null ? context.nodeId() : keys.nodeId(context.nodeId());
-        final OriginTable origins = new OriginTable(
-            settings.getInt(EngineOption.MAX_ORIGINS),
-            settings.getInt(EngineOption.ORIGIN_TOMBSTONES),
-            context.journal() != null);
-        localNode = new LocalNode(origins.add(nodeId, 0, CycleClock.START_NS));
-        final int logLength = settings.getInt(EngineOption.LOG_LENGTH);
-        store =
-            new MessageStore(clock, localNode, origins, context.journal(), counters, logLength, context.logMemory());
+        store = new MessageStore(clock, context.journal(), settings, counters, context.logMemory());
+        localNode = new LocalNode(store.origins().add(nodeId, CycleClock.START_NS));
+        localNode.origin().startNew(CycleClock.START_NS);
         table =
             new TableStore(settings.getInt(EngineOption.TABLE_LENGTH), context.tableMemory(), counters, errorHandler);
         entryReceiver = new EntryReceiver(table, counters, errorHandler);
 
-        staleBits = new StalePeerBits(origins.holes());
-        peers = new PeerTable(context.transport(), settings, random, counters, staleBits);
+        peers = new PeerTable(context.transport(), settings, random, counters);
         topology = new Topology(localNode, peers, settings);
-        rtt = new RttStats(clock, settings);
+        rtt = new RttStats();
 
         final int configured = settings.getInt(EngineOption.MAX_DATAGRAM_LENGTH);
         final int maxDatagramLength = configured > 0 ? configured : context.transport().maxDatagramLength();
@@ -84,7 +75,6 @@ public final class NodeComponents
     public void onCycle(final long monotonicNs, final long epochUs)
     {
         clock.update(monotonicNs, epochUs);
-        store.onCycle();
         topology.onCycle();
     }
 }

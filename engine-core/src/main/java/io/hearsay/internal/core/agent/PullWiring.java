@@ -1,47 +1,42 @@
 package io.hearsay.internal.core.agent;
 
-import io.hearsay.internal.core.pull.AdvertisedRanges;
 import io.hearsay.internal.core.pull.HotOrigins;
-import io.hearsay.internal.core.pull.LossDetector;
-import io.hearsay.internal.core.pull.OrderReserve;
 import io.hearsay.internal.core.pull.OriginLifecycle;
 import io.hearsay.internal.core.pull.PullRequester;
 import io.hearsay.internal.core.pull.PullResponder;
+import io.hearsay.internal.core.pull.StartPositions;
 import io.hearsay.internal.core.pull.SyncWriter;
+import io.hearsay.internal.core.reliability.AckSender;
+import io.hearsay.internal.core.spi.PacketTransport;
 
 /**
- * Creates the anti-entropy components, which advertise stored messages, request missing messages and serve requests
- * from peers.
+ * Creates the components that acknowledge, advertise, request and serve messages.
  */
 final class PullWiring
 {
-    final AdvertisedRanges advertisedRanges;
-    final OrderReserve reserve;
-    final PullRequester requester;
+    final AckSender ackSender;
     final OriginLifecycle lifecycle;
+    final StartPositions startPositions;
+    final PullRequester requester;
     final SyncWriter syncWriter;
     final HotOrigins hotOrigins;
     final PullResponder responder;
 
-    PullWiring(final NodeComponents node)
+    PullWiring(final NodeComponents node, final PacketTransport transport)
     {
-        advertisedRanges =
-            new AdvertisedRanges(node.counters, node.peers, AdvertisedRanges.capacity(node.store.origins().capacity()));
-        reserve = new OrderReserve(node.clock, node.topology, node.rtt, node.store, node.settings, advertisedRanges);
+        ackSender = new AckSender(node.clock, node.localNode, node.topology, node.store, node.peers, node.sender,
+            node.counters, transport::receiveBufferLength);
+        lifecycle = new OriginLifecycle(node.clock, node.localNode, node.store, node.settings);
+        startPositions =
+            new StartPositions(node.clock, node.store, node.peers, node.settings, node.counters, ackSender);
         requester = new PullRequester(
-            node.clock, node.rtt, node.store, node.peers, node.sender, node.settings, node.counters, advertisedRanges,
-            reserve);
-        final LossDetector lossDetector = new LossDetector(
-            node.clock, node.topology, node.rtt, node.store, node.peers, node.counters, advertisedRanges,
-            node.authenticator != null, node.settings);
-        lifecycle = new OriginLifecycle(
-            node.clock, node.localNode, node.store, node.peers, node.settings, node.counters, advertisedRanges,
-            requester, lossDetector);
+            node.clock, node.topology, node.store, node.peers, node.sender, node.settings, node.counters, ackSender);
+        lifecycle.addHandler(startPositions);
+        lifecycle.addHandler(requester);
         syncWriter =
-            new SyncWriter(node.clock, node.store.ranges(), node.peers, node.sender, node.table, node.counters);
-        hotOrigins = new HotOrigins(
-            node.clock, node.topology, node.rtt, node.store.origins(), node.peers, node.sender, node.counters,
-            syncWriter);
+            new SyncWriter(node.clock, node.localNode, node.store, node.peers, node.sender, node.table, node.counters);
+        hotOrigins = new HotOrigins(node.clock, node.topology, node.rtt, node.store.origins(), node.peers, node.sender,
+            node.counters, syncWriter);
         responder = new PullResponder(
             node.clock, node.localNode, node.store, node.peers, node.sender, node.settings, node.counters, syncWriter);
     }

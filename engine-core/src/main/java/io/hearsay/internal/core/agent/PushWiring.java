@@ -1,48 +1,47 @@
 package io.hearsay.internal.core.agent;
 
 import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.push.ProbeTimer;
 import io.hearsay.internal.core.push.Publisher;
-import io.hearsay.internal.core.push.PushOutcome;
+import io.hearsay.internal.core.push.PushWriter;
 import io.hearsay.internal.core.push.Pusher;
+import io.hearsay.internal.core.push.Relay;
 import io.hearsay.internal.core.reliability.AckWindows;
-import io.hearsay.internal.core.reliability.CongestionWindow;
-import io.hearsay.internal.core.reliability.RetransmitBuffer;
+import io.hearsay.internal.core.reliability.OutboundStreams;
+import io.hearsay.internal.core.reliability.SlowMemberMonitor;
+import io.hearsay.internal.core.spi.PacketTransport;
 
 /**
- * Creates the components that publish messages and send them to peers, including retransmission and congestion control.
+ * Creates the components that publish messages, push them to peers and track their ACKs.
  */
 final class PushWiring
 {
-    final CongestionWindow congestionWindow;
-    final RetransmitBuffer retransmitBuffer;
+    final OutboundStreams streams;
+    final SlowMemberMonitor monitor;
     final Publisher publisher;
     final AckWindows ackWindows;
     final Pusher pusher;
+    final Relay relay;
+    final ProbeTimer probeTimer;
 
-    PushWiring(final NodeComponents node, final ProbeWiring probes, final PullWiring pull)
+    PushWiring(final NodeComponents node, final PullWiring pull)
     {
-        congestionWindow = new CongestionWindow(
-            node.sender.maxDatagramLength(),
-            node.store.log().capacity() / 2,
-            node.settings.get(EngineOption.SOCKET_BUFFER_LENGTH) / 4);
-        retransmitBuffer = new RetransmitBuffer(
-            node.clock, node.localNode, node.topology, node.rtt, node.store, node.peers, node.staleBits, node.sender,
-            node.settings, node.counters, node.errorHandler);
+        streams = new OutboundStreams(node.clock, node.localNode, node.store, node.peers, node.sender, node.settings,
+            node.counters, node.errorHandler);
+        node.peers.handler(streams);
+        monitor = new SlowMemberMonitor(node.clock, node.errorHandler);
         publisher = new Publisher(
-            node.clock, node.localNode, node.store, node.peers, node.sender, node.table, node.authenticator,
-            node.settings, node.counters, retransmitBuffer, pull.lifecycle, pull.reserve, congestionWindow);
-        final PushOutcome pushOutcome = new PushOutcome(
-            node.clock, node.rtt, node.peers, node.counters, pull.hotOrigins, retransmitBuffer, congestionWindow,
-            probes.pathMtuProber);
+            node.clock, node.localNode, node.store, node.sender, node.table, node.authenticator, node.settings,
+            node.counters, streams, pull.lifecycle, monitor);
         ackWindows = new AckWindows(
             node.settings.getInt(EngineOption.ACK_WINDOWS),
-            node.topology.maxFanout(),
-            node.sender.bodyLength(node.sender.maxDatagramLength()),
-            node.settings.get(EngineOption.ACK_TIMEOUT),
-            pushOutcome,
+            (originIndex) -> pull.hotOrigins.onNewMessages(originIndex, PacketTransport.NULL_ADDRESS),
             node.counters);
-        pusher = new Pusher(
-            node.clock, node.localNode, node.topology, node.rtt, node.store, node.peers, node.sender, node.counters,
-            ackWindows, pull.hotOrigins, retransmitBuffer, publisher, congestionWindow);
+        final PushWriter writer = new PushWriter(
+            node.clock, node.topology, node.store.log(), node.peers, node.sender, node.counters, ackWindows);
+        pusher = new Pusher(node.clock, node.topology, node.store, streams, writer, pull.hotOrigins, monitor);
+        relay = new Relay(node.topology, node.store, node.peers, writer, pull.hotOrigins);
+        probeTimer = new ProbeTimer(
+            node.clock, node.topology, node.peers, node.sender, node.settings, streams, pull.syncWriter);
     }
 }

@@ -1,8 +1,6 @@
 package io.hearsay.internal.core.agent;
 
-import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.receive.Acceptor;
-import io.hearsay.internal.core.receive.AckCollector;
 import io.hearsay.internal.core.receive.AckReceiver;
 import io.hearsay.internal.core.receive.IdRenewal;
 import io.hearsay.internal.core.receive.PacketDispatcher;
@@ -18,7 +16,6 @@ import io.hearsay.internal.core.spi.PacketTransport;
 final class ReceiveWiring
 {
     final IdRenewal idRenewal;
-    final AckCollector ackCollector;
     final PacketReceiver packetReceiver;
 
     ReceiveWiring(
@@ -33,23 +30,20 @@ final class ReceiveWiring
     {
         idRenewal = new IdRenewal(
             node.clock, node.localNode, node.store.origins(), node.peers, node.sender, node.random, node.counters,
-            node.errorHandler, push.retransmitBuffer, pull.lifecycle, pull.hotOrigins, probes.keyExchange, transport,
+            node.errorHandler, push.streams, pull.lifecycle, pull.hotOrigins, probes.keyExchange, transport,
             clockOffsetUs);
-        ackCollector = new AckCollector(
-            node.clock, node.peers, node.sender, node.counters, node.settings.get(EngineOption.ACK_DELAY));
         final Acceptor acceptor = new Acceptor(
-            node.clock, node.localNode, node.store, node.entryReceiver, node.authenticator, node.settings,
-            node.counters, pull.lifecycle, pull.reserve);
+            node.clock, node.localNode, node.store, node.entryReceiver, node.authenticator, node.counters,
+            pull.lifecycle, pull.startPositions, pull.requester, pull.ackSender);
         final SyncReceiver syncReceiver = new SyncReceiver(
-            node.clock, node.localNode, node.rtt, node.store, node.peers, node.sender, node.table, node.settings,
-            node.counters, pull.lifecycle, pull.advertisedRanges, pull.requester, push.retransmitBuffer,
-            pull.syncWriter, membership.tableSync);
+            node.clock, node.localNode, node.rtt, node.store.origins(), node.sender, node.table, node.counters,
+            pull.lifecycle, pull.startPositions, pull.requester, pull.syncWriter, membership.tableSync);
         final AckReceiver ackReceiver = new AckReceiver(
-            node.clock, node.localNode, node.rtt, node.peers, node.sender, node.counters, push.ackWindows,
-            probes.multicastProber);
+            node.clock, node.localNode, node.rtt, node.peers, node.sender, node.settings, node.counters,
+            push.ackWindows, push.streams, probes.pathMtuProber, probes.multicastProber);
         final PacketDispatcher dispatcher = new PacketDispatcher(
-            node.localNode, node.peers, node.counters, acceptor, ackCollector, ackReceiver, syncReceiver,
-            pull.requester, pull.responder, membership.tableSync, probes.pathMtuProber);
+            node.localNode, node.peers, node.counters, acceptor, pull.ackSender, ackReceiver, syncReceiver,
+            pull.responder, membership.tableSync);
         final Rejections rejections =
             new Rejections(node.peers, node.counters, node.errorHandler, transport, protection);
         packetReceiver = new PacketReceiver(

@@ -99,6 +99,8 @@ final class StatusTables
         {
             peer.writeStatus(peerRows, address, clock.nowNs(), clock.nowMs());
             peerRows.set(address, CounterDescriptor.PEER_PATH_MTU, sender.pathMtu(peer));
+            final long lag = localNode.origin().window.highest() - peer.broadcastProgress().position();
+            peerRows.set(address, CounterDescriptor.PEER_LAG, peers.isLive(peer) ? lag : 0);
         }
         peerRows.end(address);
     }

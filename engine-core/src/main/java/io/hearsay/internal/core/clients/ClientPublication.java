@@ -1,7 +1,5 @@
 package io.hearsay.internal.core.clients;
 
-import java.util.List;
-
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
@@ -21,6 +19,9 @@ import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.FragmentFlyweight;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.ControlledMessageHandler;
+import org.agrona.concurrent.ControlledMessageHandler.Action;
+
+import java.util.List;
 
 /**
  * Validates the records in one client's publication ring and appends them to the log. Under back pressure, a reliable
@@ -141,7 +142,7 @@ final class ClientPublication implements ControlledMessageHandler
         final Origin stream = isPointToPoint ? publisher.streamTo(localNode.id(), destination) : localNode.origin();
         final boolean isBestEffort = !isPointToPoint && (flags & PublicationDescriptor.BEST_EFFORT) != 0;
         return append(stream, buffer, index, payload, payloadLength, isBestEffort) ?
-            onAppended(payloadLength, true) : onBackPressure(isBestEffort);
+            onAppended(payloadLength) : onBackPressure(isBestEffort);
     }
 
     private Action onFragment(
@@ -196,7 +197,7 @@ final class ClientPublication implements ControlledMessageHandler
             return isBestEffort ? drop() : reject();
         }
 
-        if (offset == 0 && !fragmented.begin(isPointToPoint, destination) || publisher.isQueueLong())
+        if (offset == 0 && !fragmented.begin(isPointToPoint, destination))
         {
             return Action.ABORT;
         }
@@ -216,7 +217,7 @@ final class ClientPublication implements ControlledMessageHandler
         }
 
         fragmented.onAppended(offset, length, messageLength);
-        return onAppended(fragmentLength, offset == 0);
+        return onAppended(fragmentLength);
     }
 
     private boolean append(
@@ -228,29 +229,24 @@ final class ClientPublication implements ControlledMessageHandler
         final boolean isBestEffort)
     {
         final int topic = buffer.getInt(index + PublicationDescriptor.TOPIC_OFFSET);
-        final boolean isAppended = stream != null && !publisher.isCongested() &&
-            publisher.append(stream, port.id(), topic, isBestEffort, buffer, payload, payloadLength);
+        final boolean isAppended = stream != null && publisher.append(
+            stream, port.id(), topic, isBestEffort || port.id() == TablePublisher.ID, buffer, payload, payloadLength);
         published += isAppended ? 1 : 0;
         isTableWrite = isAppended && topic == BatchFlyweight.TABLE_TOPIC && !stream.isPointToPoint();
         return isAppended;
     }
 
-    private Action onAppended(final int length, final boolean isStart)
+    private Action onAppended(final int length)
     {
-        return isTableWrite ? storeEntry(length, isStart) : Action.CONTINUE;
+        return isTableWrite ? storeEntry(length) : Action.CONTINUE;
     }
 
-    private Action storeEntry(final int length, final boolean isStart)
+    private Action storeEntry(final int length)
     {
         final TableWriter.Result result = publisher.storeEntry(length);
         isReceiptFailed |= result != TableWriter.Result.ACCEPTED;
-        if (port.id() == TablePublisher.ID)
-        {
-            // Publish the engine's internal table writes even if the local table is full, because peers need the entry
-            // that describes this node.
-            localNode.onEntryPublished(publisher.lastSequence(), isStart, isStart && publisher.isMemberEntry(length));
-        }
-        else if (result == TableWriter.Result.REJECTED)
+        // The engine's own writes are published even if the local table is full, because peers need its member entry.
+        if (result == TableWriter.Result.REJECTED && port.id() != TablePublisher.ID)
         {
             publisher.removeLast(length);
             fragmented.end();

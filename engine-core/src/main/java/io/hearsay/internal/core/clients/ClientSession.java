@@ -1,7 +1,5 @@
 package io.hearsay.internal.core.clients;
 
-import java.util.List;
-
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
@@ -12,10 +10,8 @@ import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.MessageStore;
-import io.hearsay.internal.core.node.Shortage;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.peer.PeerTable;
-import io.hearsay.internal.core.pull.OrderReserve;
 import io.hearsay.internal.core.push.Publisher;
 import io.hearsay.internal.core.rings.RingReader;
 import io.hearsay.internal.core.spi.ClientPort;
@@ -23,6 +19,8 @@ import io.hearsay.internal.core.spi.MessageJournal;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.ControlledMessageHandler;
 import org.agrona.concurrent.ControlledMessageHandler.Action;
+
+import java.util.List;
 
 /**
  * Manages one attached client. The session publishes the client's messages through a {@link ClientPublication} and
@@ -103,7 +101,6 @@ final class ClientSession
         final ErrorHandler errorHandler,
         final Publisher publisher,
         final List<FragmentedPublication> fragmentedPublications,
-        final OrderReserve reserve,
         final JournalCursor journalCursor,
         final MemberSource members,
         final ClientPort port)
@@ -123,13 +120,13 @@ final class ClientSession
         claimTimeoutNs = settings.get(EngineOption.CLIENT_LIVENESS_TIMEOUT);
         stall = new StallDetector(claimTimeoutNs, log.capacity());
         reader = new RingReader(port.publication());
-        receipts = new ReceiptMarks(publisher.receipts(), port);
+        receipts = new ReceiptMarks(publisher.streams().broadcast(), port);
         publication = new ClientPublication(
             clock, localNode, topology, settings, counters, publisher, fragmentedPublications, port, reader, receipts);
         topics = new TopicFilter(port.topics());
         followsJournal = port.replays() && port.follows() && !topics.isEmpty();
         isReplaying = port.replays() && !followsJournal && !topics.isEmpty();
-        delivery = newDelivery(reserve);
+        delivery = newDelivery();
     }
 
     long id()
@@ -363,7 +360,7 @@ final class ClientSession
         }
     }
 
-    private Delivery newDelivery(final OrderReserve reserve)
+    private Delivery newDelivery()
     {
         final long head = log.head();
         if (topics.isEmpty() || isReplaying)
@@ -382,7 +379,7 @@ final class ClientSession
 
         final long start = port.fromRetained() ? log.tail() : head;
         return port.isOrdered() ?
-            new OrderedDelivery(clock, localNode, store, counters, reserve, port, ring, memberFeed, topics) :
+            new OrderedDelivery(clock, localNode, store, counters, port, ring, memberFeed, topics) :
             new ArrivalDelivery(clock, log, counters, port, ring, memberFeed, topics, head, start);
     }
 
@@ -406,10 +403,7 @@ final class ClientSession
     private void checkProgress()
     {
         final long position = delivery.cursor().position();
-        final boolean isFull = store.shortage() == Shortage.FULL;
-        final boolean isBlocking = store.shortage() != Shortage.NONE &&
-            log.isBlockedBy(delivery.cursor()) && !delivery.skip(isFull);
-        if (stall.onCycle(isBlocking, position, clock.nowNs()))
+        if (stall.onCycle(store.isBlockedBy(delivery.cursor()), position, log.head(), clock.nowNs()))
         {
             closeReason = ClientPort.CLOSED_TOO_SLOW;
             counters.increment(CounterDescriptor.SLOW_CLIENTS_DISCONNECTED);
@@ -440,7 +434,7 @@ final class ClientSession
             // If the engine is shutting down, delay closing this client for as long as peers may still acknowledge the
             // client's messages.
             final boolean isWaiting = detachReason == ClientPort.CLOSED_BY_ENGINE && receipts.hasPending() &&
-                log.unackedLength() > 0 && peers.livePeerCount() > 0;
+                peers.livePeerCount() > 0;
             closeReason = isWaiting ? OPEN : detachReason;
             return 0;
         }

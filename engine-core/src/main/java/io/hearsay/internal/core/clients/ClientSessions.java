@@ -1,7 +1,5 @@
 package io.hearsay.internal.core.clients;
 
-import java.util.ArrayList;
-
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.EngineCounters;
@@ -9,14 +7,14 @@ import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.node.Topology;
-import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.peer.PeerTable;
-import io.hearsay.internal.core.pull.OrderReserve;
 import io.hearsay.internal.core.pull.OriginHandler;
 import io.hearsay.internal.core.push.Publisher;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.spi.MessageJournal;
 import org.agrona.ErrorHandler;
+
+import java.util.ArrayList;
 
 /**
  * Manages the sessions of up to {@code maxClients} clients. Publication rings are drained round-robin, so that no
@@ -36,7 +34,6 @@ public final class ClientSessions implements OriginHandler
     private final EngineCounters counters;
     private final ErrorHandler errorHandler;
     private final Publisher publisher;
-    private final OrderReserve reserve;
     private final MemberSource members;
 
     /** The component that copies messages from the in-memory log to the journal, or null if the journal is disabled. */
@@ -65,7 +62,6 @@ public final class ClientSessions implements OriginHandler
         final EngineCounters counters,
         final ErrorHandler errorHandler,
         final Publisher publisher,
-        final OrderReserve reserve,
         final JournalCursor journalCursor,
         final MemberSource members)
     {
@@ -79,7 +75,6 @@ public final class ClientSessions implements OriginHandler
         this.counters = counters;
         this.errorHandler = errorHandler;
         this.publisher = publisher;
-        this.reserve = reserve;
         this.members = members;
         this.journalCursor = journalCursor;
         maxClients = settings.getInt(EngineOption.MAX_CLIENTS);
@@ -93,7 +88,7 @@ public final class ClientSessions implements OriginHandler
     /** Returns true if all client sessions are closed and all messages from those clients have been sent to peers. */
     public boolean isPublished()
     {
-        return sessions.isEmpty() && publisher.isSent();
+        return sessions.isEmpty() && publisher.streams().isSent();
     }
 
     public boolean attach(final ClientPort port)
@@ -142,8 +137,7 @@ public final class ClientSessions implements OriginHandler
     {
         final ClientSession session = new ClientSession(
             clock, localNode, topology, store, peers, settings, counters, errorHandler, publisher,
-            fragmentedPublications,
-            reserve, journalCursor, members, port);
+            fragmentedPublications, journalCursor, members, port);
         sessions.add(session);
         fragmentedPublications.add(session.fragmented());
         return session;
@@ -186,22 +180,24 @@ public final class ClientSessions implements OriginHandler
 
     public int drain()
     {
-        publisher.beforeDrain();
         final int size = sessions.size();
         if (size == 0)
         {
             return 0;
         }
 
-        first = first + 1 < size ? first + 1 : 0;
         if (internal != null && internalPort.publication().consumerPosition() < urgentPosition)
         {
             first = sessions.indexOf(internal);
         }
         int work = 0;
+        final int start = first;
         for (int i = 0; i < size; i++)
         {
-            work += sessions.get((first + i) % size).drain();
+            final int count = sessions.get((start + i) % size).drain();
+            // A client that was served goes last next time, so that a bulk transfer cannot starve the other clients.
+            first = count > 0 && work == 0 ? (start + i + 1) % size : first;
+            work += count;
         }
         publisher.publish();
         return work;
@@ -222,6 +218,7 @@ public final class ClientSessions implements OriginHandler
                 session.close(session.closeReason());
             }
         }
+        store.clearShortage();
 
         return work;
     }
@@ -262,15 +259,6 @@ public final class ClientSessions implements OriginHandler
             session.close(ClientPort.CLOSED_BY_ENGINE);
         }
         sessions.clear();
-    }
-
-    @Override
-    public void onBaseMoved(final Origin origin)
-    {
-        for (int i = 0; i < sessions.size(); i++)
-        {
-            sessions.get(i).delivery().onBaseMoved(origin);
-        }
     }
 
     @Override

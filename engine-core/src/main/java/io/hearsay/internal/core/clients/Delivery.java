@@ -2,7 +2,6 @@ package io.hearsay.internal.core.clients;
 
 import io.hearsay.internal.core.log.LogCursor;
 import io.hearsay.internal.core.log.RecordDescriptor;
-import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.pull.OriginHandler;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.DirectBuffer;
@@ -26,24 +25,6 @@ interface Delivery extends OriginHandler
 
     /** Unregisters the client's read cursors, so that the log no longer retains records for this client. */
     void close();
-
-    /**
-     * Lets in-order delivery to this client skip missing messages, so that log space can be freed. Called when the log
-     * needs to evict its oldest record, but this client has not received that record yet. The missing messages are
-     * skipped only if they are unlikely to arrive or <code>isFull</code> is true.
-     *
-     * @param isFull true if the log could not store the missing messages even if they arrived.
-     * @return true if missing messages, rather than a slow client, were delaying delivery of the oldest record.
-     */
-    default boolean skip(final boolean isFull)
-    {
-        return false;
-    }
-
-    @Override
-    default void onBaseMoved(final Origin origin)
-    {
-    }
 
     @Override
     default void onReset(final int originIndex)

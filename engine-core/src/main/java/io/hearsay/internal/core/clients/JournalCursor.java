@@ -9,7 +9,6 @@ import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.MessageStore;
-import io.hearsay.internal.core.node.Shortage;
 import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -58,11 +57,11 @@ public final class JournalCursor
         }
 
         final int work = append();
-        final boolean isBlocking = store.shortage() != Shortage.NONE && log.isBlockedBy(cursor);
+        final boolean isBlocking = store.isBlockedBy(cursor);
         // Suspend journaling only if the log is still full because of messages that are waiting to be journaled. Check
         // this separately, because the stall detector can still report a stall after the journal has started to catch
         // up.
-        if (stall.onCycle(isBlocking, cursor.position(), clock.nowNs()) && isBlocking)
+        if (stall.onCycle(isBlocking, cursor.position(), log.head(), clock.nowNs()) && isBlocking)
         {
             isSuspended = true;
             counters.increment(CounterDescriptor.JOURNAL_TIMEOUTS);

@@ -1,7 +1,5 @@
 package io.hearsay.internal.core.clients;
 
-import java.util.ArrayDeque;
-
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.ids.SecretHash;
@@ -10,13 +8,14 @@ import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.MessageStore;
-import io.hearsay.internal.core.node.Shortage;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.collections.Long2ObjectHashMap;
+
+import java.util.ArrayDeque;
 
 import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_EXPIRED;
 import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_FAILED;
@@ -174,6 +173,13 @@ final class MemberFeed
             return false;
         }
 
+        final long waitNs =
+            peerTimeoutNs - origins.at(RecordDescriptor.originIndex(log.buffer(), record)).ageNs(clock.nowNs());
+        if (waitNs > 0 && id != localNode.id() && peers.find(id) == null && !members.hasLeft(id))
+        {
+            peers.expected().add(id, clock.nowNs() + waitNs);
+        }
+
         // If a join event for this member is already queued, deliver that event instead of creating a new event.
         // Otherwise the older, queued event would arrive second and leave the client with outdated member details.
         return write(backlog.stream().filter(change -> change.nodeId() == id && change.event() == MEMBER_JOINED)
@@ -190,7 +196,7 @@ final class MemberFeed
     {
         final Origin origin = origins.at(RecordDescriptor.originIndex(log.buffer(), record));
         return !origin.hasReceivedAllBefore(RecordDescriptor.first(log.buffer(), record)) &&
-            origin.ageNs(clock.nowNs()) < entryTimeoutNs && store.shortage() == Shortage.NONE;
+            origin.ageNs(clock.nowNs()) < entryTimeoutNs && !store.isShort();
     }
 
     /**
@@ -225,9 +231,10 @@ final class MemberFeed
             }
             else if (members.hasLeft(member.id))
             {
+                peers.expected().remove(member.id);
                 onChange(members.newChange(member.id, MEMBER_LEFT));
             }
-            else if (clock.nowNs() - member.joinedNs >= peerTimeoutNs && member.id != localNode.id() &&
+            else if (!peers.expected().contains(member.id) && member.id != localNode.id() &&
                 !peers.isCandidate(peers.addressOf(member.id)))
             {
                 onChange(members.newChange(member.id, MEMBER_FAILED));
@@ -276,7 +283,7 @@ final class MemberFeed
 
         if (member == null)
         {
-            member = new Reported(change.nodeId(), clock.nowNs());
+            member = new Reported(change.nodeId());
             reportedById.put(SecretHash.mix(member.id), member);
             rotation.add(member);
         }
@@ -289,14 +296,12 @@ final class MemberFeed
     private static final class Reported
     {
         private final long id;
-        private final long joinedNs;
         private MemberEntry entry;
         private boolean isPresent;
 
-        private Reported(final long id, final long joinedNs)
+        private Reported(final long id)
         {
             this.id = id;
-            this.joinedNs = joinedNs;
         }
     }
 }

@@ -8,10 +8,10 @@ import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.MessageStore;
+import io.hearsay.internal.core.node.OrderedReader;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.origin.RetainedIndex;
-import io.hearsay.internal.core.pull.OrderReserve;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.wire.BatchFlyweight;
@@ -22,9 +22,10 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>
  * {@link #wakeCursor} scans new records to find the publishers (origins) that have new messages. The next message of
  * each such publisher is then looked up by sequence number. {@link #cursor} stays at the oldest undelivered record, so
- * that the log does not evict that record.
+ * that the log does not evict that record. It passes records that wait for an earlier message, which the log retains
+ * separately, so a hole in one stream never blocks the log.
  */
-final class OrderedDelivery implements Delivery
+final class OrderedDelivery implements Delivery, OrderedReader
 {
     private static final long NOT_STARTED = DeliveryPositions.NOT_STARTED;
     private static final int NOTHING = -2;
@@ -36,11 +37,11 @@ final class OrderedDelivery implements Delivery
     private static final int MAX_SEQUENCES_PER_SCAN = 64;
 
     private final LocalNode localNode;
+    private final MessageStore store;
     private final MessageLog log;
     private final RetainedIndex retainedIndex;
     private final OriginTable origins;
     private final EngineCounters counters;
-    private final OrderReserve reserve;
     private final DeliveryRing ring;
     private final MemberFeed members;
     private final TopicFilter topics;
@@ -59,18 +60,17 @@ final class OrderedDelivery implements Delivery
         final LocalNode localNode,
         final MessageStore store,
         final EngineCounters counters,
-        final OrderReserve reserve,
         final ClientPort port,
         final DeliveryRing ring,
         final MemberFeed members,
         final TopicFilter topics)
     {
         this.localNode = localNode;
+        this.store = store;
         this.log = store.log();
         this.retainedIndex = store.index();
         this.origins = store.origins();
         this.counters = counters;
-        this.reserve = reserve;
         this.topics = topics;
         this.ring = ring;
         this.members = members;
@@ -85,14 +85,14 @@ final class OrderedDelivery implements Delivery
         log.add(wakeCursor, cursor.position());
         if (!isObserver)
         {
-            reserve.onAttached();
+            store.add(this);
         }
         for (int i = 0; i < origins.indexLimit(); i++)
         {
             final Origin origin = origins.at(i);
-            if (origin != null && !isFilteredOut(origin))
+            if (origin != null && origin.window.isStarted() && !isFilteredOut(origin))
             {
-                positions.start(origin, port.fromRetained() ? oldest(origin) : contiguousEnd(origin));
+                positions.start(origin, port.fromRetained() ? oldest(origin) : origin.window.contiguous() + 1);
             }
         }
         latency = new DeliveryLatency(clock, log, counters);
@@ -111,14 +111,8 @@ final class OrderedDelivery implements Delivery
         log.remove(wakeCursor);
         if (!isObserver)
         {
-            reserve.onDetached();
+            store.remove(this);
         }
-    }
-
-    @Override
-    public void onBaseMoved(final Origin origin)
-    {
-        positions.onBaseMoved(origin);
     }
 
     @Override
@@ -144,10 +138,6 @@ final class OrderedDelivery implements Delivery
             }
             else if (RecordDescriptor.kind(logBuffer, record) != RecordDescriptor.PADDING)
             {
-                if (!reportLateRecord(logBuffer, record))
-                {
-                    break;
-                }
                 positions.wake(RecordDescriptor.originIndex(logBuffer, record));
             }
             wakeCursor.position(log.next(wakeCursor.position()));
@@ -186,53 +176,6 @@ final class OrderedDelivery implements Delivery
         return delivered;
     }
 
-    @Override
-    public boolean skip(final boolean isFull)
-    {
-        advance();
-        if (cursor.position() >= wakeCursor.position() || !log.isBlockedBy(cursor))
-        {
-            return false;
-        }
-
-        final int record = log.offset(cursor.position());
-        final UnsafeBuffer logBuffer = log.buffer();
-        final Origin origin = origins.at(RecordDescriptor.originIndex(logBuffer, record));
-        if (positions.nextOf(origin.index()) == NOT_STARTED)
-        {
-            // Start delivering this publisher's messages now, and stop waiting for messages that were published before
-            // this node joined. If an older message arrives later, it can no longer be delivered in order, so it is
-            // reported to the client as lost.
-            positions.start(origin, origin.window.begin());
-            positions.enableLateReports(origin.index());
-            return true;
-        }
-
-        final long missing = positions.nextOf(origin.index());
-        final boolean waitsForRing = positions.isReady(origin.index());
-        if (waitsForRing || missing >= RecordDescriptor.first(logBuffer, record))
-        {
-            return false;
-        }
-
-        if (!isFull && !reserve.isUnobtainable(origin))
-        {
-            return true; // Keep waiting, because a peer has the missing messages and the log has space for them.
-        }
-
-        // Resume delivery at the publisher's lowest undelivered sequence number in the log. That message is not
-        // necessarily in the oldest record, because messages can arrive out of order.
-        final long first = retainedIndex.next(origin.index(), missing, RecordDescriptor.first(logBuffer, record));
-        if (!reportSkipped(origin.publisher(), missing, first - 1))
-        {
-            return false;
-        }
-
-        positions.moveTo(origin.index(), first);
-        positions.wake(origin.index());
-        return true;
-    }
-
     /**
      * Delivers one publisher's next log record to the client.
      *
@@ -245,11 +188,11 @@ final class OrderedDelivery implements Delivery
         final int index = origin.index();
         if (positions.nextOf(index) == NOT_STARTED)
         {
-            if (origin.window.isHistoryOpen() || isFilteredOut(origin))
+            if (!origin.window.isStarted() || isFilteredOut(origin))
             {
                 return NOTHING;
             }
-            positions.start(origin, origin.window.begin());
+            positions.start(origin, origin.window.base() + 1);
         }
         final long sequence = positions.nextOf(index);
 
@@ -296,30 +239,6 @@ final class OrderedDelivery implements Delivery
     }
 
     /**
-     * Reports a record's messages to the client as lost if they arrived too late for ordered delivery. A record is too
-     * late if delivery from its publisher started at a higher sequence number. Returns false if the client's delivery
-     * ring is full.
-     */
-    private boolean reportLateRecord(final UnsafeBuffer logBuffer, final int record)
-    {
-        final int index = RecordDescriptor.originIndex(logBuffer, record);
-        final long first = RecordDescriptor.first(logBuffer, record);
-        if (!positions.isLate(index, first))
-        {
-            return true;
-        }
-
-        if (RecordDescriptor.kind(logBuffer, record) == RecordDescriptor.GAP)
-        {
-            return ring.writeGap(logBuffer, record);
-        }
-
-        final int body = record + RecordDescriptor.BODY_OFFSET;
-        return !topics.isSubscribed(BatchFlyweight.topic(logBuffer, body)) ||
-            reportSkipped(BatchFlyweight.origin(logBuffer, body), first, RecordDescriptor.last(logBuffer, record));
-    }
-
-    /**
      * Skips messages that were evicted from the log, and reports them to the client as lost. The report omits messages
      * received before this node restarted, and messages that {@link MissedMessages} already reports.
      */
@@ -328,7 +247,7 @@ final class OrderedDelivery implements Delivery
         final long following = retainedIndex.next(origin.index(), sequence, origin.window.contiguous());
         final long retained =
             missed.isAny() && origin.gapCount() > 0 ? nextGap(origin, sequence, following) : following;
-        final long skipped = Math.max(sequence, origin.restoredEnd() + 1);
+        final long skipped = Math.max(sequence, origin.window.restoredEnd() + 1);
         if (skipped < retained && !missed.isAny() && !reportSkipped(origin.publisher(), skipped, retained - 1))
         {
             return BACK_PRESSURED;
@@ -381,18 +300,14 @@ final class OrderedDelivery implements Delivery
 
     private static long oldest(final Origin origin)
     {
-        final long end = contiguousEnd(origin);
-        final long retained = origin.retainedCount() > 0 ? origin.lowestRetained() : end;
-        return Math.max(origin.window.begin(), Math.min(retained, end));
+        final long next = origin.window.contiguous() + 1;
+        return origin.retainedCount() > 0 ? Math.min(origin.lowestRetained(), next) : next;
     }
 
-    /**
-     * Returns the lowest sequence number that this node is still missing from a publisher. Messages published before
-     * this node joined are ignored.
-     */
-    private static long contiguousEnd(final Origin origin)
+    @Override
+    public boolean needs(final int originIndex, final long sequence)
     {
-        return origin.window.nextMissing(origin.window.begin());
+        return sequence >= positions.nextOf(originIndex);
     }
 
     /** Advances {@link #cursor} past log records that the client no longer needs, so that they can be evicted. */
@@ -414,8 +329,9 @@ final class OrderedDelivery implements Delivery
             return true;
         }
 
-        final long started = positions.nextOf(RecordDescriptor.originIndex(logBuffer, record));
-        return started != NOT_STARTED && RecordDescriptor.last(logBuffer, record) < started;
+        final int index = RecordDescriptor.originIndex(logBuffer, record);
+        final long last = RecordDescriptor.last(logBuffer, record);
+        return !needs(index, last) || !isObserver && last > origins.at(index).window.contiguous();
     }
 
     /**

@@ -1,6 +1,6 @@
 package io.hearsay.internal.core.clients;
 
-import io.hearsay.internal.core.reliability.Receipts;
+import io.hearsay.internal.core.reliability.BroadcastStream;
 import io.hearsay.internal.core.spi.ClientPort;
 
 /**
@@ -9,7 +9,8 @@ import io.hearsay.internal.core.spi.ClientPort;
  * <p>
  * Each time the engine reads messages from the ring buffer, it queues a <em>mark</em>, which identifies those messages
  * and their end position. A mark's position is reported once delivery of each of its messages has been confirmed or has
- * failed. If the queue of marks is full, the newest mark is extended to cover further messages.
+ * failed. If the queue of marks is full, the newest mark is extended to cover further messages, or two short marks are
+ * merged, so that no mark covers much more than a sixteenth of the messages that were pending with it.
  */
 final class ReceiptMarks
 {
@@ -21,8 +22,9 @@ final class ReceiptMarks
 
     private static final int MAX_MARKS = 64;
     private static final int MASK = MAX_MARKS - 1;
+    private static final int MIN_MARKS_PER_BACKLOG = 16;
 
-    private final Receipts receipts;
+    private final BroadcastStream receipts;
     private final ClientPort port;
 
     /**
@@ -38,7 +40,13 @@ final class ReceiptMarks
     private long confirmed;
     private long unconfirmed;
 
-    ReceiptMarks(final Receipts receipts, final ClientPort port)
+    /**
+     * The lowest member count among the settled parts of the oldest mark and of a fragmented message that reaches into
+     * it.
+     */
+    private int memberCount = Integer.MAX_VALUE;
+
+    ReceiptMarks(final BroadcastStream receipts, final ClientPort port)
     {
         this.receipts = receipts;
         this.port = port;
@@ -56,6 +64,11 @@ final class ReceiptMarks
      */
     void add(final long beforeNumber, final long lastNumber, final long position)
     {
+        if (openCount == MAX_MARKS &&
+            span(next - 1, 1) > (lastNumber - last[next - openCount & MASK]) / MIN_MARKS_PER_BACKLOG)
+        {
+            mergeShortestPair();
+        }
         if (openCount < MAX_MARKS)
         {
             before[next & MASK] = Long.MAX_VALUE;
@@ -67,6 +80,31 @@ final class ReceiptMarks
         positions[next - 1 & MASK] = position;
     }
 
+    /** Returns the number of messages in the {@code count} marks that end with the given mark. */
+    private long span(final int mark, final int count)
+    {
+        return last[mark & MASK] - last[mark - count & MASK];
+    }
+
+    /** Frees one entry. The oldest mark is never merged, because it may be partly settled. */
+    private void mergeShortestPair()
+    {
+        final int oldest = next - openCount;
+        int merged = oldest + 2;
+        for (int mark = merged + 1; mark != next; mark++)
+        {
+            merged = span(mark, 2) < span(merged, 2) ? mark : merged;
+        }
+        before[merged & MASK] = Math.min(before[merged & MASK], before[merged - 1 & MASK]);
+        for (int mark = merged - 1; mark != oldest; mark--)
+        {
+            before[mark & MASK] = before[mark - 1 & MASK];
+            last[mark & MASK] = last[mark - 1 & MASK];
+            positions[mark & MASK] = positions[mark - 1 & MASK];
+        }
+        openCount--;
+    }
+
     /** Returns true if the delivery outcome of any message is still unknown. */
     boolean hasPending()
     {
@@ -75,22 +113,29 @@ final class ReceiptMarks
 
     void onCycle()
     {
-        final int countBefore = openCount;
-        for (int i = next - openCount & MASK; openCount > 0 && last[i] <= receipts.settled(); i = i + 1 & MASK)
+        final long settled = receipts.settledNumber();
+        while (openCount > 0)
         {
+            final int i = next - openCount & MASK;
+            memberCount = before[i] < settled || last[i] <= settled ?
+                Math.min(memberCount, receipts.memberCount()) : memberCount;
+            if (last[i] > settled)
+            {
+                return;
+            }
             if (before[i] < receipts.lastUnconfirmed())
             {
                 unconfirmed = positions[i];
+                memberCount = before[i] == UNCONFIRMED ?
+                    memberCount : Math.min(memberCount, receipts.unconfirmedMemberCount());
             }
             else
             {
                 confirmed = positions[i];
             }
+            port.onSettled(confirmed, unconfirmed, memberCount);
             openCount--;
-        }
-        if (openCount < countBefore)
-        {
-            port.onSettled(confirmed, unconfirmed);
+            memberCount = openCount > 0 && before[i + 1 & MASK] < last[i] ? memberCount : Integer.MAX_VALUE;
         }
     }
 }

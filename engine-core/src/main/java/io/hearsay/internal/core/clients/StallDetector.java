@@ -27,8 +27,9 @@ final class StallDetector
      *
      * @param isBlocking true if the reader causes the log to reject messages in this cycle.
      * @param position the reader's position in the log.
+     * @param head the end of the log. A reader that has reached it is not stalled.
      */
-    boolean onCycle(final boolean isBlocking, final long position, final long nowNs)
+    boolean onCycle(final boolean isBlocking, final long position, final long head, final long nowNs)
     {
         if (isBlocking)
         {
@@ -43,7 +44,7 @@ final class StallDetector
         {
             return false;
         }
-        if (position - startPosition >= minProgressLength || nowNs - lastNs > timeoutNs)
+        if (position == head || position - startPosition >= minProgressLength || nowNs - lastNs > timeoutNs)
         {
             sinceNs = NOT_STALLED;
             return false;

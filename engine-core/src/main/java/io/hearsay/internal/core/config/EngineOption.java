@@ -1,9 +1,9 @@
 package io.hearsay.internal.core.config;
 
+import io.hearsay.internal.core.wire.PacketFlyweight;
+
 import java.util.EnumSet;
 import java.util.Set;
-
-import io.hearsay.internal.core.wire.PacketFlyweight;
 
 import static io.hearsay.internal.core.config.Unit.BYTES;
 import static io.hearsay.internal.core.config.Unit.COUNT;
@@ -25,9 +25,9 @@ public enum EngineOption
     MAX_DATAGRAM_LENGTH("maxDatagramLength", BYTES, 0, 0, 8_192,
         "Maximum UDP payload length, at least 1152 bytes. Use 0 to derive the length from the interface MTU."),
     ACK_TIMEOUT("ackTimeout", TIME, 300_000_000L, 1_000_000L, 60_000_000_000L,
-        "Maximum time to wait for the ACKs of a push."),
+        "Time without an ACK after which pushes to a peer are suspended. It also caps the backoff of retries."),
     ACK_DELAY("ackDelay", TIME, 500_000L, 0, 1_000_000L,
-        "Maximum time that ACKs for a peer are delayed so that they can share a datagram."),
+        "Interval between ACKs to a peer under load. The first ACK after a quiet interval is not delayed."),
     ACK_WINDOWS("ackWindows", COUNT, 4_096, 16, 1 << 20,
         "Maximum number of pushes that can await ACKs at the same time."),
     SYNC_INTERVAL("syncInterval", TIME, 200_000_000L, 1_000_000L, 60_000_000_000L,
@@ -38,9 +38,12 @@ public enum EngineOption
     PROBE_INTERVAL("probeInterval", TIME, 1_000_000_000L, 10_000_000L, 3_600_000_000_000L,
         "Interval between probes to an address that has no live peer."),
     GAP_TIMEOUT("gapTimeout", TIME, 10_000_000_000L, 10_000_000L, 3_600_000_000_000L,
-        "Maximum time to wait for a missing message before it is declared lost."),
+        "Time without progress after which missing messages are declared lost."),
     DELIVERY_TIMEOUT("deliveryTimeout", TIME, 10_000_000_000L, 10_000_000L, 3_600_000_000_000L,
-        "Maximum time that a publisher retransmits a reliable message before reporting it as unconfirmed."),
+        "Time for which a live member may acknowledge nothing before the receipts that wait for it fail."),
+    MIN_MEMBERS("minMembers", COUNT, 1, 1, 65_536,
+        "Minimum number of members, including the publisher, that must have a broadcast message or table write for " +
+        "its delivery to be confirmed."),
     CLIENT_LIVENESS_TIMEOUT("clientLivenessTimeout", TIME, 10_000_000_000L, 10_000_000L, 3_600_000_000_000L,
         "Time after which a client is disconnected if it sends no heartbeat, or if it blocks the message log and " +
         "reads less than a quarter of the log."),
@@ -56,15 +59,9 @@ public enum EngineOption
         "Maximum number of tracked origins (publishing nodes). Each point-to-point stream counts as an additional " +
         "origin on both nodes."),
     ORIGIN_LINGER("originLinger", TIME, 60_000_000_000L, 10_000_000L, 86_400_000_000_000L,
-        "Idle time after which an origin with no messages in the log is evicted."),
+        "Idle time after which a point-to-point stream with no messages in the log is evicted."),
     ORIGIN_TOMBSTONES("originTombstones", COUNT, 65_536, 16, 1 << 24,
         "Maximum number of evicted origins that are remembered for duplicate detection."),
-    RECEIVE_WINDOW("receiveWindow", COUNT, 1 << 20, 1_024, 1 << 30,
-        "Maximum distance, in sequence numbers, between an accepted message and the last contiguous message of its " +
-        "origin."),
-    JOIN_HISTORY("joinHistory", COUNT, 1 << 18, 0, 1 << 30,
-        "Maximum number of earlier messages per origin that a joining node requests. Use 0 to receive only new " +
-        "messages."),
     MAX_PEERS("maxPeers", COUNT, 65_536, 2, 1 << 24,
         "Maximum number of tracked peer addresses, including addresses that discovery did not return."),
     PUBLISH_LIMIT("publishLimit", COUNT, 1_024, 1, 1 << 20,
@@ -102,7 +99,8 @@ public enum EngineOption
         "Interval at which the journal is flushed to disk if journalSync is interval.");
 
     private static final Set<EngineOption> SUPPORTED = EnumSet.of(
-        PEER_TIMEOUT, DELIVERY_TIMEOUT, CLOSE_TIMEOUT, LOG_LENGTH, TABLE_LENGTH, JOURNAL_LENGTH, JOURNAL_AGE);
+        PEER_TIMEOUT, DELIVERY_TIMEOUT, MIN_MEMBERS, CLOSE_TIMEOUT, LOG_LENGTH, TABLE_LENGTH, JOURNAL_LENGTH,
+        JOURNAL_AGE);
 
     /** Prefix of all option keys. */
     public static final String PREFIX = "hearsay.";

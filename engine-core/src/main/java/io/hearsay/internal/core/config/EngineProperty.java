@@ -83,8 +83,7 @@ public enum EngineProperty
 
     private static final Set<EngineProperty> SUPPORTED = EnumSet.of(
         BIND, ADVERTISE, MULTICAST, DISCOVERY, DIRECTORY, NODE_NAME, METADATA, CLUSTER, ALGORITHM,
-        ACCEPTED_ALGORITHMS, KEY_FILE, PASSPHRASE_FILE, INSECURE, IDENTITY, TRUST, JOURNAL, JOURNAL_SYNC,
-        IDLE_STRATEGY);
+        ACCEPTED_ALGORITHMS, KEY_FILE, PASSPHRASE_FILE, INSECURE, IDENTITY, TRUST, JOURNAL, JOURNAL_SYNC);
 
     private final String name;
     private final String defaultValue;

@@ -9,10 +9,11 @@ import java.util.function.Consumer;
  * <li><em>Suspect</em>: the peer has been silent for longer. It is still live, and is probed every hundredth of
  * <code>peerTimeout</code>.</li>
  * <li><em>Failed</em>: the peer has been silent for <code>peerTimeout</code> or has left. It is not live, and is probed
- * every <code>probeInterval</code>.</li>
+ * every <code>probeInterval</code>. For one more <code>peerTimeout</code> after a failure, it is probed ten times as
+ * often, because after a short outage the peer can still catch up from the log.</li>
  * </ul>
  * Each state has a queue in deadline order, so only the head of each queue has to be checked. The caller polls the
- * queues and sends the probes.
+ * queues and sends the probes. {@link LocalHealth} extends the suspicion period while this node suffers pauses.
  *
  * @param <P> the type that represents a peer.
  */
@@ -20,6 +21,7 @@ public final class FailureDetector<P extends Liveness<P>>
 {
     private static final long US_NS = 1_000L;
     private static final int PROBES_PER_TIMEOUT = 100;
+    private static final int RECENT_PROBES_PER_INTERVAL = 10;
     /**
      * The divisor that caps how much one unacknowledged probe counts toward declaring a peer failed. The failure
      * detector sums the time spent waiting for ACKs, but counts at most <code>peerTimeout / WAITS_PER_TIMEOUT</code>
@@ -29,8 +31,11 @@ public final class FailureDetector<P extends Liveness<P>>
 
     private final Liveness.Queue<P> healthy = new Liveness.Queue<>();
     private final Liveness.Queue<P> suspect = new Liveness.Queue<>();
+    private final Liveness.Queue<P> recentlyFailed = new Liveness.Queue<>();
     private final Liveness.Queue<P> failed = new Liveness.Queue<>();
+    private final ExpectedPeers expected = new ExpectedPeers();
     private final Consumer<P> failureHandler;
+    private final LocalHealth localHealth;
     private final long suspectAfterNs;
     private final long retryIntervalNs;
     private final long maxWaitNs;
@@ -43,6 +48,7 @@ public final class FailureDetector<P extends Liveness<P>>
         suspectAfterNs = peerTimeoutNs / 2;
         retryIntervalNs = peerTimeoutNs / PROBES_PER_TIMEOUT;
         maxWaitNs = peerTimeoutNs / WAITS_PER_TIMEOUT;
+        localHealth = new LocalHealth(maxWaitNs, peerTimeoutNs);
     }
 
     public int liveCount()
@@ -50,9 +56,29 @@ public final class FailureDetector<P extends Liveness<P>>
         return healthy.size() + suspect.size();
     }
 
+    public ExpectedPeers expected()
+    {
+        return expected;
+    }
+
     public boolean isLive(final P peer)
     {
-        return !failed.contains(peer);
+        return healthy.contains(peer) || suspect.contains(peer);
+    }
+
+    public boolean hasFailed(final P peer)
+    {
+        return failed.contains(peer) || recentlyFailed.contains(peer);
+    }
+
+    /** Must be called in every duty cycle in which this node can send probes, so that local pauses are noticed. */
+    public void onCycle(final long nowNs)
+    {
+        localHealth.onCycle(nowNs);
+        if (!expected.isEmpty())
+        {
+            expected.expire(nowNs);
+        }
     }
 
     /** Returns true if probes to a peer have gone unacknowledged for a tenth of <code>peerTimeout</code>. */
@@ -73,7 +99,7 @@ public final class FailureDetector<P extends Liveness<P>>
     public void onDeparted(final P peer, final long nowNs)
     {
         peer.restartProbeTimer(nowNs);
-        markFailed(peer);
+        markFailed(peer, failed);
     }
 
     public void remove(final P peer)
@@ -106,24 +132,26 @@ public final class FailureDetector<P extends Liveness<P>>
     /** Returns a failed peer that is due for a probe, or null if there is none. */
     public P pollFailed(final long nowNs)
     {
-        final P peer = failed.first();
-        if (peer == null || nowNs - peer.probedNs() < probeIntervalNs)
+        final P recent = recentlyFailed.first();
+        final P peer = recent != null && nowNs - recent.probedNs() >= probeIntervalNs / RECENT_PROBES_PER_INTERVAL ?
+            recent : failed.first();
+        if (peer == null || peer != recent && nowNs - peer.probedNs() < probeIntervalNs)
         {
             return null;
         }
         peer.restartProbeTimer(nowNs);
-        failed.addLast(peer);
+        (peer == recent && nowNs - peer.lastSeenNs() < 4 * suspectAfterNs ? recentlyFailed : failed).addLast(peer);
         return peer;
     }
 
     private P onProbeDue(final P peer, final long waitedNs, final long nowNs)
     {
         peer.restartProbeTimer(nowNs);
-        peer.addWait((int)(Math.min(waitedNs, maxWaitNs) / US_NS));
+        peer.addWait((int)(Math.min(waitedNs, maxWaitNs) / US_NS / localHealth.multiplier()));
         if (peer.waitedUs() >= (suspectAfterNs - retryIntervalNs) / US_NS)
         {
             // The peer is marked as failed now, because its failure timeout would expire before the next probe is due.
-            markFailed(peer);
+            markFailed(peer, recentlyFailed);
         }
         else
         {
@@ -133,9 +161,13 @@ public final class FailureDetector<P extends Liveness<P>>
         return peer;
     }
 
-    private void markFailed(final P peer)
+    private void markFailed(final P peer, final Liveness.Queue<P> queue)
     {
-        failed.addLast(peer);
-        failureHandler.accept(peer);
+        final boolean wasLive = isLive(peer);
+        queue.addLast(peer);
+        if (wasLive)
+        {
+            failureHandler.accept(peer);
+        }
     }
 }

@@ -10,7 +10,7 @@ public abstract class Liveness<P extends Liveness<P>>
 {
     private long lastSeenNs;
     private long probedNs;
-    private byte unackedProbes;
+    private short unackedProbes;
     /**
      * The total time, in microseconds, that this node has waited for probe ACKs since it last received a packet from
      * the peer.

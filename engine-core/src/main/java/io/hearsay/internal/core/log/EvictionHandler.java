@@ -6,11 +6,7 @@ package io.hearsay.internal.core.log;
  */
 public interface EvictionHandler
 {
-    /**
-     * Decides whether to keep the log's oldest record, which is about to be evicted. Returns true to move the record to
-     * the head of the log, or false to evict it. The log always keeps unacknowledged records, and does not call this
-     * method for them.
-     */
+    /** Returns true to move the log's oldest record to the head of the log, or false to evict it. */
     boolean isRetained(int offset);
 
     /** Called just before a record is evicted, while it can still be read. */

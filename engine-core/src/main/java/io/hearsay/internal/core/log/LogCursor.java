@@ -38,7 +38,7 @@ public final class LogCursor
         position = newPosition;
     }
 
-    boolean preventsEviction()
+    public boolean preventsEviction()
     {
         return unreadEvictionHandler == null;
     }

@@ -1,22 +1,20 @@
 package io.hearsay.internal.core.log;
 
-import static io.hearsay.internal.core.log.RecordDescriptor.UNACKED;
-import static io.hearsay.internal.core.log.RecordDescriptor.PADDING;
-import static io.hearsay.internal.core.log.RecordDescriptor.aligned;
-
-import java.lang.invoke.VarHandle;
-import java.nio.ByteBuffer;
-
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.BitUtil;
 import org.agrona.collections.ArrayUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
+
+import static io.hearsay.internal.core.log.RecordDescriptor.PADDING;
+import static io.hearsay.internal.core.log.RecordDescriptor.aligned;
+
 /**
  * A circular off-heap log of the messages that this node retains (see {@link RecordDescriptor}). When space is needed,
- * the oldest records are evicted, provided that all reader cursors have passed them. An
- * {@link RecordDescriptor#UNACKED} record is relocated to the head instead. Callers limit such records to half of the
- * log, which leaves the other half for new records.
+ * the oldest records are evicted, provided that all reader cursors have passed them. A record that the {@link
+ * EvictionHandler} retains is relocated to the head instead. The handler must leave space for new records.
  * <p>
  * A <em>position</em> counts all bytes ever appended, and an <em>offset</em> is the corresponding index in the buffer.
  * <p>
@@ -59,7 +57,6 @@ public final class MessageLog
     private LogCursor[] cursors = new LogCursor[0];
     private long head;
     private long tail;
-    private long unackedLength;
 
     public MessageLog(final int capacity, final EvictionHandler evictionHandler)
     {
@@ -116,12 +113,6 @@ public final class MessageLog
         return tail;
     }
 
-    /** Returns the total aligned length of all unacknowledged records. */
-    public long unackedLength()
-    {
-        return unackedLength;
-    }
-
     public int offset(final long position)
     {
         return (int)position & mask;
@@ -157,14 +148,6 @@ public final class MessageLog
         cursors = ArrayUtil.remove(cursors, cursor);
     }
 
-    /**
-     * Returns true if the log cannot evict its oldest record because the given cursor still has to read that record.
-     */
-    public boolean isBlockedBy(final LogCursor cursor)
-    {
-        return cursor.preventsEviction() && cursor.position() == tail;
-    }
-
     /** Returns true if any reader has advanced beyond the given log position. */
     public boolean isPassed(final long position)
     {
@@ -180,54 +163,50 @@ public final class MessageLog
     }
 
     /**
-     * Reserves space for a record at the head of the log, and ensures that {@code spare} further bytes remain free. If
-     * necessary, evicts old records that the readers have consumed. The record becomes part of the log only when
-     * {@link #append} is called.
+     * Reserves space for a record at the head of the log. If necessary, evicts old records that the readers have
+     * consumed. The record becomes part of the log only when {@link #append} is called.
      *
      * @return the offset at which to write the record, or {@link #FULL}.
      */
-    public int claim(final int length, final int spare)
+    public int claim(final int length)
     {
-        return hasCapacity(length, spare) ? pad(aligned(length)) : FULL;
+        return hasCapacity(length) ? pad(aligned(length)) : FULL;
     }
 
-    /**
-     * Returns true if the log has space for a record and {@code spare} further bytes. Evicts old records to free that
-     * space if necessary, as {@link #claim} does.
-     */
-    public boolean hasCapacity(final int length, final int spare)
+    /** Returns true if the log has space for a record. Evicts old records to free that space if necessary. */
+    public boolean hasCapacity(final int length)
     {
         final int alignedLength = aligned(length);
-        // Remember the current head of the log, so that the loop visits each record only once. Records that must be
-        // kept are moved to the head, where the loop would otherwise reach them again.
+
+        // Retained records are moved to the head, where the loop would otherwise reach them again.
         final long lapEnd = head;
-        // Recompute the required space in each iteration, because evictOldest() can move the log's write position. That
-        // position determines how much padding is needed if the new record does not fit before the end of the buffer.
-        while (capacity - (head - tail) - spare < required(alignedLength) + relocationReserve)
+
+        // The required padding changes whenever a record is moved.
+        while (capacity - (head - tail) < required(alignedLength) + relocationReserve)
         {
             if (tail >= lapEnd || !evictOldest())
             {
                 return false;
             }
         }
-
         return true;
     }
 
-    /**
-     * Returns how many bytes of the log may be kept free to store missing messages when they arrive. Clients that
-     * require ordered delivery cannot continue without those messages. The amount is a quarter of the usable log
-     * capacity.
-     */
-    public int reserveLength()
+    /** Returns the number of bytes that records can occupy. */
+    public int usableLength()
     {
-        return (capacity - relocationReserve) / 4;
+        return capacity - relocationReserve;
     }
 
-    /** Returns the number of bytes, including padding, that can be appended without evicting a record. */
-    public int freeLength()
+    /** Returns the position of the slowest reader that prevents eviction, or the head if there is no such reader. */
+    public long slowestPosition()
     {
-        return (int)Math.max(0, capacity - relocationReserve - (head - tail));
+        long position = head;
+        for (final LogCursor cursor : cursors)
+        {
+            position = cursor.preventsEviction() ? Math.min(position, cursor.position()) : position;
+        }
+        return position;
     }
 
     /**
@@ -252,7 +231,7 @@ public final class MessageLog
      * Commits a record that the caller has written into the space reserved at {@code offset}, and returns the record's
      * log position.
      *
-     * @param ackMask the initial value of the header field at {@link RecordDescriptor#ACK_MASK_OFFSET}.
+     * @param attachment the initial value of the header field at {@link RecordDescriptor#ATTACHMENT_OFFSET}.
      */
     public long append(
         final int offset,
@@ -261,79 +240,19 @@ public final class MessageLog
         final int flags,
         final int originIndex,
         final int sourceOrTime,
-        final long ackMask)
+        final long attachment)
     {
         buffer.putInt(offset + RecordDescriptor.LENGTH_OFFSET, length);
         buffer.putByte(offset + RecordDescriptor.KIND_OFFSET, kind);
         buffer.putByte(offset + RecordDescriptor.FLAGS_OFFSET, (byte)flags);
-        buffer.putShort(offset + RecordDescriptor.EXPECTED_ACKS_OFFSET, (short)0);
+        buffer.putShort(offset + RecordDescriptor.RESERVED_OFFSET, (short)0);
         buffer.putInt(offset + RecordDescriptor.ORIGIN_INDEX_OFFSET, originIndex);
         buffer.putInt(offset + RecordDescriptor.SOURCE_OFFSET, sourceOrTime);
-        buffer.putLong(offset + RecordDescriptor.ACK_MASK_OFFSET, ackMask);
+        buffer.putLong(offset + RecordDescriptor.ATTACHMENT_OFFSET, attachment);
         final long position = head;
         moveHead(aligned(length));
-        if ((flags & UNACKED) != 0)
-        {
-            unackedLength += aligned(length);
-        }
 
         return position;
-    }
-
-    /**
-     * Evicts old log records so that the newest record can grow in place. Returns the length that the newest record can
-     * reach, up to {@code length}.
-     * <p>
-     * Eviction stops at the first old record that is still needed. That record cannot be moved out of the way by
-     * appending it again, because the copy would occupy the space directly after the newest record.
-     */
-    public int reserveGrowth(final long position, final int length)
-    {
-        final int wanted = Math.min(aligned(length), capacity - offset(position));
-        while (position + wanted - tail > capacity - relocationReserve)
-        {
-            if (tail == position || !canEvictOldest() || isOldestRetained())
-            {
-                return (int)Math.min(length, capacity - relocationReserve - (position - tail));
-            }
-            dropOldest();
-        }
-
-        return Math.min(length, wanted);
-    }
-
-    /**
-     * Extends the newest log record in place. Returns false if the log has too little space directly after that record.
-     */
-    public boolean grow(final long position, final int extra)
-    {
-        final int offset = offset(position);
-        final int oldLength = RecordDescriptor.length(buffer, offset);
-        if (reserveGrowth(position, oldLength + extra) < oldLength + extra)
-        {
-            return false;
-        }
-
-        final int growth = aligned(oldLength + extra) - aligned(oldLength);
-        buffer.putInt(offset + RecordDescriptor.LENGTH_OFFSET, oldLength + extra);
-        moveHead(growth);
-        if (RecordDescriptor.is(buffer, offset, UNACKED))
-        {
-            unackedLength += growth;
-        }
-
-        return true;
-    }
-
-    /** Clears the unacknowledged flag of a record, if it is set, so that the record can be evicted. */
-    public void clearUnacked(final int offset)
-    {
-        final int flags = RecordDescriptor.flags(buffer, offset);
-        if ((flags & UNACKED) != 0)
-        {
-            RecordDescriptor.flags(buffer, offset, flags & ~UNACKED);
-            unackedLength -= aligned(RecordDescriptor.length(buffer, offset));
-        }
     }
 
     /**
@@ -366,7 +285,7 @@ public final class MessageLog
     {
         final int offset = offset(tail);
         return RecordDescriptor.kind(buffer, offset) != PADDING &&
-            (RecordDescriptor.is(buffer, offset, UNACKED) || evictionHandler.isRetained(offset));
+            evictionHandler.isRetained(offset);
     }
 
     private boolean dropOldest()

@@ -15,13 +15,12 @@ import org.agrona.MutableDirectBuffer;
  *  +---------------------------------------------------------------+
  *  |              length (header and body, not aligned)            |
  *  +---------------+---------------+-------------------------------+
- *  |     kind      |     flags     |   expected ACKs (local only)  |
+ *  |     kind      |     flags     |            reserved           |
  *  +---------------+---------------+-------------------------------+
  *  |                         origin index                          |
  *  +---------------------------------------------------------------+
  *  |      local: append time (ms)  /  received: source address     |
  *  +---------------------------------------------------------------+
- *  |   local: bit mask of acknowledging or awaited peers           |
  *  |   local point-to-point: client ID  /  received: send time     |
  *  +---------------------------------------------------------------+
  *  |                    body: a batch or a gap                    ...
@@ -47,11 +46,8 @@ public final class RecordDescriptor
     /** Flag: a client of this engine published the batch. */
     public static final byte LOCAL = 1;
 
-    /**
-     * The flag that marks a log record whose messages are still awaiting ACKs. The log never evicts a record with this
-     * flag, but moves it to the newest end of the log instead.
-     */
-    public static final byte UNACKED = 2;
+    /** Flag: the batch arrived before an earlier message of its stream. */
+    public static final byte REORDERED = 2;
 
     /**
      * The flag that marks a record as a copy of an older record, which was appended to the log again to save it from
@@ -68,30 +64,24 @@ public final class RecordDescriptor
     /** Flag: the batch was published locally with best-effort delivery. */
     public static final byte BEST_EFFORT = 32;
 
-    /** Flag: the batch was published locally, and at least one peer has received it. */
-    public static final byte CONFIRMED = 64;
-
     /** Flag: the batch has been appended to the journal. */
     public static final byte JOURNALED = (byte)128;
-
-    /**
-     * Special value of the "expected ACKs" header field, meaning that every peer must acknowledge the record. The
-     * record's peer bit mask then identifies the peers whose ACKs are outstanding.
-     */
-    public static final short ALL_PEERS = -1;
 
     public static final int LENGTH_OFFSET = 0;
     public static final int KIND_OFFSET = LENGTH_OFFSET + Integer.BYTES;
     public static final int FLAGS_OFFSET = KIND_OFFSET + Byte.BYTES;
-    public static final int EXPECTED_ACKS_OFFSET = FLAGS_OFFSET + Byte.BYTES;
-    public static final int ORIGIN_INDEX_OFFSET = EXPECTED_ACKS_OFFSET + Short.BYTES;
+    public static final int RESERVED_OFFSET = FLAGS_OFFSET + Byte.BYTES;
+    public static final int ORIGIN_INDEX_OFFSET = RESERVED_OFFSET + Short.BYTES;
     public static final int SOURCE_OFFSET = ORIGIN_INDEX_OFFSET + Integer.BYTES;
     public static final int TIME_OFFSET = SOURCE_OFFSET;
-    public static final int ACK_MASK_OFFSET = SOURCE_OFFSET + Integer.BYTES;
-    public static final int SENT_AT_OFFSET = ACK_MASK_OFFSET;
-    public static final int CLIENT_OFFSET = ACK_MASK_OFFSET;
-    public static final int BODY_OFFSET = ACK_MASK_OFFSET + Long.BYTES;
+    public static final int ATTACHMENT_OFFSET = SOURCE_OFFSET + Integer.BYTES;
+    public static final int SENT_AT_OFFSET = ATTACHMENT_OFFSET;
+    public static final int CLIENT_OFFSET = ATTACHMENT_OFFSET;
+    public static final int BODY_OFFSET = ATTACHMENT_OFFSET + Long.BYTES;
     public static final int ALIGNMENT = 8;
+
+    /** The client ID of a report that is addressed to every client. */
+    public static final long ALL_CLIENTS = Long.MIN_VALUE;
 
     private RecordDescriptor()
     {
@@ -138,16 +128,23 @@ public final class RecordDescriptor
         return buffer.getInt(offset + SOURCE_OFFSET);
     }
 
-    /** Returns true if the log record notifies a client that its outgoing messages could not be delivered. */
+    /** Returns the length of a batch record's body without the batch header. */
+    public static int entriesLength(final DirectBuffer buffer, final int offset)
+    {
+        return length(buffer, offset) - BODY_OFFSET - BatchFlyweight.HEADER_LENGTH;
+    }
+
+    /** Returns true if the record is a gap notification for clients that is not part of any stream. */
     public static boolean isReport(final DirectBuffer buffer, final int offset)
     {
         return kind(buffer, offset) == GAP && originIndex(buffer, offset) < 0;
     }
 
-    /** Returns true if an undeliverable-message report is addressed to the given client. */
+    /** Returns true if a report is addressed to the given client. */
     public static boolean isReportFor(final DirectBuffer buffer, final int offset, final long clientId)
     {
-        return buffer.getLong(offset + CLIENT_OFFSET) == clientId;
+        final long addressee = buffer.getLong(offset + CLIENT_OFFSET);
+        return addressee == clientId || addressee == ALL_CLIENTS;
     }
 
     /** Returns the first sequence number of the messages that a record contains or reports as lost. */

@@ -1,13 +1,5 @@
 package io.hearsay.internal.core.membership;
 
-import java.util.Arrays;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Objects;
-import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Stream;
-
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
@@ -16,6 +8,14 @@ import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.peer.RawAddress;
 import io.hearsay.internal.core.spi.PacketTransport;
 import org.agrona.ErrorHandler;
+
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 
 /**
  * Merges the addresses from discovery and from the member list, validates them, and applies them to the peer table. An
@@ -26,7 +26,7 @@ public final class AddressBook
     private static final int MAX_REPORTED = 1_024;
 
     /** The maximum number of newly discovered addresses that this node probes in one burst. */
-    private static final int MAX_PROBE_BURST = PeerTable.MAX_PROBES_PER_SECOND;
+    private static final int MAX_PROBE_BURST = PeerTable.MIN_PROBE_BUDGET;
 
     /**
      * The time after startup at which a node logs an error if it has not found any peer. The delay is long enough to

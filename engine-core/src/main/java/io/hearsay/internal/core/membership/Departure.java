@@ -5,22 +5,13 @@ import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
-import io.hearsay.internal.core.log.MessageLog;
-import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.node.CycleClock;
-import io.hearsay.internal.core.node.LocalNode;
-import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.node.PacketSender;
-import io.hearsay.internal.core.node.RttStats;
-import io.hearsay.internal.core.origin.RetainedIndex;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
-import io.hearsay.internal.core.receive.AckCollector;
-import io.hearsay.internal.core.reliability.RetransmitBuffer;
-import io.hearsay.internal.core.replication.TablePublisher;
-import io.hearsay.internal.core.wire.BatchSlice;
+import io.hearsay.internal.core.reliability.AckSender;
+import io.hearsay.internal.core.reliability.OutboundStreams;
 import io.hearsay.internal.core.wire.PacketFlyweight;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Performs a graceful shutdown over several duty cycles. It stops clients from offering messages, publishes their
@@ -43,22 +34,17 @@ public final class Departure
     /** Number of probe rounds without a response after which a leaving node concludes that it has no peers. */
     private static final int MAX_PROBE_ROUNDS = 3;
     private static final int ADDRESSES_PER_CYCLE = 64;
+    private static final long MIN_ROUND_NS = 5 * CycleClock.MS_NS;
 
     private final CycleClock clock;
-    private final LocalNode localNode;
-    private final RttStats rtt;
-    private final MessageLog log;
-    private final RetainedIndex retainedIndex;
     private final PeerTable peers;
     private final PacketSender sender;
-    private final Settings settings;
     private final EngineCounters counters;
     private final ClientSessions clients;
-    private final RetransmitBuffer retransmitBuffer;
-    private final AckCollector ackCollector;
+    private final OutboundStreams streams;
+    private final AckSender ackSender;
     private final long closeTimeoutNs;
     private final long ackTimeoutNs;
-    private final BatchSlice slice = new BatchSlice();
     private int phase = RUNNING;
     private long deadlineNs;
     private long roundNs;
@@ -67,29 +53,21 @@ public final class Departure
 
     public Departure(
         final CycleClock clock,
-        final LocalNode localNode,
-        final RttStats rtt,
-        final MessageStore store,
         final PeerTable peers,
         final PacketSender sender,
         final Settings settings,
         final EngineCounters counters,
         final ClientSessions clients,
-        final RetransmitBuffer retransmitBuffer,
-        final AckCollector ackCollector)
+        final OutboundStreams streams,
+        final AckSender ackSender)
     {
         this.clock = clock;
-        this.localNode = localNode;
-        this.rtt = rtt;
-        this.log = store.log();
-        this.retainedIndex = store.index();
         this.peers = peers;
         this.sender = sender;
-        this.settings = settings;
         this.counters = counters;
         this.clients = clients;
-        this.retransmitBuffer = retransmitBuffer;
-        this.ackCollector = ackCollector;
+        this.streams = streams;
+        this.ackSender = ackSender;
         closeTimeoutNs = settings.get(EngineOption.CLOSE_TIMEOUT);
         ackTimeoutNs = settings.get(EngineOption.ACK_TIMEOUT);
     }
@@ -116,7 +94,6 @@ public final class Departure
             case BEGINNING:
                 deadlineNs = clock.nowNs() + closeTimeoutNs;
                 clients.leave();
-                retransmitBuffer.discard(TablePublisher.ID);
                 phase = DRAINING;
                 return 1;
 
@@ -134,15 +111,15 @@ public final class Departure
     private int drain()
     {
         final boolean isPublished = clients.isPublished();
-        final boolean hasNoRecipient = (!isPublished || log.unackedLength() > 0) && isIsolated();
+        final boolean hasNoRecipient = (!isPublished || streams.hasUnsettled()) && isIsolated();
         if (hasNoRecipient)
         {
             // Stop keeping messages for retransmission, because there is no peer to acknowledge them. If kept, they
             // could fill the log and delay the shutdown, which needs log space to publish the clients' remaining
             // messages.
-            retransmitBuffer.markIsolated();
+            streams.broadcast().stopWaiting();
         }
-        if (isPublished && (log.unackedLength() == 0 || hasNoRecipient) || isExpired())
+        if (isPublished && (!streams.hasUnsettled() || hasNoRecipient) || isExpired())
         {
             sender.leave();
             phase = NOTIFYING;
@@ -188,9 +165,9 @@ public final class Departure
             return sent;
         }
 
-        final boolean isRoundOver = clock.nowNs() - roundNs >= rtt.rtoNs(rtt.rttNs());
+        final boolean isRoundOver = clock.nowNs() - roundNs >= roundTimeoutNs();
         final boolean areAllNotified =
-            roundCount > 0 && peers.livePeerCount() == 0 && (isRoundOver || ackCollector.isEmpty());
+            roundCount > 0 && peers.livePeerCount() == 0 && (isRoundOver || ackSender.isEmpty());
         if (areAllNotified || roundCount > 0 && isExpired() || roundCount == MAX_NOTIFICATIONS && isRoundOver)
         {
             phase = LEFT;
@@ -200,53 +177,21 @@ public final class Departure
             roundCount++;
             roundNs = clock.nowNs();
             nextAddress = 0;
-            resendMemberEntry();
             return probeNext();
         }
         return 0;
     }
 
-    /**
-     * Resends the broadcast that announced this node's name, address and metadata, if that broadcast is recent. A peer
-     * that missed the broadcast needs it before it can deliver this node's later messages in order.
-     */
-    private void resendMemberEntry()
+    /** Returns how long to wait for the slowest peer's ACK before notifying the peers again. */
+    private long roundTimeoutNs()
     {
-        final UnsafeBuffer logBuffer = log.buffer();
-        final long last = localNode.entryLast() < localNode.origin().window.highest() ? localNode.entryLast() : -1;
-        for (long sequence = localNode.entryFirst(); sequence <= last && sender.isReady(clock.nowNs()); sequence++)
-        {
-            final int record = retainedIndex.get(localNode.origin().index(), sequence);
-            if (record >= 0 && isRecent(record))
-            {
-                slice.selectRest(
-                    logBuffer, record + RecordDescriptor.BODY_OFFSET,
-                    record + RecordDescriptor.length(logBuffer, record), 0);
-                slice.copyTo(sender.packet(), PacketFlyweight.BODY_OFFSET, 1);
-                sender.seal(PacketFlyweight.PULL_RESPONSE, slice.length(), clock.nowUs());
-                sendToLivePeers();
-                sequence = RecordDescriptor.last(logBuffer, record);
-            }
-        }
-    }
-
-    private boolean isRecent(final int record)
-    {
-        final int publishedMs = log.buffer().getInt(record + RecordDescriptor.TIME_OFFSET);
-        final int ageMs = (int)(clock.nowNs() / CycleClock.MS_NS) - publishedMs;
-        return ageMs * CycleClock.MS_NS < settings.get(EngineOption.GAP_TIMEOUT);
-    }
-
-    private void sendToLivePeers()
-    {
-        for (int i = 0; i < Math.min(ADDRESSES_PER_CYCLE, peers.candidateCount()); i++)
+        long timeoutNs = MIN_ROUND_NS;
+        for (int i = 0; i < peers.candidateCount(); i++)
         {
             final Peer peer = peers.candidatePeer(i);
-            if (peer != null && sender.sendTo(peer.address(), clock.nowNs()))
-            {
-                counters.increment(CounterDescriptor.RESPONSES_SENT);
-            }
+            timeoutNs = peer == null ? timeoutNs : Math.max(timeoutNs, peer.path().rtt().timeoutNs());
         }
+        return Math.min(ackTimeoutNs, timeoutNs);
     }
 
     /**

@@ -1,15 +1,11 @@
 package io.hearsay.internal.core.membership;
 
-import java.util.Objects;
-import java.util.stream.Stream;
-
 import io.hearsay.internal.core.clients.MemberChange;
 import io.hearsay.internal.core.clients.MemberSource;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.MessageStore;
-import io.hearsay.internal.core.node.RttStats;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.peer.Peer;
@@ -20,6 +16,9 @@ import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.core.table.TableStore;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
+
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * Looks up a publisher's name, address and metadata, so that they can be delivered to clients. These details normally
@@ -32,7 +31,6 @@ public final class MemberLookup implements MemberSource
 
     private final CycleClock clock;
     private final LocalNode localNode;
-    private final RttStats rtt;
     private final MessageLog log;
     private final OriginTable origins;
     private final PeerTable peers;
@@ -44,7 +42,6 @@ public final class MemberLookup implements MemberSource
     public MemberLookup(
         final CycleClock clock,
         final LocalNode localNode,
-        final RttStats rtt,
         final MessageStore store,
         final PeerTable peers,
         final TableStore table,
@@ -53,7 +50,6 @@ public final class MemberLookup implements MemberSource
     {
         this.clock = clock;
         this.localNode = localNode;
-        this.rtt = rtt;
         this.log = store.log();
         this.origins = store.origins();
         this.peers = peers;
@@ -111,7 +107,7 @@ public final class MemberLookup implements MemberSource
     public void requestEntry(final long nodeId, final int address)
     {
         final Peer peer = peers.at(address);
-        if (peer != null && clock.nowNs() - requestedNs >= Math.max(REQUEST_INTERVAL_NS, 2 * rtt.rttNs(peer)))
+        if (peer != null && clock.nowNs() - requestedNs >= Math.max(REQUEST_INTERVAL_NS, 2 * peer.rttNs()))
         {
             requestedNs = clock.nowNs();
             MemberEntry.putKey(key, 0, nodeId, 0);

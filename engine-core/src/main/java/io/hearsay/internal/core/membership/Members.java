@@ -1,11 +1,5 @@
 package io.hearsay.internal.core.membership;
 
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Collectors;
-
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
@@ -14,8 +8,6 @@ import io.hearsay.internal.core.counters.CounterTable;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.LocalNode;
-import io.hearsay.internal.core.origin.Origin;
-import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.replication.TablePublisher;
@@ -29,6 +21,12 @@ import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 
 /**
  * Maintains the list of cluster members. The list is built from the replicated table, in which each member publishes an
@@ -51,7 +49,6 @@ public final class Members
 
     private final CycleClock clock;
     private final LocalNode localNode;
-    private final OriginTable origins;
     private final PeerTable peers;
     private final TableStore table;
     private final SenderKeys keys;
@@ -78,7 +75,6 @@ public final class Members
     public Members(
         final CycleClock clock,
         final LocalNode localNode,
-        final OriginTable origins,
         final PeerTable peers,
         final TableStore table,
         final SenderKeys keys,
@@ -92,7 +88,6 @@ public final class Members
     {
         this.clock = clock;
         this.localNode = localNode;
-        this.origins = origins;
         this.peers = peers;
         this.table = table;
         this.keys = keys;
@@ -137,6 +132,14 @@ public final class Members
     {
         final Member member = memberById.get(id);
         return member == null ? 0 : member.lastSeenNs;
+    }
+
+    /** Returns the name and address of a peer for use in a log message. */
+    public String describe(final Peer peer)
+    {
+        final String name = entryOf(peer.id()).get(MemberEntry.NAME);
+        final String address = transport.describe(peer.address());
+        return name.isEmpty() || name.equals(address) ? address : name + " at " + address;
     }
 
     /**
@@ -344,29 +347,7 @@ public final class Members
 
     private boolean isAlive(final Member member, final Peer peer)
     {
-        if (!isAdmitted(member))
-        {
-            return false;
-        }
-
-        final Origin origin = origins.find(member.id);
-        if (origin != null && origin.window.highest() > member.highest)
-        {
-            member.highest = origin.window.highest();
-            member.lastMessageNs = clock.nowNs();
-        }
-        if (peer == null)
-        {
-            return false;
-        }
-        if (peer.hasDeparted() || peers.isLive(peer))
-        {
-            return !peer.hasDeparted();
-        }
-
-        // A member that is not directly reachable still counts as alive while other nodes relay its new messages. Once
-        // the member is reported as failed, relayed messages do not revive it, because they may be old.
-        return member.isPresent && !member.hasLeft() && clock.nowNs() - member.lastMessageNs < peerTimeoutNs;
+        return isAdmitted(member) && peer != null && peers.isLive(peer);
     }
 
     /** Returns true if a member has this node's address and is therefore a previous incarnation of this node. */
@@ -473,12 +454,6 @@ public final class Members
          * node learned of the member.
          */
         private long presentNs;
-        /**
-         * The highest known sequence number of the member's broadcasts. An increase shows that the member is still
-         * publishing.
-         */
-        private long highest;
-        private long lastMessageNs;
         private int row = CounterTable.NO_ROW;
 
         private Member(final long id, final long nowNs)

@@ -1,35 +1,46 @@
 package io.hearsay.internal.core.node;
 
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.log.EvictionHandler;
+import io.hearsay.internal.core.log.LogCursor;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.origin.RetainedIndex;
 import io.hearsay.internal.core.origin.RetainedRanges;
+import io.hearsay.internal.core.origin.SendWindow;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import java.util.ArrayList;
+
 /**
- * Keeps three structures consistent: the message log, the log's index and the table of known message streams (origins).
- * This class adds log records and streams, and evicts old ones when space runs out. It also tracks whether the log has
- * rejected a record in the current duty cycle.
+ * Keeps the message log, its index, its {@link LogBudget} and the table of streams (origins) consistent. This class
+ * adds records and streams, and evicts old ones when space runs out.
  */
 public final class MessageStore implements EvictionHandler
 {
+    /** The index capacity, in messages, that out-of-order messages must leave for the largest batch. */
+    private static final int INDEX_RESERVE = PacketFlyweight.MAX_PACKET_LENGTH / BatchFlyweight.ENTRY_HEADER_LENGTH;
+    private static final int GAP_RECORD_LENGTH = RecordDescriptor.BODY_OFFSET + DeliveryDescriptor.GAP_LENGTH;
+
     private final CycleClock clock;
-    private final LocalNode localNode;
     private final OriginTable origins;
     private final MessageJournal journal;
     private final EngineCounters counters;
     private final MessageLog log;
     private final RetainedIndex index;
     private final RetainedRanges ranges;
-    private Shortage shortage = Shortage.NONE;
+    private final LogBudget budget;
+    private final ArrayList<OrderedReader> orderedReaders = new ArrayList<>();
+    private boolean isShort;
     private int lastEvictedOrigin = Origin.NONE;
     private int evictionCursor;
     private long evictionScanNs = Long.MIN_VALUE;
@@ -37,22 +48,27 @@ public final class MessageStore implements EvictionHandler
 
     public MessageStore(
         final CycleClock clock,
-        final LocalNode localNode,
-        final OriginTable origins,
         final MessageJournal journal,
+        final Settings settings,
         final EngineCounters counters,
-        final int logLength,
         final UnsafeBuffer logMemory)
     {
         this.clock = clock;
-        this.localNode = localNode;
-        this.origins = origins;
         this.journal = journal;
         this.counters = counters;
+        final int logLength = settings.getInt(EngineOption.LOG_LENGTH);
+        final int maxOrigins = settings.getInt(EngineOption.MAX_ORIGINS);
         log = logMemory == null ?
             new MessageLog(logLength, this) : new MessageLog(requireLength(logMemory, logLength), this);
-        index = new RetainedIndex(RetainedIndex.pageCount(logLength, origins.capacity()));
+        index = new RetainedIndex(RetainedIndex.pageCount(logLength, maxOrigins));
+        origins = new OriginTable(maxOrigins, settings.getInt(EngineOption.ORIGIN_TOMBSTONES), journal != null, index);
         ranges = new RetainedRanges(index, journal);
+        budget = new LogBudget(log);
+    }
+
+    public LogBudget budget()
+    {
+        return budget;
     }
 
     public MessageLog log()
@@ -82,67 +98,6 @@ public final class MessageStore implements EvictionHandler
     }
 
     /**
-     * Returns whether and why the message log rejected a record in the current duty cycle. If there were several
-     * reasons, {@link Shortage#FULL} takes precedence.
-     */
-    public Shortage shortage()
-    {
-        return shortage;
-    }
-
-    public void onCycle()
-    {
-        shortage = Shortage.NONE;
-    }
-
-    /** Claims space for a record in the log and its index. Returns the record's offset, or {@link MessageLog#FULL}. */
-    public int claim(final int recordLength, final int sequenceCount)
-    {
-        return claim(recordLength, sequenceCount, 0);
-    }
-
-    /**
-     * Claims log space for a record like {@link #claim(int, int)}. Fails if the record would leave fewer than
-     * <code>spare</code> bytes free.
-     */
-    public int claim(final int recordLength, final int sequenceCount, final int spare)
-    {
-        final int offset = ensureIndexCapacity(sequenceCount) ? log.claim(recordLength, spare) : MessageLog.FULL;
-        if (offset == MessageLog.FULL)
-        {
-            onRejected(spare);
-        }
-
-        return offset;
-    }
-
-    /**
-     * Notes that an append to the message log failed for lack of space.
-     *
-     * @param spare the number of bytes that the append was required to leave free, or 0 if it could use all free space.
-     */
-    public void onRejected(final int spare)
-    {
-        if (spare == 0)
-        {
-            shortage = Shortage.FULL;
-        }
-        else
-        {
-            onReserved();
-        }
-    }
-
-    /**
-     * Records that the message log rejected a message because the remaining free space is reserved. The log reserves
-     * this space so that it can still store the missing messages that block in-order delivery.
-     */
-    public void onReserved()
-    {
-        shortage = shortage == Shortage.NONE ? Shortage.RESERVED : shortage;
-    }
-
-    /**
      * Makes space in the origin table for one more origin (message stream), and returns false if that is impossible. An
      * existing origin can be evicted only if it has no log records and none of its messages are being recovered. If
      * necessary, the oldest log records are discarded until an origin can be evicted.
@@ -165,7 +120,7 @@ public final class MessageStore implements EvictionHandler
             }
             if (!log.evictOldest())
             {
-                shortage = Shortage.FULL; // The oldest log record cannot be evicted until every reader has consumed it.
+                isShort = true; // The oldest log record cannot be evicted until every reader has consumed it.
                 return false;
             }
 
@@ -180,75 +135,196 @@ public final class MessageStore implements EvictionHandler
     }
 
     /**
-     * Returns true if this node can discard its state for a message stream. The stream must have no log records,
-     * missing messages or pending requests. This node's own broadcast stream is never discarded. Once the state is
-     * discarded, peers can no longer fetch the stream's messages from this node's journal.
+     * Returns true if this node can discard its state for a stream. The stream must have no log records or missing
+     * messages, and this node must not be publishing it. Peers can then no longer fetch the stream from the journal.
      */
     public boolean isEvictable(final Origin origin)
     {
-        return origin != localNode.origin() && origin.retainedCount() == 0 && origin.gapCount() == 0 &&
-            origin.window.firstHole() == null && origin.firstAdvertisedRange() == null && origin.session() < 0;
+        return origin.sendWindow() == null && origin.retainedCount() == 0 && origin.gapCount() == 0 &&
+            !origin.window.hasHoles();
     }
 
     public void evictOrigin(final Origin origin)
     {
         origin.sync.clearHot();
-        counters.add(CounterDescriptor.TOMBSTONES_EVICTED, origins.evict(origin));
+        counters.add(CounterDescriptor.TOMBSTONES_EVICTED, origins.evict(origin, clock.nowNs()));
         counters.increment(CounterDescriptor.ORIGINS_EVICTED);
     }
 
     /**
-     * Appends a log record that notifies one client of a gap (lost messages). Returns false if the log is full.
+     * Appends a gap notification that does not change any receive window. Returns false if the log is full.
      *
-     * @param nodeId the ID of the node that the notification concerns.
+     * @param clientId the client to notify, or {@link RecordDescriptor#ALL_CLIENTS}.
      * @param cause one of the gap causes in {@link DeliveryDescriptor}.
      */
-    public boolean appendClientGap(final long clientId, final long nodeId, final int count, final int cause)
+    public boolean appendReport(
+        final long clientId, final long nodeId, final long first, final long last, final int cause)
     {
-        final int length = RecordDescriptor.BODY_OFFSET + DeliveryDescriptor.GAP_LENGTH;
-        final int offset = claim(length, 0);
+        final int offset = claim(GAP_RECORD_LENGTH, 0);
         if (offset == MessageLog.FULL)
         {
             return false;
         }
-
-        DeliveryDescriptor.putGap(log.buffer(), offset + RecordDescriptor.BODY_OFFSET, nodeId, 1, count, cause);
-        log.append(offset, length, RecordDescriptor.GAP, 0, Origin.NONE, Origin.NONE, clientId);
+        DeliveryDescriptor.putGap(log.buffer(), offset + RecordDescriptor.BODY_OFFSET, nodeId, first, last, cause);
+        log.append(offset, GAP_RECORD_LENGTH, RecordDescriptor.GAP, 0, Origin.NONE, Origin.NONE, clientId);
         return true;
     }
 
+    /** Declares the start of a stream's first hole lost, up to {@code last}. Returns false if the log is full. */
+    public boolean appendGap(final Origin origin, final long last)
+    {
+        final int offset = claim(GAP_RECORD_LENGTH, 1);
+        if (offset == MessageLog.FULL)
+        {
+            return false;
+        }
+        final long first = origin.window.contiguous() + 1;
+        DeliveryDescriptor.putGap(log.buffer(), offset + RecordDescriptor.BODY_OFFSET, origin.publisher(), first, last,
+            DeliveryDescriptor.GAP_CAUSE_LOST);
+        log.append(offset, GAP_RECORD_LENGTH, RecordDescriptor.GAP, 0, origin.index(), Origin.NONE);
+        index.putGap(origin.index(), first, offset);
+        origin.onGapAppended();
+        origin.skipTo(last);
+        releaseReordered(origin, last + 1);
+        return true;
+    }
+
+    /** Claims space for a record in the log and its index. Returns the record's offset, or {@link MessageLog#FULL}. */
+    public int claim(final int recordLength, final int sequenceCount)
+    {
+        final int offset = ensureIndexCapacity(sequenceCount) ? log.claim(recordLength) : MessageLog.FULL;
+        isShort |= offset == MessageLog.FULL;
+        return offset;
+    }
+
+    /** Claims space like {@link #claim} for messages that arrived out of order. */
+    public int claimReordered(final int recordLength, final int sequenceCount)
+    {
+        return LogBudget.footprint(recordLength, sequenceCount) <= budget.reorderSpace() ?
+            claim(recordLength, sequenceCount + INDEX_RESERVE) : MessageLog.FULL;
+    }
+
+    /** Indexes a batch that has just been appended to the log, and updates the windows of its stream. */
+    public void onAppended(final Origin origin, final int record, final long first, final int count)
+    {
+        index.put(origin.index(), first, count, record);
+        origin.accept(first, count, clock.nowNs());
+        if (origin.sendWindow() != null)
+        {
+            final int footprint = budget.footprint(record);
+            origin.sendWindow().onPublished(RecordDescriptor.entriesLength(log.buffer(), record), footprint);
+            budget.onOutbound(origin, footprint);
+        }
+        else if (first > origin.window.contiguous())
+        {
+            budget.onReordered(budget.footprint(record));
+        }
+        else
+        {
+            releaseReordered(origin, first + count);
+        }
+    }
+
+    /** Returns the budget of the records from {@code from} onward that are no longer preceded by a hole. */
+    private void releaseReordered(final Origin origin, final long from)
+    {
+        final long end = origin.window.contiguous();
+        for (long sequence = index.next(origin.index(), from, end); sequence <= end;)
+        {
+            final int record = index.get(origin.index(), sequence);
+            budget.onReordered(-budget.footprint(record));
+            sequence = index.next(origin.index(), RecordDescriptor.last(log.buffer(), record) + 1, end);
+        }
+    }
+
     /**
-     * Returns true if a log record must not be evicted. Two of this node's broadcasts are protected:
-     * <ul>
-     * <li>The newest broadcast is kept so that this node continues to advertise it. A peer that missed it can then
-     * detect the loss.</li>
-     * <li>The broadcast that announces this node's name and attributes is kept until the next broadcast is
-     * acknowledged. A lagging peer can then still receive both.</li>
-     * </ul>
-     * <p>
-     * The announcement must eventually be evicted, because it is usually this node's first message. A joining node that
-     * saw it advertised would wait for every later message, including messages that were evicted long ago.
+     * Retains the messages of a local stream that follow the given sequence number, and releases the earlier ones. If
+     * the boundary moves backward, it stops at the first message that is gone or exceeds the budget.
+     */
+    public void retainAbove(final Origin stream, final long sequence)
+    {
+        final SendWindow window = stream.sendWindow();
+        while (window.released() < sequence)
+        {
+            final int record = index.get(stream.index(), window.released() + 1);
+            final long last = RecordDescriptor.last(log.buffer(), record);
+            if (last > sequence)
+            {
+                return;
+            }
+            window.release(last, -budget.footprint(record));
+            budget.onOutbound(stream, -budget.footprint(record));
+        }
+        while (window.released() > sequence)
+        {
+            final int record = index.get(stream.index(), window.released());
+            if (record < 0 || budget.footprint(record) > budget.unpinned())
+            {
+                return;
+            }
+            window.release(RecordDescriptor.first(log.buffer(), record) - 1, budget.footprint(record));
+            budget.onRetainedAgain(stream, budget.footprint(record));
+        }
+    }
+
+    public void add(final OrderedReader reader)
+    {
+        orderedReaders.add(reader);
+    }
+
+    public void remove(final OrderedReader reader)
+    {
+        orderedReaders.remove(reader);
+    }
+
+    /** Records that this node had to refuse messages for lack of log space. */
+    public void onShortage()
+    {
+        isShort = true;
+    }
+
+    /** Returns true if messages were refused for lack of log space since {@link #clearShortage()}. */
+    public boolean isShort()
+    {
+        return isShort;
+    }
+
+    public void clearShortage()
+    {
+        isShort = false;
+    }
+
+    /** Returns true if messages are being refused and the given reader is the slowest reader of the log. */
+    public boolean isBlockedBy(final LogCursor cursor)
+    {
+        return isShort && cursor.position() < log.head() && cursor.preventsEviction() &&
+            cursor.position() == log.slowestPosition();
+    }
+
+    /**
+     * Retains local messages that a member still needs, and received messages that are waiting for an earlier message.
      */
     @Override
     public boolean isRetained(final int offset)
     {
         final UnsafeBuffer buffer = log.buffer();
-        if (!RecordDescriptor.is(buffer, offset, RecordDescriptor.LOCAL) ||
-            RecordDescriptor.originIndex(buffer, offset) != localNode.origin().index())
+        if (RecordDescriptor.kind(buffer, offset) != RecordDescriptor.BATCH ||
+            !RecordDescriptor.is(buffer, offset, (byte)(RecordDescriptor.LOCAL | RecordDescriptor.REORDERED)))
         {
             return false;
         }
-
+        final Origin origin = origins.at(RecordDescriptor.originIndex(buffer, offset));
         final long last = RecordDescriptor.last(buffer, offset);
-        return last >= localNode.origin().window.highest() ||
-            last >= localNode.entryFirst() && RecordDescriptor.first(buffer, offset) <= localNode.entryLast() &&
-            isUnacknowledged(localNode.entryLast() + 1);
-    }
-
-    private boolean isUnacknowledged(final long sequence)
-    {
-        final int record = index.get(localNode.origin().index(), sequence);
-        return record >= 0 && RecordDescriptor.is(log.buffer(), record, RecordDescriptor.UNACKED);
+        if (RecordDescriptor.is(buffer, offset, RecordDescriptor.LOCAL))
+        {
+            return origin.sendWindow() != null && last > origin.sendWindow().released();
+        }
+        boolean isNeeded = last > origin.window.contiguous();
+        for (int i = 0; i < orderedReaders.size() && !isNeeded; i++)
+        {
+            isNeeded = orderedReaders.get(i).needs(origin.index(), last);
+        }
+        return isNeeded;
     }
 
     @Override
@@ -277,7 +353,7 @@ public final class MessageStore implements EvictionHandler
             origin.evicted(index, first, count);
             if (!RecordDescriptor.is(buffer, offset, RecordDescriptor.JOURNALED))
             {
-                origin.lost(first, first + count - 1);
+                origin.onUnstored(first, first + count - 1);
             }
         }
     }

@@ -289,9 +289,15 @@ public final class PacketSender
      */
     public long seal(final byte type, final int bodyLength, final long nowUs)
     {
+        return seal(type, bodyLength, false, nowUs);
+    }
+
+    /** Seals a packet like {@link #seal(byte, int, long)}, and optionally requests an immediate ACK for it. */
+    public long seal(final byte type, final int bodyLength, final boolean requestsAck, final long nowUs)
+    {
         final boolean hasDestinationId = type == PacketFlyweight.PUSH_ACK || type == PacketFlyweight.PULL_REQUEST;
-        return seal(
-            type, hasDestinationId ? packet.getLong(PacketFlyweight.BODY_OFFSET, BIG_ENDIAN) : 0, bodyLength, 0, nowUs);
+        final long id = hasDestinationId ? packet.getLong(PacketFlyweight.BODY_OFFSET, BIG_ENDIAN) : 0;
+        return seal(type, id, bodyLength, 0, requestsAck, nowUs);
     }
 
     /**
@@ -301,11 +307,16 @@ public final class PacketSender
      */
     public long sealProbe(final long id, final int paddingLength, final long nowUs)
     {
-        return seal(PacketFlyweight.PUSH_MESSAGE, id, 0, paddingLength, nowUs);
+        return seal(PacketFlyweight.PUSH_MESSAGE, id, 0, paddingLength, false, nowUs);
     }
 
     private long seal(
-        final byte type, final long id, final int bodyLength, final int paddingLength, final long nowUs)
+        final byte type,
+        final long id,
+        final int bodyLength,
+        final int paddingLength,
+        final boolean requestsAck,
+        final long nowUs)
     {
         final long packetNumber = nextPacketNumber++;
         PacketFlyweight.putHeader(packet, 0, type, nodeId, packetNumber, nowUs);
@@ -313,7 +324,7 @@ public final class PacketSender
         PacketFlyweight.flags(packet, 0, (byte)(
             (hasLeavingFlag(packetNumber) ? PacketFlyweight.LEAVING : 0) |
                 (isNew ? PacketFlyweight.NEW : 0) |
-                (hasMacs ? PacketFlyweight.HAS_MACS : 0)));
+                (requestsAck ? PacketFlyweight.ACK_NOW : 0) | (hasMacs ? PacketFlyweight.HAS_MACS : 0)));
         if (paddingLength > 0)
         {
             PacketFlyweight.padding(packet, 0, paddingLength);

@@ -1,5 +1,6 @@
 package io.hearsay.internal.core.node;
 
+import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
@@ -15,11 +16,14 @@ import static io.hearsay.internal.core.config.EngineOption.FULL_MESH_MAX_PEERS;
  */
 public final class Topology
 {
+    private static final long ACK_COST_NS = 20_000;
+
     private final LocalNode localNode;
     private final PeerTable peers;
     private final int fanout;
     private final int fullMeshMaxPeers;
     private final int configuredEagerHops;
+    private final long ackDelayNs;
     private int clusterSize;
     private int eagerHops;
     private int rounds;
@@ -31,6 +35,7 @@ public final class Topology
         fanout = settings.getInt(FANOUT);
         fullMeshMaxPeers = settings.getInt(FULL_MESH_MAX_PEERS);
         configuredEagerHops = settings.getInt(EAGER_HOPS);
+        ackDelayNs = settings.get(EngineOption.ACK_DELAY);
         onClusterSize();
     }
 
@@ -70,6 +75,12 @@ public final class Topology
     public int syncFanout()
     {
         return fanout;
+    }
+
+    /** Returns the interval between delayed ACKs to one peer. It limits a publisher's load to 50,000 ACKs a second. */
+    public long ackIntervalNs()
+    {
+        return isFullMesh() ? ackDelayNs : Math.max(ackDelayNs, clusterSize * ACK_COST_NS);
     }
 
     /**

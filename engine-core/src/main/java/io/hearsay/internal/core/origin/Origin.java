@@ -17,6 +17,9 @@ public final class Origin
     /** The sentinel value for an index or address handle that is not set. */
     public static final int NONE = -1;
 
+    /** The creation time of a stream that is known only from a journal or a tombstone. */
+    public static final long UNKNOWN_TIME = Long.MAX_VALUE;
+
     /**
      * The highest valid sequence number of a broadcast. The limit keeps arithmetic on sequence numbers from
      * overflowing. At a million messages per second, it is reached after 146,000 years. Point-to-point streams use the
@@ -30,19 +33,19 @@ public final class Origin
     public final ReceiveWindow window;
     public final SyncState sync = new SyncState();
 
-    /**
-     * The head of a list of message ranges that peers have advertised but this node has not received. The list is
-     * ordered newest first.
-     */
-    private AdvertisedRange firstAdvertisedRange;
-    /** True if this message stream is queued to have its missing messages requested from peers. */
-    private boolean isPullQueued;
-    /** Index of the pending pull request for this origin, or {@link #NONE}. */
-    private byte session;
-    /**
-     * The time of this stream's latest activity. Activity means that this node accepted one of the stream's messages,
-     * or that a peer advertised such a message.
-     */
+    /** The messages that are in neither the log nor the journal, or null if journaling is disabled. */
+    private final RangeSet unstored;
+
+    /** The sending positions if this node currently publishes the stream to other nodes, otherwise null. */
+    private SendWindow sendWindow;
+
+    /** The estimated time at which the publisher started the stream, or {@link #UNKNOWN_TIME}. */
+    private long createdNs;
+
+    /** The estimated time at which the highest message was published. It is never earlier than the true time. */
+    private long latestNs;
+
+    /** The time at which this node last accepted a message of the stream. */
     private long lastSeenNs;
     /** Number of log records that report lost messages of this origin. */
     private int gapCount;
@@ -53,15 +56,12 @@ public final class Origin
      */
     private long reportedMessage;
 
-    /** The journal-related state of this message stream, or null if journaling is disabled. */
-    private final JournalState journal;
     private final int index;
     private long wireId;
     private long publisher;
     private boolean isPointToPoint;
     private boolean isOutbound;
     private long lowestRetained;
-    private long retainedFloor;
     private int retainedCount;
     /**
      * The time at which this node first accepted a message of this stream, or 0 if it has accepted none. The time is in
@@ -70,28 +70,28 @@ public final class Origin
     private int firstAcceptedMs;
     private MemberEntry publisherEntry;
 
-    Origin(final int index, final HolePool holes, final boolean isJournaled)
+    Origin(final int index, final RetainedIndex retainedIndex, final boolean isJournaled)
     {
         this.index = index;
-        window = new ReceiveWindow(holes);
-        journal = isJournaled ? new JournalState() : null;
+        window = new ReceiveWindow(retainedIndex, index);
+        unstored = isJournaled ? new RangeSet() : null;
     }
 
-    void init(final long originId, final long base, final long nowNs)
+    void init(final long originId, final long nowNs)
     {
-        window.init(base, nowNs);
-        if (journal != null)
+        window.reset();
+        if (unstored != null)
         {
-            journal.lost.clear();
-            journal.restoredEnd = 0;
+            unstored.clear();
         }
         wireId = originId;
         publisher = originId;
         isPointToPoint = false;
         isOutbound = false;
+        sendWindow = null;
+        createdNs = UNKNOWN_TIME;
+        latestNs = nowNs;
         lastSeenNs = nowNs;
-        lowestRetained = base + 1;
-        retainedFloor = base;
         retainedCount = 0;
         firstAcceptedMs = 0;
         publisherEntry = MemberEntry.UNKNOWN;
@@ -99,9 +99,47 @@ public final class Origin
         duplicateCount = 0;
         reportedMessage = 0;
         sync.reset();
-        firstAdvertisedRange = null;
-        isPullQueued = false;
-        session = NONE;
+    }
+
+    public SendWindow sendWindow()
+    {
+        return sendWindow;
+    }
+
+    public void sendWindow(final SendWindow newWindow)
+    {
+        sendWindow = newWindow;
+    }
+
+    public long createdNs()
+    {
+        return createdNs;
+    }
+
+    public long latestNs()
+    {
+        return latestNs;
+    }
+
+    /** Improves the estimated times with the values from a stream status that a peer sent. */
+    public void onStatus(final long highest, final long statusCreatedNs, final long statusLatestNs)
+    {
+        createdNs = Math.min(createdNs, statusCreatedNs);
+        latestNs = highest >= window.highest() ? Math.min(latestNs, statusLatestNs) : latestNs;
+    }
+
+    /** Starts a stream that is known to have just begun at its first message. */
+    public void startNew(final long nowNs)
+    {
+        createdNs = Math.min(createdNs, nowNs);
+        window.start(0);
+    }
+
+    /** Records that messages exist up to the given sequence number. */
+    public void extendTo(final long sequence, final long nowNs)
+    {
+        latestNs = sequence > window.highest() ? nowNs : latestNs;
+        window.extendTo(sequence);
     }
 
     /**
@@ -175,7 +213,7 @@ public final class Origin
     public boolean hasReceivedAllBefore(final long sequence)
     {
         return window.base() == 0 && window.contiguous() >= sequence - 1 && window.lostCount() == 0 &&
-            restoredEnd() == 0;
+            window.restoredEnd() == 0;
     }
 
     public boolean isPointToPoint()
@@ -223,210 +261,61 @@ public final class Origin
         return retainedCount;
     }
 
-    /**
-     * Returns an upper bound on the sequence numbers of the messages that have been evicted from the log or declared
-     * lost.
-     */
-    public long retainedFloor()
-    {
-        return retainedFloor;
-    }
-
-    /** Records that messages of this stream were appended to the message log. */
-    public void retained(final long first, final int count)
-    {
-        if (retainedCount == 0 || first < lowestRetained)
-        {
-            lowestRetained = first;
-        }
-        retainedCount += count;
-    }
-
     /** Records that some messages of this stream were evicted from the in-memory log. */
     public void evicted(final RetainedIndex retainedIndex, final long first, final int count)
     {
         retainedCount -= count;
-        retainedFloor = Math.max(retainedFloor, first + count - 1);
         if (retainedCount > 0 && first == lowestRetained)
         {
             lowestRetained = retainedIndex.next(index, first + count, window.highest());
         }
     }
 
-    /**
-     * Permanently stops waiting for messages that were published before this node joined and that no peer can provide.
-     *
-     * @return the number of skipped messages.
-     */
-    public long dropHistory()
+    /** Records messages that were missing and have been added to the log and its index. */
+    public void accept(final long first, final int count, final long nowNs)
     {
-        final long dropped = window.dropHistory();
-        retainedFloor = Math.max(retainedFloor, window.base());
-        return dropped;
-    }
-
-    /**
-     * Skips missing messages that were published before this node joined, by advancing the start of the receive window
-     * at most to sequence number {@code last}.
-     * <p>
-     * The publisher may still send a skipped message, in which case the start of the window must move back. This method
-     * therefore does nothing if the start can no longer move back, for example after {@link #dropHistory()}.
-     *
-     * @return the number of skipped messages.
-     */
-    public long skipHistory(final long last)
-    {
-        final long skipped = window.skipHistory(last);
-        retainedFloor = Math.max(retainedFloor, window.base());
-        return skipped;
-    }
-
-    /**
-     * Initializes or resets a receive window that has not accepted any message.
-     *
-     * @param requiredFrom the lowest sequence number for which a lost message is reported to clients. Earlier messages
-     *     were published before this node joined, and may be skipped silently.
-     * @param known a sequence number that the publisher is known to have reached. The window accepts sequence numbers
-     *     up to {@code known} plus the window size.
-     * @param isAdvertised true if this node learned of the publisher from a peer's advertisement, or false if it
-     *     received one of the publisher's messages.
-     */
-    public void begin(
-        final long base, final long requiredFrom, final long known, final boolean isAdvertised, final long nowNs)
-    {
-        window.begin(base, requiredFrom, known, isAdvertised, nowNs);
-        lowestRetained = base + 1;
-        retainedFloor = base;
-    }
-
-    /**
-     * Ends the stream that this node published under its previous node ID. Any message of that stream that arrives
-     * later from a peer is treated as a duplicate.
-     */
-    public void end(final long nowNs)
-    {
-        window.init(window.highest(), nowNs);
-    }
-
-    /**
-     * Marks a range of messages as received. If they fill only part of a missing range, the timeout for declaring the
-     * rest lost restarts. The caller must first check the range with {@link ReceiveWindow#classify} and
-     * {@link ReceiveWindow#canAccept}.
-     */
-    public void accept(final long first, final long last, final long nowNs)
-    {
+        lowestRetained = retainedCount == 0 ? first : Math.min(first, lowestRetained);
+        retainedCount += count;
         lastSeenNs = nowNs;
         firstAcceptedMs = firstAcceptedMs == 0 ? (int)(nowNs / 1_000_000) - 1 | 1 : firstAcceptedMs;
-        window.accept(first, last, nowNs);
-    }
-
-    /**
-     * Marks a range of messages from the journal as received. Ranges must be restored in ascending order.
-     * <p>
-     * Any messages between the previous range and this range are missing, and tracking them takes one {@link HolePool}
-     * entry. If the pool has too few free entries, this node abandons all missing messages before this range and never
-     * requests them.
-     *
-     * @param spare the number of pool entries that must remain free.
-     * @return the number of missing messages that were abandoned.
-     */
-    public long restore(final long first, final long last, final int spare, final long nowNs)
-    {
-        lastSeenNs = nowNs;
-        journal.restoredEnd = last;
-        return window.restore(first, last, spare, nowNs);
-    }
-
-    /**
-     * Finishes restoring this stream's received sequence numbers from the journal. The messages themselves stay in the
-     * journal and are not loaded into the in-memory log.
-     */
-    public void onRestored()
-    {
-        retainedFloor = window.highest();
+        extendTo(first + count - 1, nowNs);
+        window.accept(first, first + count - 1);
         sync.markChanged();
-        window.allowJump();
     }
 
-    /** Returns the highest sequence number that was restored from the journal, or 0 if nothing was restored. */
-    public long restoredEnd()
+    /** Marks a range of messages from the journal as received. Ranges must be restored in ascending order. */
+    public void restore(final long first, final long last)
     {
-        return journal == null ? 0 : journal.restoredEnd;
+        window.restore(first, last);
+        sync.markChanged();
     }
 
     /**
-     * Records that this node cannot supply a range of messages to peers, because they are in neither its log nor its
-     * journal.
+     * Records that this node cannot supply a range of messages, because they are in neither its log nor its journal.
      */
-    public void lost(final long first, final long last)
+    public void onUnstored(final long first, final long last)
     {
-        if (journal != null)
+        if (unstored != null)
         {
-            journal.lost.add(first, last);
+            unstored.add(first, last);
         }
     }
 
-    long nextLost(final long from)
+    RangeSet unstored()
     {
-        return journal == null ? LostRanges.NOTHING : journal.lost.next(from);
+        return unstored;
     }
 
-    long endOfLost(final long lostSequence)
+    /** Declares the start of the first hole lost, up to the given sequence number. */
+    public void skipTo(final long last)
     {
-        return journal.lost.end(lostSequence);
-    }
-
-    long lostFloor()
-    {
-        return journal == null ? 0 : journal.lost.floor();
-    }
-
-    /** Declares a range of missing messages permanently lost. */
-    public void close(final Hole hole)
-    {
-        retainedFloor = Math.max(retainedFloor, hole.last());
-        lost(hole.first(), hole.last());
-        window.close(hole);
-    }
-
-    public boolean isPullQueued()
-    {
-        return isPullQueued;
-    }
-
-    public void markPullQueued()
-    {
-        isPullQueued = true;
-    }
-
-    public void clearPullQueued()
-    {
-        isPullQueued = false;
-    }
-
-    public int session()
-    {
-        return session;
-    }
-
-    public void assignSession(final int slot)
-    {
-        session = (byte)slot;
-    }
-
-    public void releaseSession()
-    {
-        session = NONE;
+        onUnstored(window.contiguous() + 1, last);
+        window.skipTo(last);
     }
 
     public long lastSeenNs()
     {
         return lastSeenNs;
-    }
-
-    public void onAdvertised(final long nowNs)
-    {
-        lastSeenNs = nowNs;
     }
 
     public int gapCount()
@@ -457,22 +346,5 @@ public final class Origin
     public void markReported(final long firstFragment)
     {
         reportedMessage = firstFragment;
-    }
-
-    public AdvertisedRange firstAdvertisedRange()
-    {
-        return firstAdvertisedRange;
-    }
-
-    public void firstAdvertisedRange(final AdvertisedRange range)
-    {
-        firstAdvertisedRange = range;
-    }
-
-    /** Per-origin state that is allocated only if journaling is enabled. */
-    private static final class JournalState
-    {
-        private final LostRanges lost = new LostRanges();
-        private long restoredEnd;
     }
 }

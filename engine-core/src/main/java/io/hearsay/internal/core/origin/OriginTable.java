@@ -1,11 +1,11 @@
 package io.hearsay.internal.core.origin;
 
-import java.util.ArrayDeque;
-import java.util.Arrays;
-
 import io.hearsay.internal.core.ids.SecretHash;
 import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.Long2ObjectHashMap;
+
+import java.util.ArrayDeque;
+import java.util.Arrays;
 
 /**
  * Stores up to <code>maxOrigins</code> origins (message streams). The limit may be exceeded only to add this node's new
@@ -17,7 +17,6 @@ import org.agrona.collections.Long2ObjectHashMap;
  */
 public final class OriginTable
 {
-    private static final int MIN_HOLES = 1_024;
     private static final long MISSING = -1;
 
     private final Long2ObjectHashMap<Origin> originById = new Long2ObjectHashMap<>();
@@ -30,9 +29,11 @@ public final class OriginTable
     // map is current.
     private long[] tombstoneHighest = new long[16];
     private long tombstoneCount;
+    private long[] tombstoneNs = new long[16];
+    private long forgottenNs = Long.MIN_VALUE;
     private Origin[] origins;
     private final ArrayDeque<Origin> free = new ArrayDeque<>();
-    private final HolePool holes;
+    private final RetainedIndex retainedIndex;
     private final int maxOrigins;
     private final int maxTombstones;
     private final boolean isJournaled;
@@ -42,19 +43,14 @@ public final class OriginTable
      * Creates an empty table of message streams. If <code>isJournaled</code> is true, the table also records which
      * messages of each stream were lost.
      */
-    public OriginTable(final int maxOrigins, final int maxTombstones, final boolean isJournaled)
+    public OriginTable(
+        final int maxOrigins, final int maxTombstones, final boolean isJournaled, final RetainedIndex retainedIndex)
     {
         this.maxOrigins = maxOrigins;
         this.maxTombstones = maxTombstones;
         this.isJournaled = isJournaled;
         origins = new Origin[maxOrigins];
-        holes = new HolePool(MIN_HOLES + maxOrigins);
-    }
-
-    /** Returns the shared pool from which all receive windows allocate their ranges of missing messages. */
-    public HolePool holes()
-    {
-        return holes;
+        this.retainedIndex = retainedIndex;
     }
 
     /** Returns the state of the message stream with the given ID, or null if the stream is unknown. */
@@ -102,32 +98,30 @@ public final class OriginTable
         return Math.max(0, tombstones.get(SecretHash.mix(id)));
     }
 
+    /** Returns the time up to which this node may have received a stream without having any record of it now. */
+    public long forgottenNs()
+    {
+        return forgottenNs;
+    }
+
     /**
-     * Starts tracking a message stream that is not in this table. If the stream was evicted earlier, a tombstone may
-     * still record its highest sequence number. In that case, the stream's receive window resumes after that number,
-     * and the tombstone is removed.
-     *
-     * @param base the sequence number after which the receive window starts if there is no tombstone.
+     * Starts tracking a stream that is not in this table. If the stream has a tombstone, its receive window resumes
+     * there. Otherwise, the caller must set the start position.
      */
-    public Origin add(final long id, final long base, final long nowNs)
+    public Origin add(final long id, final long nowNs)
     {
         final long tombstoneSequence = tombstone(id);
-        final Origin origin = free.isEmpty() ? new Origin(usedCount++, holes, isJournaled) : free.pop();
+        final Origin origin = free.isEmpty() ? new Origin(usedCount++, retainedIndex, isJournaled) : free.pop();
         origins = usedCount > origins.length ? Arrays.copyOf(origins, usedCount) : origins;
         origins[origin.index()] = origin;
-        origin.init(id, tombstoneSequence > 0 ? tombstoneSequence : base, nowNs);
+        origin.init(id, nowNs);
         originById.put(SecretHash.mix(id), origin);
         if (tombstoneSequence > 0)
         {
-            // Remove the tombstone only from the map. Its stale entry in tombstoneOrder is eventually overwritten by a
-            // newer entry.
+            // The stale entry in tombstoneOrder is eventually overwritten by a newer entry.
             tombstones.remove(SecretHash.mix(id));
-            if (isJournaled)
-            {
-                origin.window.allowJump();
-            }
+            origin.window.start(tombstoneSequence);
         }
-
         return origin;
     }
 
@@ -140,7 +134,8 @@ public final class OriginTable
     /** Adds the point-to-point stream from one node to another. The stream must not exist yet. */
     public Origin addPointToPoint(final long from, final long to, final boolean isOutbound, final long nowNs)
     {
-        final Origin stream = add(pointToPointId(from, to), Origin.MAX_SEQUENCE, nowNs);
+        final Origin stream = add(pointToPointId(from, to), nowNs);
+        stream.window.start(Math.max(stream.window.base(), Origin.MAX_SEQUENCE));
         stream.initPointToPoint(from, to, isOutbound);
         return stream;
     }
@@ -160,13 +155,12 @@ public final class OriginTable
      *
      * @return 1 if the oldest tombstone was removed to free space for the new tombstone, otherwise 0.
      */
-    public int evict(final Origin origin)
+    public int evict(final Origin origin, final long nowNs)
     {
-        origin.window.freeHoles();
         originById.remove(SecretHash.mix(origin.id()));
         origins[origin.index()] = null;
         free.push(origin);
-        return addTombstone(origin.id(), origin.window.highest());
+        return origin.window.highest() == 0 ? 0 : addTombstone(origin.id(), origin.window.highest(), nowNs);
     }
 
     /**
@@ -176,13 +170,14 @@ public final class OriginTable
      * @param highest the highest sequence number to treat as a duplicate.
      * @return the number of older tombstones that were evicted to free space, either 0 or 1.
      */
-    public int addTombstone(final long id, final long highest)
+    public int addTombstone(final long id, final long highest, final long nowNs)
     {
         if (tombstoneCount == tombstoneOrder.length && tombstoneCount < maxTombstones)
         {
             final int length = (int)Math.min(maxTombstones, 2L * tombstoneOrder.length);
             tombstoneOrder = Arrays.copyOf(tombstoneOrder, length);
             tombstoneHighest = Arrays.copyOf(tombstoneHighest, length);
+            tombstoneNs = Arrays.copyOf(tombstoneNs, length);
         }
 
         final int at = (int)(tombstoneCount++ % tombstoneOrder.length);
@@ -191,9 +186,11 @@ public final class OriginTable
         if (tombstoneCount > tombstoneOrder.length && tombstones.get(oldest) == tombstoneHighest[at])
         {
             tombstones.remove(oldest);
+            forgottenNs = tombstoneNs[at];
             evicted = 1;
         }
         tombstoneHighest[at] = highest;
+        tombstoneNs[at] = nowNs;
         tombstones.put(SecretHash.mix(id), highest);
         tombstoneOrder[at] = id;
         return evicted;

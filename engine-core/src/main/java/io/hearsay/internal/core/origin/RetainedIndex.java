@@ -19,11 +19,13 @@ public final class RetainedIndex
     /** Returned by lookups if the message is not in the log. */
     public static final int NOT_RETAINED = -1;
 
+    /** The average message length in bytes at which the index and the log fill up together. */
+    public static final int BYTES_PER_MESSAGE = 48;
+
     private static final int PAGE_SHIFT = 6;
     private static final int PAGE_SIZE = 1 << PAGE_SHIFT;
     private static final int PAGE_MASK = PAGE_SIZE - 1;
     private static final int PAGE_NUMBER_BITS = 44;
-    private static final int MAX_SCANNED_PAGES = 128;
 
     /**
      * The threshold for preallocating the hash map of index pages. If the index can hold more pages than this, the map
@@ -48,7 +50,8 @@ public final class RetainedIndex
      */
     public static int pageCount(final long logLength, final long maxOrigins)
     {
-        return (int)Math.min(1 << 21, logLength / (48 * PAGE_SIZE) + Math.min(2 * maxOrigins, logLength / 512) + 64);
+        return (int)Math.min(
+            1 << 21, logLength / (BYTES_PER_MESSAGE * PAGE_SIZE) + Math.min(2 * maxOrigins, logLength / 512) + 64);
     }
 
     /** Returns true if enough pages are free to index a batch with the given number of messages. */
@@ -116,86 +119,52 @@ public final class RetainedIndex
     }
 
     /**
-     * Returns the lowest sequence number in the given range whose message is in the log, or <code>to + 1</code> if
-     * there is none.
+     * Returns the lowest sequence number in the given range whose message is in the log, or {@code to + 1} if there is
+     * none. The cost is limited by the size of the index, however long the range is.
      */
     public long next(final int originIndex, final long from, final long to)
     {
+        int lookups = pages.size();
         for (long sequence = from; sequence <= to; sequence = (sequence | PAGE_MASK) + 1)
         {
-            // Shift this sequence number's bit to bit 0 of the mask. Java takes shift distances modulo 64, so this
-            // shifts by sequence % 64.
+            // Java takes shift distances modulo 64, so this moves the sequence number's bit to bit 0.
             final long bits = retained(originIndex, sequence) >>> sequence;
             if (bits != 0)
             {
                 return Math.min(sequence + Long.numberOfTrailingZeros(bits), to + 1);
             }
+            if (lookups-- == 0)
+            {
+                return Math.min(searchPages(originIndex, sequence), to + 1);
+            }
         }
-
         return to + 1;
     }
 
-    /**
-     * Returns the highest sequence number whose message is in the log, scanning backward from <code>from</code> to
-     * <code>downTo</code>. The scan covers at most {@link #MAX_SCANNED_PAGES} index pages. Returns <code>downTo -
-     * 1</code> if it finds no message.
-     */
-    public long previous(final int originIndex, final long from, final long downTo)
+    private long searchPages(final int originIndex, final long after)
+    {
+        long lowest = Long.MAX_VALUE;
+        for (final Page page : pages.values())
+        {
+            if (page.originIndex == originIndex && page.firstSequence > after && page.retained != 0)
+            {
+                lowest = Math.min(lowest, page.firstSequence + Long.numberOfTrailingZeros(page.retained));
+            }
+        }
+        return lowest;
+    }
+
+    /** Returns the lowest sequence number at or after {@code from} whose message is not in the log. */
+    public long nextAbsent(final int originIndex, final long from)
     {
         long sequence = from;
-        for (int i = 0; i < MAX_SCANNED_PAGES && sequence >= downTo; i++)
+        long absent = ~retained(originIndex, sequence) >>> sequence;
+        while (absent == 0)
         {
-            final long bits = retained(originIndex, sequence) << ~sequence;
-            if (bits != 0)
-            {
-                return Math.max(sequence - Long.numberOfLeadingZeros(bits), downTo - 1);
-            }
-            sequence = (sequence & ~(long)PAGE_MASK) - 1;
-        }
-
-        return downTo - 1;
-    }
-
-    /**
-     * Scans forward from sequence number <code>from</code> while consecutive messages are in the log, and returns the
-     * last sequence number found. The scan stops at <code>to</code> or after {@link #MAX_SCANNED_PAGES} index pages,
-     * even if more messages follow.
-     */
-    public long endOfRange(final int originIndex, final long from, final long to)
-    {
-        long sequence = from + 1;
-        for (int i = 0; i < MAX_SCANNED_PAGES && sequence <= to; i++)
-        {
-            final long absent = ~retained(originIndex, sequence) >>> sequence;
-            if (absent != 0)
-            {
-                return Math.min(sequence + Long.numberOfTrailingZeros(absent) - 1, to);
-            }
             sequence = (sequence | PAGE_MASK) + 1;
+            absent = ~retained(originIndex, sequence);
         }
-
-        return Math.min(sequence - 1, to);
-    }
-
-    /**
-     * Returns the first sequence number of the unbroken range of stored messages that ends at sequence number
-     * <code>from</code>. The backward search stops early if it reaches <code>downTo</code> or has read
-     * {@link #MAX_SCANNED_PAGES} index pages.
-     */
-    public long startOfRange(final int originIndex, final long from, final long downTo)
-    {
-        long sequence = from - 1;
-        for (int i = 0; i < MAX_SCANNED_PAGES && sequence >= downTo; i++)
-        {
-            final long absent = ~retained(originIndex, sequence) << ~sequence;
-            if (absent != 0)
-            {
-                return Math.max(sequence - Long.numberOfLeadingZeros(absent) + 1, downTo);
-            }
-            sequence = (sequence & ~(long)PAGE_MASK) - 1;
-        }
-
-        return Math.max(sequence + 1, downTo);
+        return sequence + Long.numberOfTrailingZeros(absent);
     }
 
     int pagesInUse()
@@ -212,6 +181,8 @@ public final class RetainedIndex
             page = free == null ? new Page() : free;
             free = page.next;
             freeCount--;
+            page.originIndex = originIndex;
+            page.firstSequence = sequence & ~PAGE_MASK;
             pages.put(key, page);
         }
 
@@ -242,7 +213,7 @@ public final class RetainedIndex
     {
         // The lookup key of an index page uses only the low 44 bits of the page number. This cannot cause a collision.
         // Two pages of one stream would have to be at least 2^50 sequence numbers apart to share a key, but a
-        // receive window spans fewer than 2^30 sequence numbers.
+        // receive window spans fewer than 2^41 sequence numbers.
         return SecretHash.mix(
             (long)originIndex << PAGE_NUMBER_BITS | sequence >>> PAGE_SHIFT & (1L << PAGE_NUMBER_BITS) - 1);
     }
@@ -260,6 +231,8 @@ public final class RetainedIndex
         private final int[] slots = new int[PAGE_SIZE];
         private long retained;
         private long starts;
+        private int originIndex;
+        private long firstSequence;
         private Page next;
 
         void put(final long first, final long end, final int slot)

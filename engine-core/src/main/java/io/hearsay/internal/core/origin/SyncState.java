@@ -13,7 +13,6 @@ public final class SyncState
     private boolean isFresh;
     private boolean isHot;
     private boolean isChanged;
-    private long syncFrom;
     private int latestSource;
 
     void reset()
@@ -22,7 +21,6 @@ public final class SyncState
         isFresh = false;
         isHot = false;
         isChanged = false;
-        syncFrom = 0;
         latestSource = PacketTransport.NULL_ADDRESS;
     }
 
@@ -90,19 +88,5 @@ public final class SyncState
     public void clearChanged()
     {
         isChanged = false;
-    }
-
-    /**
-     * Returns the sequence number from which this node will continue advertising the publisher's messages to peers. An
-     * advertisement that does not fit into one periodic sync packet continues in the next packet.
-     */
-    public long syncFrom()
-    {
-        return syncFrom;
-    }
-
-    public void onAdvertisedUpTo(final long sequence)
-    {
-        syncFrom = sequence + 1;
     }
 }

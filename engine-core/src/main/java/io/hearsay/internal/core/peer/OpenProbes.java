@@ -1,12 +1,12 @@
 package io.hearsay.internal.core.peer;
 
-import java.util.Arrays;
-
 import io.hearsay.internal.core.spi.PacketTransport;
 
+import java.util.Arrays;
+
 /**
- * Records the last 256 probes so that ACKs can be matched to them. This covers 2.5 seconds at the maximum rate of
- * scheduled probes.
+ * Records the last 256 probes so that ACKs can be matched to them. This covers 2.5 seconds at the probe rate of a small
+ * cluster.
  */
 final class OpenProbes
 {

@@ -1,7 +1,7 @@
 package io.hearsay.internal.core.peer;
 
-import java.util.function.LongPredicate;
-
+import io.hearsay.internal.core.congestion.NetworkPath;
+import io.hearsay.internal.core.congestion.SentPackets;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.counters.EngineCounters;
@@ -11,6 +11,9 @@ import io.hearsay.internal.core.spi.PacketTransport;
 import org.agrona.collections.Int2IntCounterMap;
 import org.agrona.collections.IntArrayQueue;
 import org.agrona.collections.Long2ObjectHashMap;
+
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 
 /**
  * Tracks which peer is at which network address. This class creates and removes peers, and updates a peer when its
@@ -28,12 +31,12 @@ final class PeerRegistry
     private final ProbeSchedule probes;
     private final OpenProbes openProbes;
     private final EngineCounters counters;
-    private final PeerHandler handler;
-    private final PeerBits bits = new PeerBits();
+    private final SentPackets sentPackets;
+    private final Consumer<Peer> removalHandler;
     private final Long2ObjectHashMap<Peer> peerById = new Long2ObjectHashMap<>();
     /**
-     * Addresses of newly verified peers that are waiting for their first anti-entropy sync from this node. A peer that
-     * does not fit into this queue has to wait for a periodic sync instead.
+     * Addresses of new or recovered peers that are waiting for their first sync from this node. A peer that does not
+     * fit into this queue gets its sync after a probe timeout.
      */
     private final IntArrayQueue newcomers = new IntArrayQueue(2 * MAX_NEWCOMERS, PacketTransport.NULL_ADDRESS);
     /**
@@ -50,7 +53,8 @@ final class PeerRegistry
         final ProbeSchedule probes,
         final OpenProbes openProbes,
         final EngineCounters counters,
-        final PeerHandler handler)
+        final SentPackets sentPackets,
+                final Consumer<Peer> removalHandler)
     {
         this.transport = transport;
         this.addresses = addresses;
@@ -59,7 +63,8 @@ final class PeerRegistry
         this.probes = probes;
         this.openProbes = openProbes;
         this.counters = counters;
-        this.handler = handler;
+        this.sentPackets = sentPackets;
+        this.removalHandler = removalHandler;
     }
 
     Peer find(final long id)
@@ -110,7 +115,7 @@ final class PeerRegistry
     Peer place(final int address, final long sender)
     {
         final boolean wasVerified = takeOver(address);
-        final Peer peer = new Peer(sender, address, bits.take());
+        final Peer peer = new Peer(sender, address, new NetworkPath(sentPackets));
         if (addresses.isDiscovered(address) || wasVerified)
         {
             verify(peer, address);
@@ -144,10 +149,15 @@ final class PeerRegistry
         if (!peer.isVerified())
         {
             peer.markVerified();
-            if (newcomers.size() < MAX_NEWCOMERS)
-            {
-                newcomers.addInt(address);
-            }
+            addNewcomer(address);
+        }
+    }
+
+    void addNewcomer(final int address)
+    {
+        if (newcomers.size() < MAX_NEWCOMERS)
+        {
+            newcomers.addInt(address);
         }
     }
 
@@ -162,8 +172,7 @@ final class PeerRegistry
 
     void remove(final Peer peer)
     {
-        handler.onRemoved(peer);
-        bits.release(peer.bit());
+        removalHandler.accept(peer);
         detector.remove(peer);
         peerById.remove(SecretHash.mix(peer.id()));
         addresses.remove(peer);

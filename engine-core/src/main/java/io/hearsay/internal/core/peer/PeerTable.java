@@ -1,13 +1,16 @@
 package io.hearsay.internal.core.peer;
 
-import java.util.function.LongPredicate;
-import java.util.random.RandomGenerator;
-
+import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.congestion.SentPackets;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.failuredetection.ExpectedPeers;
 import io.hearsay.internal.core.failuredetection.FailureDetector;
 import io.hearsay.internal.core.spi.PacketTransport;
+
+import java.util.function.LongPredicate;
+import java.util.random.RandomGenerator;
 
 import static io.hearsay.internal.core.config.EngineOption.MAX_PEERS;
 import static io.hearsay.internal.core.config.EngineOption.PEER_TIMEOUT;
@@ -29,12 +32,14 @@ public final class PeerTable
      */
     public static final long LATE = OpenProbes.LATE;
 
-    /** The rate limit for scheduled probes. Probes that verify a new address are exempt. */
-    public static final int MAX_PROBES_PER_SECOND = ProbeSchedule.MAX_PROBES_PER_SECOND;
+    /** The rate limit for scheduled probes in a small cluster. Probes that verify a new address are exempt. */
+    public static final int MIN_PROBE_BUDGET = ProbeSchedule.MIN_PROBE_BUDGET;
+
+    private static final int PACKETS_PER_ACK_WINDOW = 4;
+    private static final int MIN_PACKETS = 512;
 
     private final RandomGenerator random;
     private final EngineCounters counters;
-    private final PeerHandler handler;
     private final KnownAddresses addresses = new KnownAddresses();
     private final LocalAddresses localAddresses = new LocalAddresses();
     private final FailureDetector<Peer> detector;
@@ -43,23 +48,25 @@ public final class PeerTable
     private final DiscoveredAddresses discovery;
     private final OpenProbes openProbes = new OpenProbes();
     private final IdlePeerReaper idlePeerReaper;
+    private final SentPackets sentPackets;
     private final int maxPeers;
+    private PeerHandler handler;
+    private long firstContactNs = Long.MAX_VALUE;
 
     public PeerTable(
         final PacketTransport transport,
         final Settings settings,
         final RandomGenerator random,
-        final EngineCounters counters,
-        final PeerHandler handler)
+        final EngineCounters counters)
     {
         this.random = random;
         this.counters = counters;
-        this.handler = handler;
         maxPeers = settings.getInt(MAX_PEERS);
         detector = new FailureDetector<>(settings.get(PEER_TIMEOUT), settings.get(PROBE_INTERVAL), this::onFailed);
         probes = new ProbeSchedule(addresses, localAddresses, detector, settings);
-        registry =
-            new PeerRegistry(transport, addresses, localAddresses, detector, probes, openProbes, counters, handler);
+        sentPackets = new SentPackets(PACKETS_PER_ACK_WINDOW * settings.getInt(EngineOption.ACK_WINDOWS) + MIN_PACKETS);
+        registry = new PeerRegistry(
+            transport, addresses, localAddresses, detector, probes, openProbes, counters, sentPackets, this::onRemoved);
         discovery = new DiscoveredAddresses(addresses, localAddresses, registry, probes, counters, maxPeers);
         idlePeerReaper = new IdlePeerReaper(addresses, detector, settings.get(PEER_TIMEOUT));
     }
@@ -93,6 +100,18 @@ public final class PeerTable
     public int livePeerCount()
     {
         return detector.liveCount();
+    }
+
+    /** Returns the time at which this node first received a packet from a peer, or {@link Long#MAX_VALUE}. */
+    public long firstContactNs()
+    {
+        return firstContactNs;
+    }
+
+    /** Returns the nodes that are presumed live although they are not peers yet. */
+    public ExpectedPeers expected()
+    {
+        return detector.expected();
     }
 
     /** Returns true if the failure detector considers the peer live. */
@@ -289,10 +308,21 @@ public final class PeerTable
     private void markSeen(final Peer peer, final int length, final long nowNs)
     {
         peer.onPacket(length, nowNs);
-        if (!peer.hasDeparted()) // A delayed packet or an ACK must not make a departed peer live again.
+        firstContactNs = Math.min(firstContactNs, nowNs);
+        // A delayed packet must not make a departed peer live again.
+        if (!peer.hasDeparted())
         {
+            final boolean wasLive = detector.isLive(peer);
+            if (detector.hasFailed(peer) && peer.isVerified())
+            {
+                registry.addNewcomer(peer.address());
+            }
             detector.markHealthy(peer);
             addresses.addCandidate(peer.address());
+            if (!wasLive)
+            {
+                onLive(peer);
+            }
         }
     }
 
@@ -433,6 +463,7 @@ public final class PeerTable
             counters.increment(CounterDescriptor.PEERS_EVICTED);
         }
 
+        detector.onCycle(nowNs);
         return probes.next(nowNs);
     }
 
@@ -464,6 +495,44 @@ public final class PeerTable
     private void onFailed(final Peer peer)
     {
         addresses.removeCandidate(peer.address());
-        handler.onNotLive(peer);
+        onNotLive(peer);
+    }
+
+    private void onRemoved(final Peer peer)
+    {
+        if (detector.isLive(peer))
+        {
+            onNotLive(peer);
+        }
+        peer.path().clear();
+    }
+
+    private void onLive(final Peer peer)
+    {
+        detector.expected().remove(peer.id());
+        if (handler != null)
+        {
+            handler.onLive(peer);
+        }
+    }
+
+    private void onNotLive(final Peer peer)
+    {
+        if (handler != null)
+        {
+            handler.onNotLive(peer);
+        }
+    }
+
+    /** Sets the receiver of the failure detector's verdicts. */
+    public void handler(final PeerHandler newHandler)
+    {
+        handler = newHandler;
+    }
+
+    /** Returns the pool of unacknowledged packets that the paths to all peers share. */
+    public SentPackets sentPackets()
+    {
+        return sentPackets;
     }
 }

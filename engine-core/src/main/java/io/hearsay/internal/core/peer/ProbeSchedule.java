@@ -1,10 +1,11 @@
 package io.hearsay.internal.core.peer;
 
-import java.util.BitSet;
-
+import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.failuredetection.FailureDetector;
 import io.hearsay.internal.core.spi.PacketTransport;
+
+import java.util.BitSet;
 
 import static io.hearsay.internal.core.config.EngineOption.PROBE_INTERVAL;
 
@@ -17,7 +18,14 @@ import static io.hearsay.internal.core.config.EngineOption.PROBE_INTERVAL;
  */
 final class ProbeSchedule
 {
-    static final int MAX_PROBES_PER_SECOND = 100;
+    /** The number of probes per second that a small cluster may use. */
+    static final int MIN_PROBE_BUDGET = 100;
+
+    /**
+     * The number of probes per peer and {@code peerTimeout} that a large cluster may use. It is enough to detect the
+     * failure of all peers in time.
+     */
+    private static final int PROBES_PER_PEER = 20;
 
     private static final long SECOND_NS = 1_000_000_000L;
 
@@ -25,7 +33,7 @@ final class ProbeSchedule
     private static final int MAX_TIMEOUTS = 2;
 
     /**
-     * The number of time slices per second. Each slice normally gets an equal share of {@link #MAX_PROBES_PER_SECOND},
+     * The number of time slices per second. Each slice normally gets an equal share of the probe budget,
      * which spreads the probes evenly. The limit per slice does not apply while newly discovered addresses await their
      * first probe.
      */
@@ -46,12 +54,16 @@ final class ProbeSchedule
     /** Discovered addresses that have not responded and still have to be probed in the current probe round. */
     private final BitSet round = new BitSet();
     private final long probeIntervalNs;
+    private final double probesPerPeerAndSecond;
     private int nextQueue;
     /** The position at which the round-robin scan for the next address to probe resumes. */
     private int cursor;
     private long roundStartNs;
     private long secondStartNs;
     private int probesInSecond;
+
+    /** The number of live peers. It decays slowly, so that the budget does not shrink during a mass failure. */
+    private int budgetedPeers;
 
     ProbeSchedule(
         final KnownAddresses addresses, final LocalAddresses localAddresses, final FailureDetector<Peer> detector,
@@ -61,6 +73,7 @@ final class ProbeSchedule
         this.localAddresses = localAddresses;
         this.detector = detector;
         probeIntervalNs = settings.get(PROBE_INTERVAL);
+        probesPerPeerAndSecond = (double)PROBES_PER_PEER * SECOND_NS / settings.get(EngineOption.PEER_TIMEOUT);
     }
 
     /**
@@ -109,10 +122,13 @@ final class ProbeSchedule
         {
             secondStartNs = nowNs;
             probesInSecond = 0;
+            budgetedPeers = budgetedPeers * 3 / 4;
         }
         final int slices =
             fresh.isEmpty() ? 1 + (int)((nowNs - secondStartNs) * SLICES_PER_SECOND / SECOND_NS) : SLICES_PER_SECOND;
-        if (probesInSecond >= MAX_PROBES_PER_SECOND / SLICES_PER_SECOND * slices)
+        budgetedPeers = Math.max(budgetedPeers, addresses.candidatePeerCount());
+        final long budget = Math.max(MIN_PROBE_BUDGET, (long)(probesPerPeerAndSecond * budgetedPeers));
+        if (probesInSecond >= budget / SLICES_PER_SECOND * slices)
         {
             return PacketTransport.NULL_ADDRESS;
         }

@@ -12,8 +12,8 @@ import io.hearsay.internal.core.spi.PacketTransport;
 /**
  * Determines which peers are reachable by multicast, by sending a probe to the multicast group and recording the ACKs.
  * The probe is padded to the full datagram length, because some networks deliver only short multicast datagrams. The
- * probe is resent with exponential backoff while any live peer is unreachable by multicast. {@link Peer#onAckTimeout}
- * detects when multicast stops working.
+ * probe is resent with exponential backoff while any live peer is unreachable by multicast. {@link
+ * Peer#onPushesResolved} detects when multicast stops working.
  */
 public final class MulticastProber
 {
@@ -91,10 +91,6 @@ public final class MulticastProber
         }
 
         peer.onMulticastProbeAck();
-        // Reset the peer's count of consecutive ACK timeouts, now that multicast reaches the peer. The fallback to
-        // unicast triggers only at the moment when this count reaches a threshold. Without the reset, the count could
-        // stay above the threshold, and the next multicast failure would go unnoticed.
-        peer.onPushAck(Integer.MAX_VALUE);
         intervalNs = minIntervalNs;
         return true;
     }

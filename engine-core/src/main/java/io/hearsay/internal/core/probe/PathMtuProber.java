@@ -1,7 +1,5 @@
 package io.hearsay.internal.core.probe;
 
-import java.util.ArrayList;
-
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.node.CycleClock;
@@ -12,9 +10,9 @@ import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
-import io.hearsay.internal.core.wire.RangeFlyweight;
-import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
+
+import java.util.ArrayList;
 
 /**
  * Runs path MTU discovery for peers that appear to lose datagrams, and limits the length of outgoing datagrams
@@ -39,12 +37,6 @@ public final class PathMtuProber
     /** Peers whose path MTU is being measured, or is known to be smaller than the MTU of the local interface. */
     private final ArrayList<Peer> watched = new ArrayList<>();
 
-    /**
-     * A fingerprint of each peer's last pull request, used to detect retried requests. The array is indexed by
-     * {@link Peer#bit()}. A fingerprint is the sum of the origin ID and the sequence number of the first requested
-     * message.
-     */
-    private final long[] lastRequests = new long[Long.SIZE];
     private int next;
     private long checkedNs;
     private int lapShared;
@@ -88,25 +80,6 @@ public final class PathMtuProber
             }
             peer.pathMtu().begin(clock.nowNs());
         }
-    }
-
-    /**
-     * Starts path MTU discovery if a peer's pull request begins with the same message as its previous request. Such a
-     * retry suggests that this node's response was lost, possibly because the datagram was too long.
-     */
-    public void onRequest(final Peer peer, final DirectBuffer buffer, final int ranges, final int length)
-    {
-        if (length == 0)
-        {
-            return;
-        }
-
-        final long fingerprint = RangeFlyweight.origin(buffer, ranges) + RangeFlyweight.first(buffer, ranges);
-        if (fingerprint == lastRequests[peer.bit()])
-        {
-            onLoss(peer);
-        }
-        lastRequests[peer.bit()] = fingerprint;
     }
 
     public int onCycle()

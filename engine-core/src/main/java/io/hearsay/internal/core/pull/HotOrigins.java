@@ -8,7 +8,6 @@ import io.hearsay.internal.core.node.RttStats;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.OriginTable;
-import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.PacketTransport;
 import org.agrona.collections.IntArrayList;
@@ -79,7 +78,7 @@ public final class HotOrigins
         this.sender = sender;
         this.counters = counters;
         this.writer = writer;
-        targets = new int[topology.maxFanout()];
+        targets = new int[topology.syncFanout()];
         budget = topology.syncFanout();
         syncCostNs = Math.max(1, ALLOWANCE_INTERVAL_NS / topology.syncFanout());
     }
@@ -110,32 +109,6 @@ public final class HotOrigins
             rotation.addInt(originIndex);
         }
         origin.sync.markHot(topology.rounds(), source);
-    }
-
-    /**
-     * Sends the given peers a sync packet, which lists the available messages of a stream that this node publishes.
-     * Each peer can then request missing messages or confirm that it has received everything. A peer is skipped if it
-     * was sent a sync packet less than one sync interval ago.
-     *
-     * @return the number of datagrams sent.
-     */
-    public int advertiseLocal(final Origin localStream, final int[] addresses, final int count)
-    {
-        writer.begin();
-        writer.add(localStream, true, true);
-        writer.seal();
-        int sent = 0;
-        for (int i = 0; i < count; i++)
-        {
-            final Peer peer = peers.at(addresses[i]);
-            if (peer != null && clock.nowNs() - peer.lastSyncSentNs() >= rtt.syncIntervalNs() &&
-                writer.sendTo(addresses[i]))
-            {
-                sent++;
-            }
-        }
-
-        return sent;
     }
 
     public int onCycle()
@@ -194,7 +167,7 @@ public final class HotOrigins
             if (origin != null && origin.sync.isFresh())
             {
                 origin.sync.clearFresh();
-                if (writer.add(origin, true, fresh.isEmpty() && rotation.size() <= 1))
+                if (writer.add(origin))
                 {
                     final int address = peers.addressOf(origin.publisher());
                     commonSource =
@@ -234,7 +207,7 @@ public final class HotOrigins
             rotation.addInt(origin.index());
             if (!writer.contains(origin))
             {
-                writer.add(origin, true, rotation.size() <= 1);
+                writer.add(origin);
             }
         }
         isRoundDue = false;

@@ -103,7 +103,7 @@ final class JournalResponder implements MessageJournal.ReadHandler
         final long last = Math.min(endOfStored, first + MAX_SEQUENCES - 1);
         if (isStalled && clock.nowNs() - triedNs < readTimeoutNs)
         {
-            skipRange(response, last);
+            skipRange(response, origin, first, last);
             return;
         }
 
@@ -111,7 +111,7 @@ final class JournalResponder implements MessageJournal.ReadHandler
         if (nextToken - firstToken == MAX_READS || !journal.requestRead(nextToken, origin, first, last))
         {
             counters.increment(CounterDescriptor.JOURNAL_READS_REJECTED);
-            onRejected(response, last);
+            onRejected(response, origin, first, last);
             return;
         }
 
@@ -132,29 +132,18 @@ final class JournalResponder implements MessageJournal.ReadHandler
         read.startedNs = clock.nowNs();
     }
 
-    private void onRejected(final PendingResponse response, final long last)
+    private void onRejected(final PendingResponse response, final long origin, final long first, final long last)
     {
         isStalled |= response.isRejected && isStalledSince(response.rejectedNs);
         if (isStalled)
         {
-            skipRange(response, last);
+            skipRange(response, origin, first, last);
         }
         else if (!response.isRejected)
         {
             response.isRejected = true;
             response.rejectedNs = clock.nowNs();
         }
-    }
-
-    /**
-     * Updates a pending response to serve a newer pull request from the same peer, without restarting the journal read
-     * that is in progress. Returns false and changes nothing if the newer request includes none of the messages being
-     * read.
-     */
-    boolean resume(final PendingResponse response, final DirectBuffer buffer, final int offset, final int length)
-    {
-        final Read read = reads[slotOf(response.readToken)];
-        return response.resume(read.origin, read.first, read.last, buffer, offset, length);
     }
 
     /**
@@ -211,7 +200,7 @@ final class JournalResponder implements MessageJournal.ReadHandler
         if (read.response != null)
         {
             read.response.readToken = NONE;
-            skipRange(read.response, read.last);
+            skipRange(read.response, read.origin, read.first, read.last);
         }
         else
         {
@@ -220,12 +209,11 @@ final class JournalResponder implements MessageJournal.ReadHandler
         closeFirst();
     }
 
-    private void skipRange(final PendingResponse response, final long last)
+    private void skipRange(final PendingResponse response, final long origin, final long first, final long last)
     {
         counters.increment(CounterDescriptor.JOURNAL_READS_EXPIRED);
         response.isRejected = false;
-        response.hasMissing = true;
-        response.sequence = last + 1;
+        response.skip(origin, first, last);
     }
 
     private void closeFirst()
@@ -244,10 +232,11 @@ final class JournalResponder implements MessageJournal.ReadHandler
         {
             return true;
         }
-        if (!writer.isWithinRateLimit(read.response.peer))
+        if (!read.response.peer.path().isOpen())
         {
+            // Reads complete in order, so waiting for this peer would delay all others. It requests the batch again.
             read.passedCount = 0;
-            return true; // The rate limit for this peer is reached. Skip the batch; the peer will request it again.
+            return true;
         }
         if (!isValid(read, buffer, offset, length))
         {
@@ -301,10 +290,10 @@ final class JournalResponder implements MessageJournal.ReadHandler
         {
             final long missingCount = read.last - read.first + 1 - read.foundCount;
             response.readToken = NONE;
-            response.sequence = read.last + 1;
+            response.remove(read.origin, read.first, read.last);
             if (missingCount > 0)
             {
-                response.hasMissing = true;
+                response.skip(read.origin, read.first, read.last);
                 counters.add(CounterDescriptor.JOURNAL_READ_MISSES, missingCount);
             }
         }
@@ -335,7 +324,7 @@ final class JournalResponder implements MessageJournal.ReadHandler
     private boolean begin(final Read read)
     {
         flush();
-        if (packetsLeft == 0 || !sender.isReady(clock.nowNs()))
+        if (packetsLeft == 0 || !sender.isReady(clock.nowNs()) || !writer.canSend(read.response.peer))
         {
             return false;
         }

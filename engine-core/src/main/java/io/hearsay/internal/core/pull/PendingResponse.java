@@ -1,101 +1,170 @@
 package io.hearsay.internal.core.pull;
 
 import io.hearsay.internal.core.peer.Peer;
-import io.hearsay.internal.core.wire.RangeFlyweight;
-import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The progress of the response to one peer's pull request. Instances are pooled.
+ * The ranges that one peer has requested and has not been sent yet. A new request adds to them. The ranges are disjoint
+ * and sorted by stream and sequence number. Instances are pooled.
  */
 final class PendingResponse
 {
-    /**
-     * The length in bytes of the buffer that holds the sequence number ranges requested by a peer. The buffer fits 64
-     * ranges, the most that this implementation sends in one request. Any further ranges in a received request are
-     * ignored.
-     */
-    private static final int MAX_LENGTH = 64 * RangeFlyweight.LENGTH;
+    static final int MAX_RANGES = 2 * RequestWriter.MAX_RANGES;
 
-    final UnsafeBuffer ranges = new UnsafeBuffer(new byte[MAX_LENGTH]);
-    int length;
-
-    /**
-     * The byte offset in <code>ranges</code> of the range whose messages are currently being sent. It equals
-     * <code>length</code> once all ranges have been processed.
-     */
-    int at;
-
-    /**
-     * The sequence number of the next message to send to the requesting peer. The value 0 means that sending starts at
-     * the beginning of the current requested range.
-     */
-    long sequence;
-    boolean hasMissing;
-
-    /** The peer that sent the pull request, or null if this pooled instance is not in use. */
+    /** The peer that sent the requests, or null if this instance is not in use. */
     Peer peer;
 
-    /** The number of bytes sent in this response since it was assigned to {@link #peer}. */
+    /** The number of bytes sent since this instance was assigned to the peer. */
     long sentLength;
 
-    /**
-     * Bytes that may still be sent to the peer in its current round-robin turn. If a turn exceeds its allowance, the
-     * excess is deducted from the peer's next turn.
-     */
-    int turnLength;
+    /** True if a message that exceeds the path MTU has been sent since the last request. */
+    boolean hasExceededMtu;
 
-    /**
-     * The ID of the asynchronous operation that is reading this response's messages from the journal. The response is
-     * paused until the operation completes.
-     */
+    /** The journal read for which the response is waiting. */
     long readToken = JournalResponder.NONE;
 
-    /** True if the journal was too busy to read the messages for this pull response, so the read must be retried. */
+    /** True if the journal was too busy to start a read, which has to be retried. */
     boolean isRejected;
     long rejectedNs;
 
-    /**
-     * Starts a response to a pull request. Copies the requested message ranges and prepares to serve the first range.
-     */
-    void begin(final DirectBuffer buffer, final int offset, final int rangesLength)
+    private final long[] ids = new long[MAX_RANGES];
+    private final long[] firsts = new long[MAX_RANGES];
+    private final long[] lasts = new long[MAX_RANGES];
+    private int count;
+    private long servedId;
+
+    /** The stream whose status the peer is sent after the messages, and its lowest unavailable sequence number or 0. */
+    private long missingId;
+    private long missingFrom;
+
+    void begin(final Peer requester)
     {
-        length = Math.min(rangesLength, MAX_LENGTH);
-        ranges.putBytes(0, buffer, offset, length);
-        at = 0;
-        sequence = 0;
-        hasMissing = false;
+        peer = requester;
+        isRejected = false;
+        sentLength = 0;
+        count = 0;
+        missingFrom = 0;
     }
 
-    /**
-     * Makes this response serve a newer request from the same peer, while continuing to read the same messages from the
-     * journal. The request is a list of message ranges. The response starts at the range that overlaps the messages
-     * being read, and wraps around at the end of the list.
-     *
-     * @return false, without changing anything, if the new request includes none of the messages being read.
-     */
-    boolean resume(
-        final long origin,
-        final long first,
-        final long last,
-        final DirectBuffer buffer,
-        final int offset,
-        final int rangesLength)
+    boolean isEmpty()
     {
-        for (int i = 0; i < rangesLength; i += RangeFlyweight.LENGTH)
+        return count == 0;
+    }
+
+    /** Adds a range. Returns false if there are too many ranges. */
+    boolean add(final long id, final long first, final long last)
+    {
+        final int from = indexFrom(id, first - 1);
+        int to = from;
+        long joinedFirst = first;
+        long joinedLast = last;
+        for (; to < count && ids[to] == id && firsts[to] - 1 <= last; to++)
         {
-            final int range = offset + i;
-            if (RangeFlyweight.origin(buffer, range) == origin && RangeFlyweight.first(buffer, range) <= last &&
-                RangeFlyweight.last(buffer, range) >= first)
+            joinedFirst = Math.min(joinedFirst, firsts[to]);
+            joinedLast = Math.max(joinedLast, lasts[to]);
+        }
+        if (from == to && count == MAX_RANGES)
+        {
+            return false;
+        }
+        shift(to, from + 1);
+        ids[from] = id;
+        firsts[from] = joinedFirst;
+        lasts[from] = joinedLast;
+        return true;
+    }
+
+    /** Removes the messages from {@code first} to {@code last} from the range that starts with them. */
+    void remove(final long id, final long first, final long last)
+    {
+        int at = indexFrom(id, first);
+        while (at < count && ids[at] == id && firsts[at] <= last)
+        {
+            if (firsts[at] < first)
             {
-                begin(buffer, offset + i, rangesLength - i);
-                final int restLength = Math.min(i, MAX_LENGTH - length);
-                ranges.putBytes(length, buffer, offset, restLength);
-                length += restLength;
-                return true;
+                at++;
+            }
+            else if (lasts[at] <= last)
+            {
+                shift(at + 1, at);
+            }
+            else
+            {
+                firsts[at] = last + 1;
             }
         }
+    }
 
-        return false;
+    /** Selects the next stream in round-robin order and returns its ID. There must be at least one range. */
+    long nextStream()
+    {
+        int at = 0;
+        while (at < count && ids[at] <= servedId)
+        {
+            at++;
+        }
+        servedId = ids[at < count ? at : 0];
+        return servedId;
+    }
+
+    /** Returns the index of a stream's lowest range, or -1 if the stream has no range. */
+    int lowest(final long id)
+    {
+        final int at = indexFrom(id, 0);
+        return at < count && ids[at] == id ? at : -1;
+    }
+
+    long first(final int index)
+    {
+        return firsts[index];
+    }
+
+    long last(final int index)
+    {
+        return lasts[index];
+    }
+
+    /** Removes unavailable messages, and remembers to send the stream's status. */
+    void skip(final long id, final long first, final long last)
+    {
+        remove(id, first, last);
+        missingFrom = missingFrom != 0 && missingId == id ? Math.min(missingFrom, first) : first;
+        missingId = id;
+    }
+
+    /** Returns and clears the lowest sequence number of a stream that was skipped, or returns 0. */
+    long pollMissing(final long id)
+    {
+        final long from = missingId == id ? missingFrom : 0;
+        missingFrom = from != 0 ? 0 : missingFrom;
+        return from;
+    }
+
+    /** Returns the stream with skipped messages, if {@link #hasMissing()} is true. */
+    long missingId()
+    {
+        return missingId;
+    }
+
+    boolean hasMissing()
+    {
+        return missingFrom != 0;
+    }
+
+    private int indexFrom(final long id, final long sequence)
+    {
+        int at = 0;
+        while (at < count && (ids[at] < id || ids[at] == id && lasts[at] < sequence))
+        {
+            at++;
+        }
+        return at;
+    }
+
+    private void shift(final int from, final int to)
+    {
+        System.arraycopy(ids, from, ids, to, count - from);
+        System.arraycopy(firsts, from, firsts, to, count - from);
+        System.arraycopy(lasts, from, lasts, to, count - from);
+        count += to - from;
     }
 }

@@ -1,20 +1,20 @@
 package io.hearsay.internal.core.pull;
 
-import java.util.function.Predicate;
-import java.util.random.RandomGenerator;
-
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
-import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.OriginTable;
+import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.table.TableStore;
+
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
 
 /**
  * Drives anti-entropy by sending a sync packet to a random peer every <code>syncInterval</code>, and to each new peer
@@ -27,6 +27,7 @@ import io.hearsay.internal.core.table.TableStore;
 public final class PeriodicSync
 {
     private static final int MAX_CHECKED = 1_024;
+    private static final int EARLY_SYNCS = 4;
 
     /**
      * The minimum interval between anti-entropy packets that carry only the digest of the replicated table. This
@@ -35,7 +36,6 @@ public final class PeriodicSync
     private static final long TABLE_INTERVAL_NS = 1_000_000_000L;
 
     private final CycleClock clock;
-    private final LocalNode localNode;
     private final OriginTable origins;
     private final PeerTable peers;
     private final PacketSender sender;
@@ -45,13 +45,18 @@ public final class PeriodicSync
     private final long intervalNs;
     private final int[] target = new int[1];
     private long dueNs;
+
+    /**
+     * The number of further syncs that are sent early, at doubling intervals, while the initial table sync is
+     * incomplete.
+     */
+    private int earlySyncs;
     private int urgent;
     private int other;
     private long tableNs;
 
     public PeriodicSync(
         final CycleClock clock,
-        final LocalNode localNode,
         final OriginTable origins,
         final PeerTable peers,
         final PacketSender sender,
@@ -63,7 +68,6 @@ public final class PeriodicSync
         final long startNs)
     {
         this.clock = clock;
-        this.localNode = localNode;
         this.origins = origins;
         this.peers = peers;
         this.sender = sender;
@@ -83,18 +87,29 @@ public final class PeriodicSync
             return 0;
         }
 
-        final int newcomer = peers.pollNewcomer();
-        if (newcomer != PacketTransport.NULL_ADDRESS && !table.isEmpty())
+        int newcomers = 0;
+        for (int address = peers.pollNewcomer(); address != PacketTransport.NULL_ADDRESS;)
         {
-            sendInitialSync(newcomer);
-            return 1;
+            newcomers += sendInitialSync(peers.at(address));
+            address = sender.isReady(clock.nowNs()) ? peers.pollNewcomer() : PacketTransport.NULL_ADDRESS;
+        }
+        if (newcomers > 0 && !table.isComplete())
+        {
+            earlySyncs = EARLY_SYNCS;
+            dueNs = Math.min(dueNs, clock.nowNs() + (intervalNs >> earlySyncs));
+        }
+        if (newcomers > 0 || !sender.isReady(clock.nowNs()))
+        {
+            return newcomers;
         }
         if (dueNs - clock.nowNs() > 0)
         {
             return 0;
         }
 
-        dueNs = Math.max(dueNs + intervalNs, clock.nowNs() + intervalNs / 2);
+        earlySyncs = table.isComplete() ? 0 : Math.max(0, earlySyncs - 1);
+        dueNs = earlySyncs > 0 ?
+            clock.nowNs() + (intervalNs >> earlySyncs) : Math.max(dueNs + intervalNs, clock.nowNs() + intervalNs / 2);
         if (!table.isComplete() && !peers.expectsOtherNodes())
         {
             table.complete();
@@ -106,7 +121,7 @@ public final class PeriodicSync
             writer.addTable();
         }
         final int tableLength = writer.length();
-        urgent = add(urgent, (origin) -> origin.window.firstHole() != null);
+        urgent = add(urgent, (origin) -> origin.window.hasHoles());
         urgent = add(urgent, (origin) -> origin.sync.isChanged());
         other = add(other, (origin) -> true);
         final boolean isTableDue = !table.isComplete() || clock.nowNs() - tableNs >= TABLE_INTERVAL_NS;
@@ -125,23 +140,27 @@ public final class PeriodicSync
         return 1;
     }
 
-    /**
-     * Sends a new peer the digest of the replicated table and the available sequence ranges of this node's broadcasts,
-     * without waiting for the next periodic sync.
-     */
-    private void sendInitialSync(final int address)
+    /** Sends a peer that has just become live its start position, the table digest and the status of other streams. */
+    private int sendInitialSync(final Peer peer)
     {
+        if (peer == null || !peers.isLive(peer))
+        {
+            return 0;
+        }
         writer.begin();
-        writer.addTable();
-        writer.add(localNode.origin(), true, true);
-        writer.seal();
-        writer.sendTo(address);
+        if (!table.isEmpty())
+        {
+            writer.addTable();
+        }
+        writer.addLocalStreams(peer);
+        other = add(other, (origin) -> true);
+        writer.sendWithAckRequest(peer);
+        return 1;
     }
 
     /**
-     * Fills a sync packet, which advertises the message ranges that this node can provide. Visits the publishers in
-     * round-robin order until the packet is full, and adds the ranges of each publisher that satisfies
-     * <code>condition</code>.
+     * Visits the broadcast streams in round-robin order until the sync packet is full, and adds the status of each
+     * stream that satisfies <code>condition</code>.
      *
      * @param from the index of the last publisher that the previous call visited.
      * @return the index of the last publisher that this call visited.
@@ -157,7 +176,7 @@ public final class PeriodicSync
             if (origin != null && !origin.isPointToPoint() && condition.test(origin) && !writer.contains(origin))
             {
                 origin.sync.clearChanged();
-                writer.add(origin, false, origins.count() == 1);
+                writer.add(origin);
             }
         }
 

@@ -14,41 +14,29 @@ import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.origin.RetainedIndex;
 import io.hearsay.internal.core.origin.RetainedRanges;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerProgress;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.wire.RangeFlyweight;
 import org.agrona.DirectBuffer;
 
 /**
- * Responds to peers' requests for missing messages. Messages are read from the in-memory log, or from the journal if
- * the log has evicted them ({@link JournalResponder}). If some messages are unavailable, this node also sends the peer
- * a list of the available ranges.
+ * Responds to peers' requests for missing messages, from the log or from the journal ({@link JournalResponder}).
+ * Responses obey the congestion window and the receive window of the path, like pushes. If some messages are
+ * unavailable, the response ends with the stream's status.
  * <p>
- * Peers are served round-robin, {@link #QUANTUM_LENGTH} bytes at a time, so small requests do not wait for large
- * requests. A peer's new request replaces its previous request.
- * <p>
- * At most {@link #MAX_RESPONSES} responses can be in progress. At that limit, one response is canceled to admit a new
- * request. Responses to peers that discovery does not list are chosen first. Among the candidates, the response that
- * has sent the most data is canceled. If no response can be canceled, the new request is dropped and counted in
- * <code>requests-rejected</code>.
+ * Peers are served round-robin, one packet at a time. At most {@link #MAX_RESPONSES} responses can be in progress. At
+ * that limit, the response that has sent the most data is canceled, starting with peers that discovery does not list.
  */
 public final class PullResponder
 {
     private static final int MAX_RESPONSES = 64;
-    /**
-     * The maximum number of datagrams that this node sends per duty cycle in response to pull requests. The limit is
-     * high enough to serve a typical request in one cycle, so that recovery of missing messages can keep up with new
-     * traffic.
-     */
-    private static final int MAX_PACKETS_PER_CYCLE = 16;
+    /** The maximum number of turns per duty cycle. A turn sends at most one response packet. */
+    private static final int MAX_TURNS_PER_CYCLE = 32;
     /**
      * The maximum number of datagrams per duty cycle that serve peers' requests from the on-disk journal. The limit
      * leaves send capacity for requests that are served from the in-memory log.
      */
     private static final int MAX_STORED_PACKETS_PER_CYCLE = 8;
-    private static final int MAX_SCANS_PER_CYCLE = 256;
-    private static final int MAX_SCANS_PER_TURN = 64;
-    private static final int SEQUENCES_PER_SCAN = 2_048;
-    private static final int QUANTUM_LENGTH = 8 * 1024;
 
     private final CycleClock clock;
     private final LocalNode localNode;
@@ -64,8 +52,6 @@ public final class PullResponder
     private final JournalResponder journalResponder;
     /** The reusable objects that track responses to pull requests. The objects in use are at the start of the array. */
     private final PendingResponse[] responses = new PendingResponse[MAX_RESPONSES];
-    private int scansLeft;
-    private int turnScansLeft;
     private int openCount;
     private int next;
 
@@ -107,176 +93,143 @@ public final class PullResponder
             return;
         }
 
-        if (response.readToken == JournalResponder.NONE || !journalResponder.resume(response, buffer, offset, length))
+        response.hasExceededMtu = false;
+        boolean isComplete = true;
+        final int end = offset + Math.min(length, PendingResponse.MAX_RANGES * RangeFlyweight.LENGTH);
+        for (int at = offset; at < end; at += RangeFlyweight.LENGTH)
         {
-            journalResponder.abandon(response);
-            response.begin(buffer, offset, length);
+            isComplete &= response.add(
+                RangeFlyweight.origin(buffer, at), RangeFlyweight.first(buffer, at), RangeFlyweight.last(buffer, at));
         }
+        counters.add(CounterDescriptor.REQUESTS_REJECTED, isComplete ? 0 : 1);
     }
 
     public int onCycle()
     {
-        int packets = journalResponder.onCycle(MAX_STORED_PACKETS_PER_CYCLE);
-        scansLeft = MAX_SCANS_PER_CYCLE;
-        int idleCount = 0;
-        while (idleCount < openCount && packets < MAX_PACKETS_PER_CYCLE && scansLeft > 0)
+        int work = journalResponder.onCycle(MAX_STORED_PACKETS_PER_CYCLE);
+        for (int idleCount = 0; idleCount < openCount && work < MAX_TURNS_PER_CYCLE && sender.isReady(clock.nowNs());)
         {
             next = next < openCount ? next : 0;
-            final PendingResponse response = responses[next++];
-            final int scansBefore = scansLeft;
-            final int sent = step(response, MAX_PACKETS_PER_CYCLE - packets);
-            packets += sent;
-            idleCount = sent > 0 || scansLeft < scansBefore ? 0 : idleCount + 1;
+            final boolean hasWorked = step(responses[next++]);
+            work += hasWorked ? 1 : 0;
+            idleCount = hasWorked ? 0 : idleCount + 1;
         }
-
-        return packets;
+        return work;
     }
 
-    private int step(final PendingResponse response, final int maxPackets)
+    /** Gives a response one turn, and returns true if it made progress. */
+    private boolean step(final PendingResponse response)
     {
-        if (peers.find(response.peer.id()) != response.peer)
+        final Peer peer = response.peer;
+        if (!peers.isLive(peer) || !peer.isVerified() || response.isEmpty() && !response.hasMissing())
         {
             close(response);
-            return 0;
+            return true;
         }
-
-        int packets = 0;
-        response.turnLength = Math.min(response.turnLength + QUANTUM_LENGTH, QUANTUM_LENGTH);
-        turnScansLeft = Math.min(scansLeft, MAX_SCANS_PER_TURN);
-        while (response.readToken == JournalResponder.NONE && response.turnLength > 0 && packets < maxPackets &&
-            sender.isReady(clock.nowNs()) && responseWriter.isWithinRateLimit(response.peer))
+        if (response.readToken != JournalResponder.NONE || !responseWriter.canSend(peer))
         {
-            responseWriter.begin(response.peer);
-            assemble(response);
-            final int length = responseWriter.length();
-            if (length > 0)
+            return false;
+        }
+        if (response.hasMissing() && response.lowest(response.missingId()) < 0)
+        {
+            final long id = response.missingId();
+            final long from = response.pollMissing(id);
+            sendStatus(peer, originOf(peer, id), from);
+            return true;
+        }
+        final long id = response.nextStream();
+        final Origin origin = originOf(peer, id);
+        responseWriter.begin(peer);
+        final long last = assemble(response, id, origin);
+        // A packet above the path MTU is probably lost. More than one per request would only fill the window.
+        final boolean isFutile = responseWriter.exceedsMtu(peer) && response.hasExceededMtu;
+        response.hasExceededMtu |= responseWriter.exceedsMtu(peer);
+        if (responseWriter.length() > 0 && !isFutile)
+        {
+            response.sentLength += responseWriter.length();
+            final boolean isLocal = origin.publisher() == localNode.id();
+            counters.add(CounterDescriptor.RETRANSMITS, isLocal ? 1 : 0);
+            responseWriter.sendTo(peer);
+            if (!isLocal && last < origin.window.highest() && response.lowest(id) < 0 && !response.hasMissing())
             {
-                packets++;
-                response.turnLength -= length;
-                response.sentLength += length;
-                if (!responseWriter.sendTo(response.peer))
+                // The peer may not be receiving pushes, so keep it pulling while there are newer messages.
+                sendStatus(peer, origin, 1);
+            }
+        }
+        return !response.isRejected;
+    }
+
+    /**
+     * Fills the packet with a stream's lowest requested messages, or starts a journal read. Returns the last sequence
+     * number added.
+     */
+    private long assemble(final PendingResponse response, final long id, final Origin origin)
+    {
+        long added = 0;
+        for (int at = response.lowest(id); at >= 0; at = response.lowest(id))
+        {
+            final long first = response.first(at);
+            final long last = response.last(at);
+            final boolean isInRange = origin != null && first >= origin.lowestRetained() &&
+                first <= origin.window.highest();
+            final int record = isInRange ? retainedIndex.get(origin.index(), first) : RetainedIndex.NOT_RETAINED;
+            if (record >= 0)
+            {
+                final int count = responseWriter.add(log.buffer(), record + RecordDescriptor.BODY_OFFSET, first, last);
+                if (count == 0)
                 {
-                    // Drop the response, because this node has already sent as many bytes as it may send to an
-                    // unverified address. The peer will repeat its request.
-                    close(response);
                     break;
                 }
+                added = first + count - 1;
+                response.remove(id, first, added);
+                continue;
             }
-            else
+            final long endOfStored = origin == null ? 0 : retainedRanges.endOfStored(origin, first, last);
+            if (endOfStored >= first)
             {
-                if (response.at == response.length)
-                {
-                    packets += reportUnavailable(response);
-                    close(response);
-                }
+                journalResponder.startRead(response, id, first, endOfStored);
                 break;
             }
+            final long available = origin == null || first > origin.window.highest() ?
+                Long.MAX_VALUE : retainedRanges.next(origin, first);
+            response.skip(id, first, available > first && available <= last ? available - 1 : last);
         }
-
-        return packets;
-    }
-
-    /** Fills a response packet from the log, and starts a journal read if the next message is only in the journal. */
-    private void assemble(final PendingResponse response)
-    {
-        while (response.at < response.length)
-        {
-            final Origin origin = originOf(response, response.at);
-            final long last = RangeFlyweight.last(response.ranges, response.at);
-            final long end = origin == null ? 0 : Math.min(last, origin.window.highest());
-            response.sequence = Math.max(response.sequence, RangeFlyweight.first(response.ranges, response.at));
-            if (origin != null && response.sequence < retainedRanges.lowest(origin))
-            {
-                response.hasMissing = true;
-                response.sequence = retainedRanges.lowest(origin);
-            }
-            while (response.sequence <= end)
-            {
-                if (!advance(response, origin, end))
-                {
-                    return;
-                }
-            }
-            response.hasMissing |= end < last;
-            response.sequence = 0;
-            response.at += RangeFlyweight.LENGTH;
-        }
+        return added;
     }
 
     /**
-     * Adds the next requested messages to the packet, or skips a range that is unavailable.
-     *
-     * @return false if the packet is full or the response must wait for the journal or the next duty cycle.
+     * Returns the requested stream, or null if it is unknown. The peer's own ID denotes the point-to-point stream to
+     * it.
      */
-    private boolean advance(final PendingResponse response, final Origin origin, final long end)
+    private Origin originOf(final Peer peer, final long id)
     {
-        final long sequence = response.sequence;
-        final int record = retainedIndex.get(origin.index(), sequence);
-        if (record >= 0)
-        {
-            final int count =
-                responseWriter.add(log.buffer(), record + RecordDescriptor.BODY_OFFSET, sequence, end);
-            response.sequence += count;
-            return count > 0;
-        }
-        if (turnScansLeft == 0)
-        {
-            return false;
-        }
-
-        turnScansLeft--;
-        scansLeft--;
-        final long endOfStored = retainedRanges.endOfStored(origin, sequence, end);
-        if (endOfStored >= sequence)
-        {
-            journalResponder.startRead(response, origin.id(), sequence, endOfStored);
-            return false;
-        }
-
-        response.hasMissing = true;
-        response.sequence = retainedRanges.next(origin, sequence, Math.min(end, sequence + SEQUENCES_PER_SCAN - 1));
-        return true;
+        final Origin origin = id == peer.id() ? origins.findPointToPoint(localNode.id(), id) : origins.find(id);
+        return origin != null && origin.wireId() == id && origin.isPointToPoint() == (id == peer.id()) ? origin : null;
     }
 
-    /**
-     * Returns the stream from which a peer has requested a range of messages. Returns null if the stream is unknown, or
-     * if it is a point-to-point stream to a different node.
-     */
-    private Origin originOf(final PendingResponse response, final int at)
+    private void sendStatus(final Peer peer, final Origin origin, final long from)
     {
-        final long id = RangeFlyweight.origin(response.ranges, at);
-        if (RangeFlyweight.isPointToPoint(response.ranges, at))
+        if (origin == null || !sender.isReady(clock.nowNs()))
         {
-            return id == response.peer.id() ? origins.findPointToPoint(localNode.id(), id) : null;
+            return;
         }
-
-        return origins.find(id);
-    }
-
-    private int reportUnavailable(final PendingResponse response)
-    {
-        if (!response.hasMissing)
-        {
-            return 0;
-        }
-
         writer.begin();
-        for (int at = 0; at < response.length && writer.hasCapacity(); at += RangeFlyweight.LENGTH)
+        if (origin.sendWindow() != null || origin.isOutbound())
         {
-            final Origin origin = originOf(response, at);
-            if (origin != null && !writer.contains(origin))
-            {
-                writer.add(origin, true, false);
-            }
+            // The publisher's status denies every message below it, so it must cover all that the peer still needs.
+            final PeerProgress progress = origin.isPointToPoint() ?
+                peer.pointToPointProgress() : peer.broadcastProgress();
+            writer.add(origin, Math.min(from, Math.max(0, progress.acked()) + 1));
         }
-        if (writer.length() == 0)
+        else
         {
-            return 0;
+            writer.add(origin, from);
         }
-
-        writer.seal();
-        writer.sendTo(response.peer.address());
-        return 1;
+        if (writer.length() > 0)
+        {
+            writer.seal();
+            writer.sendTo(peer.address());
+        }
     }
 
     private PendingResponse open(final Peer peer)
@@ -291,10 +244,7 @@ public final class PullResponder
             responses[openCount] = new PendingResponse();
         }
         final PendingResponse response = responses[openCount];
-        response.peer = peer;
-        response.isRejected = false;
-        response.sentLength = 0;
-        response.turnLength = 0;
+        response.begin(peer);
         peer.assignResponseSlot(openCount++);
         return response;
     }

@@ -48,13 +48,17 @@ final class ResponseWriter
         unlistedDueNs = clock.nowNs();
     }
 
-    /**
-     * Returns true if the rate limit allows this node to respond to a peer's request for missing messages. The limit
-     * does not apply to peers whose addresses were returned by peer discovery.
-     */
-    boolean isWithinRateLimit(final Peer peer)
+    /** Returns true if the path's windows and the rate limit allow a response packet to a peer now. */
+    boolean canSend(final Peer peer)
     {
-        return unlistedDueNs - clock.nowNs() <= 0 || peers.isDiscovered(peer.address());
+        return peer.path().canRespond(clock.nowNs()) &&
+            (unlistedDueNs - clock.nowNs() <= 0 || peers.isDiscovered(peer.address()));
+    }
+
+    /** Returns true if the packet, which then contains a single batch, is longer than the peer's path MTU. */
+    boolean exceedsMtu(final Peer peer)
+    {
+        return length > sender.bodyLength(sender.pathMtu(peer));
     }
 
     /** Starts a response packet to a peer. The packet sender must be ready. */
@@ -100,24 +104,20 @@ final class ResponseWriter
         return Math.min(slice.count(), available);
     }
 
-    /**
-     * Sends the response packet, which must not be empty.
-     *
-     * @return false if the packet was withheld because the peer's address is unverified.
-     */
-    boolean sendTo(final Peer peer)
+    /** Sends the response packet, which must not be empty. */
+    void sendTo(final Peer peer)
     {
-        final boolean isTooLong = length > sender.bodyLength(sender.pathMtu(peer));
-        counters.add(CounterDescriptor.SEND_TOO_LONG, isTooLong ? 1 : 0);
-        sender.seal(PacketFlyweight.PULL_RESPONSE, length, clock.nowUs());
+        final boolean requestsAck = peer.path().needsAck(length);
+        counters.add(CounterDescriptor.SEND_TOO_LONG, exceedsMtu(peer) ? 1 : 0);
+        final long packetNumber = sender.seal(PacketFlyweight.PULL_RESPONSE, length, requestsAck, clock.nowUs());
         if (!peers.isDiscovered(peer.address()))
         {
             final long savedNs = Math.min(MAX_SAVED_NS, clock.nowNs() - unlistedDueNs);
             unlistedDueNs = clock.nowNs() - savedNs + length * UNLISTED_NS_PER_BYTE;
         }
+        sender.sendTo(peer.address(), clock.nowNs());
+        peer.path().onSent(packetNumber, length, requestsAck, clock.nowNs());
+        counters.increment(CounterDescriptor.RESPONSES_SENT);
         length = 0;
-        final boolean isSent = sender.sendTo(peer.address(), clock.nowNs());
-        counters.add(CounterDescriptor.RESPONSES_SENT, isSent ? 1 : 0);
-        return isSent;
     }
 }

@@ -3,176 +3,177 @@ package io.hearsay.internal.core.pull;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.origin.Origin;
-import io.hearsay.internal.core.origin.RetainedRanges;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerProgress;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.table.TableStore;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.RangeFlyweight;
+import io.hearsay.internal.core.wire.StatusFlyweight;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Writes PullSync packets, which advertise the messages available from this node's log and journal. For each publisher,
- * a packet lists ranges of sequence numbers in ascending order. If the ranges do not all fit, the packet lists the
- * lowest range, followed by a consecutive selection of the other ranges.
+ * Writes PullSync packets, which contain table digests followed by stream statuses ({@link StatusFlyweight}).
  */
 public final class SyncWriter
 {
-    private static final int MAX_RANGES_PER_ORIGIN = 32;
+    private static final int RECORDS_OFFSET = PacketFlyweight.BODY_OFFSET + StatusFlyweight.DIGEST_COUNT_LENGTH;
 
     private final CycleClock clock;
-    private final RetainedRanges retainedRanges;
+    private final LocalNode localNode;
+    private final MessageStore store;
     private final PeerTable peers;
     private final PacketSender sender;
     private final TableStore table;
     private final EngineCounters counters;
-    private final long[] firsts = new long[MAX_RANGES_PER_ORIGIN];
-    private final long[] lasts = new long[MAX_RANGES_PER_ORIGIN];
-    private MutableDirectBuffer buffer;
-    private int start;
+    private final MutableDirectBuffer buffer;
+    private int digestCount;
     private int at;
-    private int end;
-    private int share;
 
     public SyncWriter(
         final CycleClock clock,
-        final RetainedRanges retainedRanges,
+        final LocalNode localNode,
+        final MessageStore store,
         final PeerTable peers,
         final PacketSender sender,
         final TableStore table,
         final EngineCounters counters)
     {
         this.clock = clock;
-        this.retainedRanges = retainedRanges;
+        this.localNode = localNode;
+        this.store = store;
         this.peers = peers;
         this.sender = sender;
         this.table = table;
         this.counters = counters;
+        buffer = sender.packet();
     }
 
-    /**
-     * Starts writing an anti-entropy sync packet into the shared send buffer. The caller must first check that
-     * {@link PacketSender#isReady} returns true.
-     */
+    /** Starts a packet in the shared send buffer. {@link PacketSender#isReady} must have returned true. */
     public void begin()
     {
-        begin(sender.packet(), PacketFlyweight.BODY_OFFSET, sender.syncCapacity());
+        digestCount = 0;
+        at = RECORDS_OFFSET;
     }
 
-    void begin(final MutableDirectBuffer body, final int offset, final int capacity)
-    {
-        buffer = body;
-        start = offset;
-        at = offset;
-        end = offset + capacity;
-        share = Math.max(2, capacity / RangeFlyweight.LENGTH / 2);
-    }
-
-    /**
-     * Returns true if the anti-entropy packet has space to advertise the sequence number ranges of one more message
-     * stream.
-     */
+    /** Returns true if the packet has space for another stream status. */
     public boolean hasCapacity()
     {
-        return end - at >= 2 * RangeFlyweight.LENGTH;
+        return at + StatusFlyweight.LENGTH <= PacketFlyweight.BODY_OFFSET + sender.syncCapacity();
     }
 
+    /** Returns the length of the records added so far. */
     public int length()
     {
-        return at - start;
+        return at - RECORDS_OFFSET;
     }
 
-    /** Returns true if the sync packet being written already advertises messages of the given stream. */
+    /** Returns true if the packet already contains the status of the given broadcast stream. */
     boolean contains(final Origin origin)
     {
-        for (int i = start; i < at; i += RangeFlyweight.LENGTH)
+        for (int i = RECORDS_OFFSET + digestCount * RangeFlyweight.LENGTH; i < at; i += StatusFlyweight.LENGTH)
         {
-            if (RangeFlyweight.origin(buffer, i) == origin.wireId() &&
-                RangeFlyweight.isPointToPoint(buffer, i) == origin.isPointToPoint())
+            if (StatusFlyweight.origin(buffer, i) == origin.wireId())
             {
                 return true;
             }
         }
-
         return false;
     }
 
-    /**
-     * Advertises one stream's available messages by adding their sequence number ranges to the sync packet being built.
-     * The caller must check {@link #hasCapacity} first.
-     *
-     * @param isNewest true to list the newest ranges, or false to continue where the previous periodic sync packet
-     *     stopped.
-     * @param isOnlyOrigin true if no other stream needs space in the packet.
-     * @return false if no message of the stream is available.
-     */
-    public boolean add(final Origin origin, final boolean isNewest, final boolean isOnlyOrigin)
-    {
-        final long lowest = retainedRanges.lowest(origin);
-        if (lowest > origin.window.highest())
-        {
-            return false;
-        }
-        if (origin.retainedCount() == origin.window.highest() - lowest + 1)
-        {
-            put(origin.wireId(), lowest, origin.window.highest());
-            return true;
-        }
-
-        final long lowestEnd = retainedRanges.endOfRange(origin, lowest);
-        final int places =
-            Math.min((end - at) / RangeFlyweight.LENGTH - 1, isOnlyOrigin ? MAX_RANGES_PER_ORIGIN : share - 1);
-        final int max = Math.min(places, MAX_RANGES_PER_ORIGIN);
-        final int from = isNewest ? retainedRanges.newest(origin, lowestEnd, max, firsts, lasts) : 0;
-        final int to = isNewest ? max : collectNext(origin, lowestEnd, max);
-        final int count = to - from;
-        if (count > 0 && count < max && lowest < lowestEnd &&
-            retainedRanges.next(origin, lowestEnd + 1, firsts[from]) == firsts[from])
-        {
-            // The packet lists the ranges of messages that this node can supply. Receivers treat messages between two
-            // listed ranges as unavailable, except between the first and second range. List the lowest range as two
-            // adjacent ranges, so that this exception does not hide the real gap after it.
-            put(origin.wireId(), lowest, lowest);
-            put(origin.wireId(), lowest + 1, lowestEnd);
-        }
-        else
-        {
-            put(origin.wireId(), lowest, lowestEnd);
-        }
-        for (int i = from; i < to; i++)
-        {
-            put(origin.wireId(), firsts[i], lasts[i]);
-        }
-
-        return true;
-    }
-
-    /** Adds the digest of the whole replicated table to the sync packet. The packet must have space for the digest. */
+    /** Adds the digest of the whole replicated table. Digests must be added before any stream. */
     public void addTable()
     {
         addBuckets(0, TableStore.BUCKET_COUNT - 1);
     }
 
-    /**
-     * Adds a digest of part of the replicated table to the anti-entropy packet that is being built. Table keys are
-     * hashed into buckets, and the digest covers buckets <code>first</code> to <code>last</code>. The packet must have
-     * space for the digest.
-     */
+    /** Adds the digest of the table's hash buckets {@code first} to {@code last}. */
     public void addBuckets(final int first, final int last)
     {
-        put(table.digest(first, last), RangeFlyweight.FIRST_BUCKET + first, RangeFlyweight.FIRST_BUCKET + last);
+        RangeFlyweight.put(buffer, at, table.digest(first, last), RangeFlyweight.FIRST_BUCKET + first,
+            RangeFlyweight.FIRST_BUCKET + last);
+        at += RangeFlyweight.LENGTH;
+        digestCount++;
+    }
+
+    /**
+     * Adds the status of a broadcast stream for any receiver. Returns false if this node knows no message of the
+     * stream.
+     */
+    public boolean add(final Origin origin)
+    {
+        return add(origin, 1);
+    }
+
+    /** Adds the status of a stream for a receiver that needs no message below {@code from}. */
+    boolean add(final Origin origin, final long from)
+    {
+        if (highest(origin) == 0)
+        {
+            return false;
+        }
+        put(origin, from, StatusFlyweight.NO_START);
+        return true;
+    }
+
+    /**
+     * Adds the status of the streams that this node publishes to a member, including a start position if it needs one.
+     */
+    public void addLocalStreams(final Peer member)
+    {
+        final PeerProgress progress = member.broadcastProgress();
+        put(localNode.origin(), 1, progress.hasAcked() ? StatusFlyweight.NO_START : progress.start());
+        final Origin pointToPoint = store.origins().findPointToPoint(localNode.id(), member.id());
+        if (pointToPoint != null)
+        {
+            put(pointToPoint, 1, StatusFlyweight.NO_START);
+        }
+    }
+
+    private void put(final Origin origin, final long from, final long start)
+    {
+        final long highest = highest(origin);
+        StatusFlyweight.put(buffer, at, origin.wireId(), Math.min(store.ranges().next(origin, from), highest + 1),
+            highest, Math.min(start, highest));
+        final long ageNs =
+            origin.createdNs() == Origin.UNKNOWN_TIME ? StatusFlyweight.MAX_AGE_NS : clock.nowNs() - origin.createdNs();
+        StatusFlyweight.putAges(buffer, at, ageNs, clock.nowNs() - origin.latestNs());
+        at += StatusFlyweight.LENGTH;
+    }
+
+    /** Returns the highest sequence number to advertise. A peer must not pull messages that have yet to be pushed. */
+    public static long highest(final Origin origin)
+    {
+        return origin.sendWindow() == null ? origin.window.highest() : origin.sendWindow().sent();
     }
 
     public void seal()
     {
-        sender.seal(PacketFlyweight.PULL_SYNC, length(), clock.nowUs());
+        seal(false);
+    }
+
+    private long seal(final boolean requestsAck)
+    {
+        buffer.putByte(PacketFlyweight.BODY_OFFSET, (byte)digestCount);
+        return sender.seal(PacketFlyweight.PULL_SYNC, at - PacketFlyweight.BODY_OFFSET, requestsAck, clock.nowUs());
+    }
+
+    /** Seals the packet with a request for an immediate ACK, and sends it to one peer. */
+    public void sendWithAckRequest(final Peer peer)
+    {
+        final long packetNumber = seal(true);
+        if (sendTo(peer.address()))
+        {
+            peer.path().onControlSent(packetNumber, clock.nowNs());
+        }
     }
 
     /**
-     * Sends the encrypted PullSync packet to an address. Returns false if the packet would exceed the
-     * anti-amplification limit, which caps the bytes sent to an unverified address.
+     * Sends the sealed packet. Returns false if it would exceed the anti-amplification limit of an unverified address.
      */
     public boolean sendTo(final int address)
     {
@@ -180,42 +181,12 @@ public final class SyncWriter
         {
             return false;
         }
-
         counters.increment(CounterDescriptor.SYNCS_SENT);
         final Peer peer = peers.at(address);
         if (peer != null)
         {
             peer.onSyncSent(clock.nowNs());
         }
-
         return true;
-    }
-
-    private int collectNext(final Origin origin, final long lowestEnd, final int max)
-    {
-        final long highest = origin.window.highest();
-        long first = retainedRanges.next(origin, Math.max(origin.sync.syncFrom(), lowestEnd + 1), highest);
-        if (first > highest)
-        {
-            first = retainedRanges.next(origin, lowestEnd + 1, highest);
-        }
-
-        int count = 0;
-        while (count < max && first <= highest)
-        {
-            firsts[count] = first;
-            lasts[count] = retainedRanges.endOfRange(origin, first);
-            origin.sync.onAdvertisedUpTo(lasts[count]);
-            first = retainedRanges.next(origin, origin.sync.syncFrom(), highest);
-            count++;
-        }
-
-        return count;
-    }
-
-    private void put(final long id, final long first, final long last)
-    {
-        RangeFlyweight.put(buffer, at, id, first, last);
-        at += RangeFlyweight.LENGTH;
     }
 }

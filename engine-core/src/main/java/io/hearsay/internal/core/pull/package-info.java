@@ -1,7 +1,6 @@
 /**
- * Implements anti-entropy, which recovers missed messages. Each node advertises the sequence numbers that it can
- * provide, and requests the messages that it is missing. Requests are served from the in-memory log or the on-disk
- * journal. Messages that no node can provide are reported to clients as lost. This package also discards the state of
- * idle publishers.
+ * Implements repair and anti-entropy. Each node advertises the status of its streams, and pulls the messages that it is
+ * missing from the log or journal of a peer. Messages that no node can provide are reported to clients as lost. This
+ * package also decides where a new stream starts.
  */
 package io.hearsay.internal.core.pull;

@@ -2,103 +2,86 @@ package io.hearsay.internal.core.push;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.congestion.NetworkPath;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
-import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.origin.Origin;
-import io.hearsay.internal.core.origin.OriginTable;
-import io.hearsay.internal.core.peer.PeerTable;
-import io.hearsay.internal.core.pull.OrderReserve;
 import io.hearsay.internal.core.pull.OriginLifecycle;
-import io.hearsay.internal.core.reliability.CongestionWindow;
-import io.hearsay.internal.core.reliability.Receipts;
-import io.hearsay.internal.core.reliability.RetransmitBuffer;
+import io.hearsay.internal.core.reliability.BroadcastStream;
+import io.hearsay.internal.core.reliability.OutboundStream;
+import io.hearsay.internal.core.reliability.OutboundStreams;
+import io.hearsay.internal.core.reliability.SlowMemberMonitor;
+import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.spi.OriginAuthenticator;
-import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.core.table.TableStore;
 import io.hearsay.internal.core.table.TableWriter;
 import io.hearsay.internal.core.wire.BatchFlyweight;
-import io.hearsay.internal.core.wire.FragmentFlyweight;
 import org.agrona.DirectBuffer;
 
 /**
  * Accepts messages from local clients and appends each message to this node's broadcast stream or to a point-to-point
- * stream. The messages are grouped into batches ({@link LocalBatch}), which wait in the log until they are pushed to
- * peers.
+ * stream. The messages are grouped into batches ({@link LocalBatch}), which wait in the log until they are pushed.
+ * <p>
+ * A stream queues only about half a congestion window. The remaining messages wait in their clients' ring buffers, so
+ * that one client's bulk transfer does not delay another client's message for long.
  */
 public final class Publisher
 {
-    /**
-     * The maximum amount of fragment data in the send queue, measured in datagrams. The limit keeps a large fragmented
-     * message from causing a long delay for the short messages queued after it.
-     */
-    private static final int MAX_QUEUED_DATAGRAMS = 8;
+    private static final int MIN_QUEUED_DATAGRAMS = 4;
+    private static final int MAX_QUEUED_DATAGRAMS = 64;
 
     private final CycleClock clock;
     private final LocalNode localNode;
-    private final MessageLog log;
-    private final OriginTable origins;
-    private final PeerTable peers;
+    private final MessageStore store;
     private final PacketSender sender;
     private final EngineCounters counters;
-    private final RetransmitBuffer retransmitBuffer;
+    private final OutboundStreams streams;
     private final OriginLifecycle lifecycle;
-    private final CongestionWindow congestionWindow;
+    private final SlowMemberMonitor monitor;
     private final LocalBatch batch;
     private final TableWriter tableWriter;
 
-    /**
-     * The ID of the client that published into the message batch currently being filled. A point-to-point batch
-     * contains messages from only one client.
-     */
-    private long batchClientId;
-
-    /**
-     * The number of bytes from the front of the send queue to the end of the most recently queued message fragment. The
-     * value is zero or negative if no fragment is queued.
-     */
-    private long lengthUntilLastFragment;
-    private long queuedFragmentsLength;
-    private long unsentLength;
+    /** The sending state of the open batch's stream, or null if the stream is addressed to this node. */
+    private OutboundStream outbound;
+    private boolean isCongested;
 
     public Publisher(
         final CycleClock clock,
         final LocalNode localNode,
         final MessageStore store,
-        final PeerTable peers,
         final PacketSender sender,
         final TableStore table,
         final OriginAuthenticator authenticator,
         final Settings settings,
         final EngineCounters counters,
-        final RetransmitBuffer retransmitBuffer,
+        final OutboundStreams streams,
         final OriginLifecycle lifecycle,
-        final OrderReserve reserve,
-        final CongestionWindow congestionWindow)
+        final SlowMemberMonitor monitor)
     {
         this.clock = clock;
         this.localNode = localNode;
-        this.log = store.log();
-        this.origins = store.origins();
-        this.peers = peers;
+        this.store = store;
         this.sender = sender;
         this.counters = counters;
-        this.retransmitBuffer = retransmitBuffer;
+        this.streams = streams;
         this.lifecycle = lifecycle;
-        this.congestionWindow = congestionWindow;
-        batch = new LocalBatch(clock, store, sender, authenticator, reserve);
+        this.monitor = monitor;
+        batch = new LocalBatch(clock, store, sender, authenticator);
         tableWriter = new TableWriter(table, settings.get(EngineOption.MAX_CLOCK_SKEW));
     }
 
-    /** Returns true if the congestion window is full. A full window blocks both reliable and best-effort messages. */
+    /**
+     * Returns true if the last {@link #append} failed only because of the network's speed, and not because the log or
+     * a member is full.
+     */
     public boolean isCongested()
     {
-        return !congestionWindow.admits(unsentLength + batch.unpublishedLength());
+        return isCongested;
     }
 
     /**
@@ -110,13 +93,12 @@ public final class Publisher
      */
     public Origin streamTo(final long from, final long to)
     {
-        final Origin known = origins.findPointToPoint(from, to);
+        final Origin known = store.origins().findPointToPoint(from, to);
         if (known != null)
         {
             return known;
         }
-
-        closeBatch();
+        publish();
         return lifecycle.findOrAddPointToPoint(from, to, Long.MAX_VALUE);
     }
 
@@ -126,13 +108,17 @@ public final class Publisher
      */
     public boolean reportUndeliverable(final long clientId, final long to)
     {
-        closeBatch();
-        return retransmitBuffer.reportUndeliverable(clientId, to, 1);
+        publish();
+        final boolean isReported = store.appendReport(clientId, to, 1, 1, DeliveryDescriptor.GAP_CAUSE_UNDELIVERABLE);
+        counters.add(CounterDescriptor.MESSAGES_UNDELIVERABLE, isReported ? 1 : 0);
+        return isReported;
     }
 
     /**
-     * Appends a message to the broadcast stream ({@link LocalNode#origin()}) or a point-to-point stream
-     * ({@link #streamTo}). Returns false if the log or the retransmit buffer is full.
+     * Appends a message to the broadcast stream ({@link LocalNode#origin()}) or a point-to-point stream ({@link
+     * #streamTo}). Returns false if the stream cannot accept it now.
+     *
+     * @param isBestEffort true if the message needs no receipt.
      */
     public boolean append(
         final Origin stream,
@@ -143,24 +129,62 @@ public final class Publisher
         final int offset,
         final int length)
     {
-        final boolean needsAck = !isBestEffort && retransmitBuffer.needsAck(stream);
-        final int flags = (needsAck || !stream.isPointToPoint() ? RecordDescriptor.LOCAL : 0) |
-            (needsAck ? RecordDescriptor.UNACKED : 0) | (isBestEffort ? RecordDescriptor.BEST_EFFORT : 0);
+        final boolean isToSelf = stream.isPointToPoint() && !stream.isOutbound();
+        final int flags = (isToSelf ? 0 : RecordDescriptor.LOCAL) | (isBestEffort ? RecordDescriptor.BEST_EFFORT : 0);
         final int entryLength = BatchFlyweight.ENTRY_HEADER_LENGTH + length;
-        final boolean isSame = batchClientId == clientId || !stream.isPointToPoint();
-        if (!isSame || !batch.canAdd(stream, topic, flags, entryLength))
+        if (!batch.canAdd(stream, clientId, topic, flags, entryLength))
         {
             publish();
-            if (needsAck && !retransmitBuffer.hasCapacity(stream, RecordDescriptor.BODY_OFFSET + entryLength) ||
-                !batch.open(stream, topic, flags, entryLength))
+            outbound = isToSelf ? null : streams.of(stream);
+            final boolean isQueueFull = outbound != null && isQueueFull(outbound);
+            isCongested = isQueueFull && !hasClosedWindow(outbound);
+            if (isQueueFull || outbound != null && !hasCapacity(outbound, isBestEffort) ||
+                !batch.open(stream, clientId, topic, flags, entryLength))
             {
                 return false;
             }
-            batchClientId = clientId;
         }
-
         batch.add(buffer, offset, length);
         return true;
+    }
+
+    private boolean isQueueFull(final OutboundStream stream)
+    {
+        final long unsent = stream.origin().sendWindow().unsentLength();
+        if (unsent < (long)MIN_QUEUED_DATAGRAMS * sender.batchCapacity())
+        {
+            return false;
+        }
+        long limit = (long)MAX_QUEUED_DATAGRAMS * sender.batchCapacity();
+        for (int i = 0; i < stream.members().size() && unsent < limit; i++)
+        {
+            final NetworkPath path = stream.members().get(i).path();
+            limit = path.isResponsive() ? Math.min(limit, path.congestionWindow() / 2) : limit;
+        }
+        return unsent >= limit;
+    }
+
+    private static boolean hasClosedWindow(final OutboundStream stream)
+    {
+        for (int i = 0; i < stream.members().size(); i++)
+        {
+            final NetworkPath path = stream.members().get(i).path();
+            if (path.isResponsive() && path.pushWindow() == 0)
+            {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean hasCapacity(final OutboundStream stream, final boolean isBestEffort)
+    {
+        final boolean isAdmitted = store.budget().admits(stream.origin());
+        if (!isAdmitted && stream.slowest() != null)
+        {
+            monitor.onLimited(stream.slowest(), !isBestEffort);
+        }
+        return isAdmitted;
     }
 
     /**
@@ -170,125 +194,53 @@ public final class Publisher
     public TableWriter.Result storeEntry(final int length)
     {
         final int at = batch.lastMessage(length) - BatchFlyweight.ENTRY_HEADER_LENGTH;
-        return tableWriter.write(log.buffer(), at, lastNumber(), localNode.id(), clock.nowUs());
+        return tableWriter.write(store.log().buffer(), at, lastNumber(), localNode.id(), clock.nowUs());
     }
 
-    /**
-     * Returns true if the most recently appended message contains a member entry or the first fragment of one. A member
-     * entry is the table entry that describes a cluster member.
-     */
-    public boolean isMemberEntry(final int length)
-    {
-        final int payload = batch.lastMessage(length);
-        final boolean isFragment =
-            BatchFlyweight.isFragment(log.buffer(), payload - BatchFlyweight.ENTRY_HEADER_LENGTH);
-        return MemberEntry.isMemberEntry(log.buffer(), payload + (isFragment ? FragmentFlyweight.HEADER_LENGTH : 0));
-    }
-
-    /**
-     * Removes the most recently appended message from the current batch. The message must not have been published yet.
-     */
+    /** Removes the most recently appended message from the open batch. */
     public void removeLast(final int length)
     {
         batch.removeLast(length);
-        lengthUntilLastFragment = Math.min(lengthUntilLastFragment, unsentLength + batch.unpublishedLength());
     }
 
-    public Receipts receipts()
+    public OutboundStreams streams()
     {
-        return retransmitBuffer.receipts();
+        return streams;
     }
 
     /** Returns the sequence number of the most recently appended message. */
     public long lastSequence()
     {
-        return batch.stream().window.highest() + batch.unpublishedCount();
+        return batch.stream().window.highest() + batch.count();
     }
 
-    /**
-     * Returns the receipt number of this node's most recent broadcast. Receipt numbers identify messages in delivery
-     * confirmations; see {@link Receipts#numberOf}.
-     */
+    /** Returns the receipt number of this node's most recent broadcast; see {@link BroadcastStream#numberOf}. */
     public long lastNumber()
     {
-        final int unpublished = batch.stream() == localNode.origin() ? batch.unpublishedCount() : 0;
-        return retransmitBuffer.receipts().numberOf(localNode.origin().window.highest() + unpublished);
+        final int unpublished = batch.stream() == localNode.origin() ? batch.count() : 0;
+        return streams.broadcast().numberOf(localNode.origin().window.highest() + unpublished);
     }
 
     /** Marks the most recently appended message as a fragment of a larger message. */
     public void markFragment(final int length, final int distance, final int offsetInMessage, final int messageLength)
     {
         batch.markFragment(length, distance, offsetInMessage, messageLength);
-        // Count only fragments that will be sent. A message that this node addresses to itself is never sent.
-        if (!batch.stream().isPointToPoint() || batch.stream().isOutbound())
-        {
-            queuedFragmentsLength += length;
-            lengthUntilLastFragment = unsentLength + batch.unpublishedLength();
-        }
     }
 
-    /**
-     * Returns true if so many fragments are waiting to be sent that no further fragment may be queued. Limiting the
-     * queue keeps one client's large message from holding up the short messages of other clients.
-     */
-    public boolean isQueueLong()
-    {
-        queuedFragmentsLength = lengthUntilLastFragment <= 0 ? 0 : queuedFragmentsLength;
-        return queuedFragmentsLength >= (long)MAX_QUEUED_DATAGRAMS * sender.batchCapacity();
-    }
-
-    /** Commits the appended messages to the log. Must be called before any other component reads the log. */
+    /** Commits the appended messages to the log. Must be called before any other component uses the log. */
     public void publish()
     {
-        final int count = batch.unpublishedCount();
+        final int count = batch.count();
         if (count > 0)
         {
-            final int length = batch.unpublishedLength();
-            final boolean isToAll = batch.stream() == localNode.origin();
-            final long unackedBefore = log.unackedLength();
-            batch.publish();
-            final int record = batch.publishedOffset();
-            retransmitBuffer.onPublished(
-                batch.stream(), record, count, batchClientId, log.unackedLength() - unackedBefore);
-            unsentLength += RecordDescriptor.is(log.buffer(), record, RecordDescriptor.LOCAL) ? length : 0;
-            counters.add(
-                isToAll ? CounterDescriptor.MESSAGES_PUBLISHED : CounterDescriptor.MESSAGES_POINT_TO_POINT, count);
+            counters.add(batch.stream().isPointToPoint() ?
+                CounterDescriptor.MESSAGES_POINT_TO_POINT : CounterDescriptor.MESSAGES_PUBLISHED, count);
         }
-    }
-
-    /**
-     * Closes the current message batch if no more messages can be added to it. Call this method before reading new
-     * messages from the clients.
-     */
-    public void beforeDrain()
-    {
-        batch.closeIfPassed();
-    }
-
-    /**
-     * Publishes and closes the message batch that is currently being filled, so that other records can be appended to
-     * the log.
-     */
-    private void closeBatch()
-    {
-        publish();
-        batch.close();
-    }
-
-    /** Reduces the count of unsent bytes after locally published messages were pushed to peers or skipped. */
-    void onSent(final int entriesLength)
-    {
-        unsentLength -= entriesLength;
-        lengthUntilLastFragment -= entriesLength;
-    }
-
-    /**
-     * Returns true if all locally published messages have been sent to peers. Also returns true if no peer is live and
-     * no message is awaiting an ACK.
-     */
-    public boolean isSent()
-    {
-        return unsentLength == 0 || peers.livePeerCount() == 0 && log.unackedLength() == 0;
+        batch.publish();
+        if (count > 0 && outbound != null && !batch.isBestEffort())
+        {
+            outbound.onReliablePublished();
+        }
     }
 
     /**

@@ -1,5 +1,5 @@
 /**
- * The send path. It batches locally published messages into the log, and pushes local, relayed and retransmitted
- * messages to peers. The <code>reliability</code> package tracks the ACKs.
+ * The send path. It batches locally published messages into the log, pushes local and relayed messages to peers, and
+ * prompts members that are behind to pull.
  */
 package io.hearsay.internal.core.push;

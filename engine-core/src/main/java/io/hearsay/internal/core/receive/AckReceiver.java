@@ -1,7 +1,8 @@
 package io.hearsay.internal.core.receive;
 
-import java.nio.ByteOrder;
-
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.congestion.NetworkPath;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
@@ -11,13 +12,17 @@ import io.hearsay.internal.core.node.RttStats;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.probe.MulticastProber;
+import io.hearsay.internal.core.probe.PathMtuProber;
 import io.hearsay.internal.core.reliability.AckWindows;
+import io.hearsay.internal.core.reliability.OutboundStreams;
 import io.hearsay.internal.core.wire.AckFlyweight;
 import org.agrona.DirectBuffer;
 
+import java.util.function.LongConsumer;
+
 /**
- * Processes ACK packets. An ACK for pushed messages is passed to {@link AckWindows}. An ACK for a probe confirms what
- * the probe tested: the peer's address, the path MTU or multicast reachability.
+ * Processes PushAck packets. A cumulative ACK updates the path and the member's progress. The ACK of a probe confirms
+ * what the probe tested: the peer's address, the path MTU or multicast reachability.
  */
 public final class AckReceiver
 {
@@ -27,8 +32,11 @@ public final class AckReceiver
     private final PeerTable peers;
     private final PacketSender sender;
     private final EngineCounters counters;
-    private final AckWindows ackWindows;
+    private final OutboundStreams streams;
+    private final PathMtuProber pathMtuProber;
     private final MulticastProber multicastProber;
+    private final LongConsumer onPacketResolved;
+    private final long ackTimeoutNs;
 
     public AckReceiver(
         final CycleClock clock,
@@ -36,78 +44,96 @@ public final class AckReceiver
         final RttStats rtt,
         final PeerTable peers,
         final PacketSender sender,
+        final Settings settings,
         final EngineCounters counters,
         final AckWindows ackWindows,
+        final OutboundStreams streams,
+        final PathMtuProber pathMtuProber,
         final MulticastProber multicastProber)
     {
-        this.multicastProber = multicastProber;
         this.clock = clock;
         this.localNode = localNode;
         this.rtt = rtt;
         this.peers = peers;
         this.sender = sender;
         this.counters = counters;
-        this.ackWindows = ackWindows;
+        this.streams = streams;
+        this.pathMtuProber = pathMtuProber;
+        this.multicastProber = multicastProber;
+        onPacketResolved = ackWindows::onAck;
+        ackTimeoutNs = settings.get(EngineOption.ACK_TIMEOUT);
     }
 
-    void onAcks(final long senderId, final int address, final DirectBuffer buffer, final int body, final int bodyLength)
+    void onAck(final Packet packet)
     {
-        if (buffer.getLong(body, ByteOrder.BIG_ENDIAN) != localNode.id())
+        if (AckFlyweight.to(packet.buffer, packet.body) != localNode.id())
         {
             counters.increment(CounterDescriptor.ACKS_MISDIRECTED);
             return;
         }
-
-        final boolean isKnown = isPeerAt(senderId, address);
-        for (int at = body + AckFlyweight.TO_LENGTH; at < body + bodyLength; at += AckFlyweight.LENGTH)
-        {
-            final long packetNumber = AckFlyweight.packetNumber(buffer, at);
-            final int newCount = AckFlyweight.newCount(buffer, at);
-            final boolean isProbe = newCount == AckFlyweight.PROBE;
-            final boolean isExpected = isProbe ?
-                onProbeAck(senderId, address, packetNumber) :
-                isKnown && ackWindows.onAck(address, packetNumber, newCount, clock.nowNs());
-            counters.increment(
-                isExpected ? CounterDescriptor.ACKS_RECEIVED : CounterDescriptor.ACKS_UNSOLICITED);
-            if (!isProbe && !isExpected && isKnown)
-            {
-                // An unexpected or very late ACK still shows that pushes are reaching the peer again.
-                peers.at(address).onPushAck(Integer.MAX_VALUE);
-            }
-            if (newCount == AckFlyweight.BACK_PRESSURE && isKnown)
-            {
-                peers.at(address).onBackPressure();
-            }
-        }
+        final long number = AckFlyweight.packetNumber(packet.buffer, packet.body);
+        final boolean isExpected = packet.bodyLength == AckFlyweight.PROBE_LENGTH ?
+            onProbeAck(packet.sender, packet.address, number) : onCumulativeAck(packet, number);
+        counters.increment(isExpected ? CounterDescriptor.ACKS_RECEIVED : CounterDescriptor.ACKS_UNSOLICITED);
     }
 
-    /**
-     * Returns true if the given node is the peer registered at the given address. An ACK for a push is accepted only if
-     * its sender and source address pass this check.
-     */
-    private boolean isPeerAt(final long senderId, final int address)
+    private boolean onCumulativeAck(final Packet packet, final long largest)
     {
-        final Peer peer = peers.at(address);
-        return peer != null && peer.id() == senderId;
+        final Peer peer = packet.peer;
+        if (peer == null || largest != AckFlyweight.NONE && !sender.isUsed(largest))
+        {
+            return false;
+        }
+        final DirectBuffer buffer = packet.buffer;
+        final int body = packet.body;
+        if (streams.onAck(peer, buffer, body))
+        {
+            peer.resetAckTimeout();
+        }
+        if (!peer.acks().onAckReceived(packet.number))
+        {
+            return true;
+        }
+        final NetworkPath path = peer.path();
+        final int inFlight = path.inFlight();
+        final int delivered = path.delivered();
+        final long delayNs = Math.min(ackTimeoutNs, Integer.toUnsignedLong(AckFlyweight.delayUs(buffer, body)) * 1_000);
+        path.onWindowUpdate(AckFlyweight.receiveWindow(buffer, body), AckFlyweight.pushWindow(buffer, body));
+        path.onAck(largest, AckFlyweight.received(buffer, body), delayNs, onPacketResolved, clock.nowNs());
+        if (path.inFlight() < inFlight)
+        {
+            final boolean areAllLost = path.delivered() == delivered;
+            peer.onPushesResolved(areAllLost);
+            if (!areAllLost)
+            {
+                peer.resetAckTimeout();
+            }
+            if (path.hasMissing() && !peer.isMulticastReachable())
+            {
+                pathMtuProber.onLoss(peer);
+            }
+        }
+        rtt.onAck(peer);
+        return true;
     }
 
     private boolean onProbeAck(final long senderId, final int address, final long packetNumber)
     {
         final long sentNs = peers.onProbeAck(senderId, address, packetNumber, clock.nowNs());
+        final Peer peer = peers.at(address);
         if (sentNs == PeerTable.NO_PROBE)
         {
-            final Peer peer = isPeerAt(senderId, address) ? peers.at(address) : null;
-            return peer != null && (multicastProber.onAck(peer, packetNumber) ||
+            return peer != null && peer.id() == senderId && (multicastProber.onAck(peer, packetNumber) ||
                 peer.pathMtu() != null && peer.pathMtu().onAck(packetNumber));
         }
-
         if (sender.hasLeavingFlag(packetNumber))
         {
             peers.onDeparted(senderId, clock.nowNs());
         }
         else if (sentNs != PeerTable.LATE)
         {
-            rtt.onRttSample(peers.at(address), clock.nowNs() - sentNs);
+            peer.path().rtt().onSample(clock.nowNs() - sentNs, 0, clock.nowNs());
+            rtt.onAck(peer);
         }
         return true;
     }

@@ -1,7 +1,5 @@
 package io.hearsay.internal.core.receive;
 
-import java.util.random.RandomGenerator;
-
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.counters.EngineCounters;
@@ -14,10 +12,12 @@ import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.pull.HotOrigins;
 import io.hearsay.internal.core.pull.OriginLifecycle;
-import io.hearsay.internal.core.reliability.RetransmitBuffer;
+import io.hearsay.internal.core.reliability.OutboundStreams;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.spi.SenderKeys;
 import org.agrona.ErrorHandler;
+
+import java.util.random.RandomGenerator;
 
 /**
  * Changes this node's ID to prevent the reuse of a nonce or a message sequence number. In each of these cases, the node
@@ -58,7 +58,7 @@ public final class IdRenewal
     private final RandomGenerator random;
     private final EngineCounters counters;
     private final ErrorHandler errorHandler;
-    private final RetransmitBuffer retransmitBuffer;
+    private final OutboundStreams streams;
     private final OriginLifecycle lifecycle;
     private final HotOrigins hotOrigins;
     /**
@@ -80,7 +80,7 @@ public final class IdRenewal
         final RandomGenerator random,
         final EngineCounters counters,
         final ErrorHandler errorHandler,
-        final RetransmitBuffer retransmitBuffer,
+        final OutboundStreams streams,
         final OriginLifecycle lifecycle,
         final HotOrigins hotOrigins,
         final KeyExchange keyExchange,
@@ -95,7 +95,7 @@ public final class IdRenewal
         this.random = random;
         this.counters = counters;
         this.errorHandler = errorHandler;
-        this.retransmitBuffer = retransmitBuffer;
+        this.streams = streams;
         this.lifecycle = lifecycle;
         this.hotOrigins = hotOrigins;
         this.keyExchange = keyExchange;
@@ -180,7 +180,7 @@ public final class IdRenewal
         final Origin before = localNode.origin();
         changeId();
         lifecycle.onRenewal();
-        retransmitBuffer.onRenewal();
+        streams.onRenewal();
         hotOrigins.onNewMessages(before.index(), PacketTransport.NULL_ADDRESS);
         if (keyExchange != null)
         {
@@ -201,7 +201,6 @@ public final class IdRenewal
     private void changeId()
     {
         counters.table(CounterScope.ORIGIN).free(localNode.origin().index());
-        localNode.origin().end(clock.nowNs());
         long id = localNode.id();
         do
         {
@@ -210,7 +209,8 @@ public final class IdRenewal
             id = (random.nextLong() ^ clock.nowUs()) & ~SenderKeys.MEMBER_MASK | id & SenderKeys.MEMBER_MASK;
         }
         while (id == 0 || origins.find(id) != null || peers.find(id) != null);
-        localNode.switchTo(origins.add(id, 0, clock.nowNs()));
+        localNode.switchTo(origins.add(id, clock.nowNs()));
+        localNode.origin().startNew(clock.nowNs());
         sender.renewId(id);
     }
 }

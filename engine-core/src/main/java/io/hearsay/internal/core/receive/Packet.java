@@ -37,9 +37,6 @@ final class Packet
     int batchCount;
     int messageCount;
 
-    /** True if the packet contains messages without a valid MAC from the node that supposedly published them. */
-    boolean isForged;
-
     private final int[] batchEnds = new int[PacketFlyweight.MAX_PACKET_LENGTH / BatchFlyweight.HEADER_LENGTH];
 
     /**
@@ -62,7 +59,6 @@ final class Packet
         peer = null;
         batchCount = 0;
         messageCount = 0;
-        isForged = false;
     }
 
     /**
@@ -89,6 +85,16 @@ final class Packet
     {
         return type == PacketFlyweight.KEY_EXCHANGE && bodyLength == KeyFlyweight.LENGTH &&
             KeyFlyweight.isHandshake(KeyFlyweight.kind(buffer, body));
+    }
+
+    boolean requestsAck()
+    {
+        return (flags & PacketFlyweight.ACK_NOW) != 0;
+    }
+
+    boolean isProbe()
+    {
+        return type == PacketFlyweight.PUSH_MESSAGE && bodyLength == 0;
     }
 
     /** Returns the exclusive end offset of the batch with the given index. */

@@ -160,6 +160,12 @@ public final class PacketReceiver implements PacketHandler
             {
                 prober.probe(address, unverified, packet.sender);
             }
+
+            // The anti-amplification limit may allow only one packet, so verifying the address comes first.
+            if (packet.isProbe())
+            {
+                dispatcher.onProbe(packet);
+            }
         }
     }
 

@@ -1,279 +1,149 @@
 package io.hearsay.internal.core.receive;
 
-import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
-import io.hearsay.internal.core.node.Formulas;
 import io.hearsay.internal.core.node.LocalNode;
-import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.node.RttStats;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.OriginTable;
-import io.hearsay.internal.core.origin.RetainedRanges;
 import io.hearsay.internal.core.peer.Peer;
-import io.hearsay.internal.core.peer.PeerTable;
-import io.hearsay.internal.core.pull.AdvertisedRanges;
 import io.hearsay.internal.core.pull.OriginLifecycle;
 import io.hearsay.internal.core.pull.PullRequester;
+import io.hearsay.internal.core.pull.StartPositions;
 import io.hearsay.internal.core.pull.SyncWriter;
-import io.hearsay.internal.core.reliability.RetransmitBuffer;
 import io.hearsay.internal.core.replication.TableSync;
 import io.hearsay.internal.core.table.TableStore;
 import io.hearsay.internal.core.wire.RangeFlyweight;
+import io.hearsay.internal.core.wire.StatusFlyweight;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.IntArrayList;
 
 /**
- * Processes PullSync packets, in which a peer advertises its available messages. Schedules requests for missing
- * messages, and replies with a sync if this node has messages that the peer is missing.
+ * Processes PullSync packets, in which a peer advertises its streams. Schedules the repair of missing messages, and
+ * replies with a sync if this node knows newer messages than the peer.
  */
 public final class SyncReceiver
 {
-    private static final int MAX_REPLY_ORIGINS = 256;
-
     private final CycleClock clock;
     private final LocalNode localNode;
     private final RttStats rtt;
-    private final RetainedRanges retainedRanges;
     private final OriginTable origins;
-    private final PeerTable peers;
     private final PacketSender sender;
     private final TableStore table;
     private final EngineCounters counters;
     private final OriginLifecycle lifecycle;
-    private final AdvertisedRanges advertisedRanges;
+    private final StartPositions startPositions;
     private final PullRequester requester;
-    private final RetransmitBuffer retransmitBuffer;
     private final SyncWriter writer;
     private final TableSync tableSync;
-    private final int receiveWindow;
     private final IntArrayList replyOrigins = new IntArrayList(16, Origin.NONE);
-    private final long gapStepNs;
 
     public SyncReceiver(
         final CycleClock clock,
         final LocalNode localNode,
         final RttStats rtt,
-        final MessageStore store,
-        final PeerTable peers,
+        final OriginTable origins,
         final PacketSender sender,
         final TableStore table,
-        final Settings settings,
         final EngineCounters counters,
         final OriginLifecycle lifecycle,
-        final AdvertisedRanges advertisedRanges,
+        final StartPositions startPositions,
         final PullRequester requester,
-        final RetransmitBuffer retransmitBuffer,
         final SyncWriter writer,
         final TableSync tableSync)
     {
         this.clock = clock;
         this.localNode = localNode;
         this.rtt = rtt;
-        this.retainedRanges = store.ranges();
-        this.origins = store.origins();
-        this.peers = peers;
+        this.origins = origins;
         this.sender = sender;
         this.table = table;
         this.counters = counters;
         this.lifecycle = lifecycle;
-        this.advertisedRanges = advertisedRanges;
+        this.startPositions = startPositions;
         this.requester = requester;
-        this.retransmitBuffer = retransmitBuffer;
         this.writer = writer;
         this.tableSync = tableSync;
-        receiveWindow = settings.getInt(EngineOption.RECEIVE_WINDOW);
-        gapStepNs = Formulas.gapStepNs(settings.get(EngineOption.GAP_TIMEOUT));
     }
 
     void onSync(final Peer peer, final DirectBuffer buffer, final int offset, final int length)
     {
         replyOrigins.clear();
-        final int end = offset + length;
-        int at = offset;
-        while (at < end)
+        final int statuses = StatusFlyweight.firstStatus(buffer, offset);
+        for (int at = offset + StatusFlyweight.DIGEST_COUNT_LENGTH; at < statuses; at += RangeFlyweight.LENGTH)
         {
             if (RangeFlyweight.isTable(buffer, at))
             {
                 tableSync.onDigest(peer, buffer, at);
-                at += RangeFlyweight.LENGTH;
-                continue;
-            }
-
-            final long id = RangeFlyweight.origin(buffer, at);
-            final boolean isPointToPoint = RangeFlyweight.isPointToPoint(buffer, at);
-            final int blockEnd = endOfBlock(buffer, at, end, id, isPointToPoint);
-            if (!isAscending(buffer, at, blockEnd))
-            {
-                ignore(at, blockEnd);
-            }
-            else if (isPointToPoint)
-            {
-                onPointToPoint(peer, id, buffer, at, blockEnd);
-            }
-            else if (id == localNode.id())
-            {
-                onLocalOrigin(peer, buffer, at, blockEnd);
             }
             else
             {
-                final long highest = RangeFlyweight.last(buffer, blockEnd - RangeFlyweight.LENGTH);
-                final Origin origin = highest > Origin.MAX_SEQUENCE ? null :
-                    lifecycle.findOrAddAdvertised(id, RangeFlyweight.first(buffer, at), highest);
-                onOrigin(peer, origin, buffer, at, blockEnd);
+                counters.increment(CounterDescriptor.SYNC_RECORDS_IGNORED);
             }
-            at = blockEnd;
         }
-
-        requester.onSyncRead(peer);
+        for (int at = statuses; at < offset + length; at += StatusFlyweight.LENGTH)
+        {
+            if (!onStatus(peer, buffer, at))
+            {
+                counters.increment(CounterDescriptor.SYNC_RECORDS_IGNORED);
+            }
+        }
         tableSync.onSyncRead(peer);
         reply(peer);
     }
 
-    private void onLocalOrigin(final Peer peer, final DirectBuffer buffer, final int from, final int to)
+    private boolean onStatus(final Peer peer, final DirectBuffer buffer, final int at)
     {
-        onAdvertised(peer, localNode.origin(), buffer, from, to);
-        queueReplyIfNeeded(localNode.origin(), buffer, from, to, false);
-    }
-
-    private void onAdvertised(
-        final Peer peer, final Origin stream, final DirectBuffer buffer, final int from, final int to)
-    {
-        for (int at = from; at < to; at += RangeFlyweight.LENGTH)
+        final long id = StatusFlyweight.origin(buffer, at);
+        final long first = StatusFlyweight.first(buffer, at);
+        final long highest = StatusFlyweight.highest(buffer, at);
+        final boolean isPointToPoint = first > Origin.MAX_SEQUENCE;
+        if (isPointToPoint ?
+            id != localNode.id() || highest > Origin.MAX_POINT_TO_POINT_SEQUENCE : highest > Origin.MAX_SEQUENCE)
         {
-            retransmitBuffer.onAdvertised(
-                peer, stream, RangeFlyweight.first(buffer, at), RangeFlyweight.last(buffer, at));
+            return false;
         }
-    }
-
-    /**
-     * Handles the sequence ranges that a peer advertises for a point-to-point stream. If this node is the stream's
-     * sender, the ranges show which messages the peer has received, and count as ACKs. If this node is the receiver, it
-     * requests the advertised messages that it is missing.
-     */
-    private void onPointToPoint(final Peer peer, final long id, final DirectBuffer buffer, final int from, final int to)
-    {
-        final long highest = RangeFlyweight.last(buffer, to - RangeFlyweight.LENGTH);
-        if (id == peer.id())
+        final Origin origin = isPointToPoint ?
+            lifecycle.findOrAddPointToPoint(peer.id(), id, highest) : lifecycle.findOrAdd(id, highest);
+        if (origin == null || origin.isPointToPoint() != isPointToPoint)
         {
-            onAdvertised(peer, origins.findPointToPoint(localNode.id(), id), buffer, from, to);
+            return false;
         }
-        else
+        if (origin != localNode.origin())
         {
-            final boolean isForThis = id == localNode.id() && highest <= Origin.MAX_POINT_TO_POINT_SEQUENCE;
-            onOrigin(
-                peer, isForThis ? lifecycle.findOrAddPointToPoint(peer.id(), id, highest) : null, buffer, from, to);
-        }
-    }
-
-    private void ignore(final int from, final int to)
-    {
-        counters.add(CounterDescriptor.SYNC_RECORDS_IGNORED, (to - from) / RangeFlyweight.LENGTH);
-    }
-
-    private void onOrigin(final Peer peer, final Origin origin, final DirectBuffer buffer, final int from, final int to)
-    {
-        if (origin == null)
-        {
-            ignore(from, to);
-            return;
-        }
-
-        origin.onAdvertised(clock.nowNs());
-
-        final long lowest = RangeFlyweight.first(buffer, from);
-        final long highest = RangeFlyweight.last(buffer, to - RangeFlyweight.LENGTH);
-        final boolean isOrigin = peer.id() == origin.publisher();
-        if (isOrigin)
-        {
-            // The publisher itself advertised this highest sequence number, so all messages up to it exist. Mark any
-            // that have not arrived as missing. Only the publisher is trusted for this, because other peers could
-            // advertise messages that were never published.
-            origin.window.missingUpTo(
-                Math.min(highest, origin.window.start() + receiveWindow), clock.nowNs(), gapStepNs);
-        }
-        markUnavailable(origin, peer, 1, lowest - 1, isOrigin);
-        long before = 0;
-        for (int at = from; at < to; at += RangeFlyweight.LENGTH)
-        {
-            final long first = RangeFlyweight.first(buffer, at);
-            final long last = RangeFlyweight.last(buffer, at);
-            if (at > from + RangeFlyweight.LENGTH)
+            final long latestNs = clock.nowNs() - StatusFlyweight.messageAgeNs(buffer, at);
+            final long ageNs = StatusFlyweight.streamAgeNs(buffer, at);
+            final long createdNs = ageNs == StatusFlyweight.MAX_AGE_NS ? Origin.UNKNOWN_TIME : clock.nowNs() - ageNs;
+            origin.onStatus(highest, createdNs, latestNs);
+            if (!origin.window.isStarted())
             {
-                markUnavailable(origin, peer, before + 1, first - 1, isOrigin);
+                startPositions.onStatus(origin, highest, peer.id() == id ?
+                    StatusFlyweight.start(buffer, at) : StatusFlyweight.NO_START, latestNs);
             }
-            if (origin.window.nextMissing(Math.max(first, origin.window.base() + 1)) <= last)
+            if (!origin.window.isStarted() || !origin.window.isPlausible(highest))
             {
-                origin.window.holes().onAdvertised(first, last, peer.bit(), isOrigin);
-                advertisedRanges.add(origin, peer.address(), first, last);
-                requester.onAdvertised(origin);
+                return !origin.window.isStarted();
             }
-            before = last;
+            requester.onStatus(origin, peer, first, highest);
         }
-        queueReplyIfNeeded(origin, buffer, from, to, isOrigin);
-    }
-
-    private void markUnavailable(
-        final Origin origin, final Peer peer, final long first, final long last, final boolean isOrigin)
-    {
-        if (first <= last)
-        {
-            // Mark the messages as unavailable from this peer only if the peer is live. A peer's marks are cleared
-            // once, when it fails. A mark added after the failure would wrongly still apply when the peer recovers.
-            if (peers.isCandidate(peer.address()))
-            {
-                origin.window.holes().markUnavailable(first, last, peer.bit(), isOrigin);
-            }
-            advertisedRanges.retract(origin, peer.address(), first, last);
-        }
-    }
-
-    private void queueReplyIfNeeded(
-        final Origin origin, final DirectBuffer buffer, final int from, final int to, final boolean isFromPublisher)
-    {
-        if (retainedRanges.hasAny(origin) && replyOrigins.size() < MAX_REPLY_ORIGINS &&
-            (isFromPublisher || hasMoreThanPeer(origin, buffer, from, to)))
+        if (!isPointToPoint && peer.id() != id && SyncWriter.highest(origin) > highest)
         {
             replyOrigins.addInt(origin.index());
         }
-    }
-
-    private boolean hasMoreThanPeer(final Origin origin, final DirectBuffer buffer, final int from, final int to)
-    {
-        final long highest = RangeFlyweight.last(buffer, to - RangeFlyweight.LENGTH);
-        if (retainedRanges.hasAny(origin, highest + 1, origin.window.highest()))
-        {
-            return true;
-        }
-
-        for (int at = from + 2 * RangeFlyweight.LENGTH; at < to; at += RangeFlyweight.LENGTH)
-        {
-            final long gapFirst = RangeFlyweight.last(buffer, at - RangeFlyweight.LENGTH) + 1;
-            final long gapLast = Math.min(RangeFlyweight.first(buffer, at) - 1, origin.window.highest());
-            if (retainedRanges.hasAny(origin, gapFirst, gapLast))
-            {
-                return true;
-            }
-        }
-
-        return false;
+        return true;
     }
 
     private void reply(final Peer peer)
     {
-        // Include the digest of the replicated table in the reply to a joining peer. The peer can then start
-        // downloading the table without waiting for the next periodic anti-entropy round.
+        // The table digest lets a joining peer start its download without waiting for a periodic sync.
         final boolean includesTableDigest = peer.isNew() && table.isComplete() && !table.isEmpty();
         if (replyOrigins.isEmpty() && !includesTableDigest ||
-            clock.nowNs() - peer.lastSyncSentNs() < rtt.syncIntervalNs() ||
-            !sender.isReady(clock.nowNs()))
+            clock.nowNs() - peer.lastSyncSentNs() < rtt.syncIntervalNs() || !sender.isReady(clock.nowNs()))
         {
             return;
         }
-
         writer.begin();
         if (includesTableDigest)
         {
@@ -282,9 +152,9 @@ public final class SyncReceiver
         for (int i = 0; i < replyOrigins.size() && writer.hasCapacity(); i++)
         {
             final Origin origin = origins.at(replyOrigins.getInt(i));
-            if (origin != null)
+            if (origin != null && !origin.isPointToPoint())
             {
-                writer.add(origin, true, replyOrigins.size() == 1);
+                writer.add(origin);
             }
         }
         if (writer.length() > 0)
@@ -292,31 +162,5 @@ public final class SyncReceiver
             writer.seal();
             writer.sendTo(peer.address());
         }
-    }
-
-    private static int endOfBlock(
-        final DirectBuffer buffer, final int from, final int end, final long id, final boolean isPointToPoint)
-    {
-        int at = from;
-        while (at < end && RangeFlyweight.origin(buffer, at) == id &&
-            RangeFlyweight.isPointToPoint(buffer, at) == isPointToPoint)
-        {
-            at += RangeFlyweight.LENGTH;
-        }
-
-        return at;
-    }
-
-    private static boolean isAscending(final DirectBuffer buffer, final int from, final int to)
-    {
-        for (int at = from + RangeFlyweight.LENGTH; at < to; at += RangeFlyweight.LENGTH)
-        {
-            if (RangeFlyweight.first(buffer, at) <= RangeFlyweight.last(buffer, at - RangeFlyweight.LENGTH))
-            {
-                return false;
-            }
-        }
-
-        return true;
     }
 }

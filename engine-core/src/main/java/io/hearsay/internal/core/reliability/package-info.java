@@ -1,5 +1,4 @@
 /**
- * Implements reliable delivery of the messages that this node publishes: ACK tracking, retransmission, congestion
- * control and delivery confirmation.
+ * Cumulative ACKs, the receive window, and the stable watermark from which receipts and retention are derived.
  */
 package io.hearsay.internal.core.reliability;

@@ -53,7 +53,7 @@ public final class DeliveryDescriptor
     /** The cause code for messages that are reported as lost because no live peer still stores them. */
     public static final int GAP_CAUSE_LOST = 1;
 
-    /** The cause code for missing messages that in-order delivery skipped because later messages had filled the log. */
+    /** The cause code for messages that in-order delivery skipped because they were no longer in the log. */
     public static final int GAP_CAUSE_ORDER = 2;
 
     /**

@@ -144,15 +144,19 @@ public interface ClientPort
     }
 
     /**
-     * Notifies the client of whether its published messages have reached all live nodes. Both arguments are positions
-     * in the ring buffer to which the client writes its messages.
+     * Notifies the client of whether its published messages have reached all live nodes. The positions refer to the
+     * ring buffer to which the client writes its messages.
+     * <p>
+     * The engine calls this method in position order, once for each range of consecutive messages that have the same
+     * outcome and member count. Each call therefore advances exactly one of the two positions.
      *
      * @param confirmed the end position of the latest message that every live node has received. All earlier messages
      *     were also received, unless they were reported as unconfirmed.
      * @param unconfirmed the end position of the latest message for which confirmation failed. A live node may have
      *     missed that message.
+     * @param memberCount the number of members, including the publisher, that have the messages settled by this call.
      */
-    default void onSettled(final long confirmed, final long unconfirmed)
+    default void onSettled(final long confirmed, final long unconfirmed, final int memberCount)
     {
     }
 

@@ -5,8 +5,9 @@ import org.agrona.DirectBuffer;
 /**
  * Persistent storage that retains a node's messages for longer than the in-memory log does.
  * <p>
- * Only the agent thread calls these methods. They do not block or allocate, except for {@link #restore}, which runs at
- * startup. Disk I/O happens in the background, and the agent thread polls for the results.
+ * Only the agent thread calls these methods. They do not block or allocate, except for {@link #restore} and
+ * {@link #restoreStarts}, which run at startup. Disk I/O happens in the background, and the agent thread polls for the
+ * results.
  * <p>
  * A journal position is a byte offset, counted from the first byte ever written to the journal. Positions increase
  * monotonically, even across restarts.
@@ -22,6 +23,29 @@ public interface MessageJournal
      * least recently active publisher. Each publisher's ranges are ascending, and neither overlapping nor adjacent.
      */
     void restore(RangeHandler handler);
+
+    /**
+     * Reports the latest start position that {@link #appendStart} recorded for each publisher before this node
+     * restarted, whether or not the journal has messages from that publisher. A publisher may be omitted once the
+     * retention policy has removed some of its messages. Called once, after {@link #restore} and before any append.
+     */
+    default void restoreStarts(final StartHandler handler)
+    {
+    }
+
+    /**
+     * Records where this node starts a publisher's stream, so that a restarted node resumes there even if no message of
+     * the stream was journaled. The latest call for a publisher wins. Must not be called after a message from that
+     * publisher was appended.
+     *
+     * @param sequence the last sequence number that this node does not need, at least 1.
+     * @param timeMs the current time in epoch milliseconds.
+     * @return false if nothing was recorded, because the journal is currently full or has failed.
+     */
+    default boolean appendStart(final long origin, final long sequence, final long timeMs)
+    {
+        return true;
+    }
 
     /**
      * Appends a {@linkplain io.hearsay.internal.core.wire.BatchFlyweight batch} and returns the position after it, or
@@ -87,6 +111,14 @@ public interface MessageJournal
          * before this node restarted.
          */
         void onRange(long origin, long first, long last);
+    }
+
+    /** Callback that receives, at startup, the start positions that were recorded before the restart. */
+    @FunctionalInterface
+    interface StartHandler
+    {
+        /** Receives the last sequence number of a publisher's stream that this node does not need. */
+        void onStart(long origin, long sequence);
     }
 
     /** Receives the results of journal reads. */

@@ -36,6 +36,17 @@ public interface PacketTransport extends AutoCloseable
     int maxDatagramLength();
 
     /**
+     * Returns the socket receive buffer length that the kernel granted, in bytes, or {@link Integer#MAX_VALUE} if there
+     * is no known limit. The value has the same units as an SO_RCVBUF request, so it excludes the doubling that Linux
+     * applies for its own overhead. A transport with several receiving sockets returns the smallest length, so the
+     * value can change. This method makes no system call and does not allocate.
+     */
+    default int receiveBufferLength()
+    {
+        return Integer.MAX_VALUE;
+    }
+
+    /**
      * Parses an IP literal with a port ({@code ip:port} or {@code [ipv6]:port}). Returns an integer handle that stays
      * valid until {@link #release(int)}, or {@link #NULL_ADDRESS} if the transport cannot use the address. Equal
      * addresses have the same handle.

@@ -28,10 +28,10 @@ final class TableDescriptor
     /** Record flag: a newer record has replaced this record. */
     static final byte REPLACED = 1;
 
-    static final int BUCKET_OFFSET = RecordDescriptor.EXPECTED_ACKS_OFFSET;
+    static final int BUCKET_OFFSET = RecordDescriptor.RESERVED_OFFSET;
     static final int NEXT_OFFSET = RecordDescriptor.ORIGIN_INDEX_OFFSET;
     static final int CHECKSUM_OFFSET = RecordDescriptor.SOURCE_OFFSET;
-    static final int CHANGE_OFFSET = RecordDescriptor.ACK_MASK_OFFSET;
+    static final int CHANGE_OFFSET = RecordDescriptor.ATTACHMENT_OFFSET;
 
     /**
      * The offset of the seqlock counter in the table's metadata. The counter is odd while the table is being modified.

@@ -1,10 +1,5 @@
 package io.hearsay.internal.core.table;
 
-import static io.hearsay.internal.core.log.RecordDescriptor.aligned;
-
-import java.lang.invoke.VarHandle;
-import java.nio.ByteBuffer;
-
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.log.EvictionHandler;
@@ -15,6 +10,11 @@ import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
+
+import static io.hearsay.internal.core.log.RecordDescriptor.aligned;
 
 /**
  * Stores this node's copy of the replicated table. The newest entry for each key is kept in a compacting
@@ -404,7 +404,7 @@ public final class TableStore implements EvictionHandler
             return false;
         }
 
-        final int record = log.claim(recordLength, 0);
+        final int record = log.claim(recordLength);
         if (record == MessageLog.FULL)
         {
             return false;
@@ -428,7 +428,7 @@ public final class TableStore implements EvictionHandler
     private void compact(final int length)
     {
         final long end = log.tail() + (long)COMPACTION_FACTOR * length;
-        while (log.freeLength() < capacity / 4 && log.tail() < end && log.evictOldest())
+        while (log.usableLength() - (log.head() - log.tail()) < capacity / 4 && log.tail() < end && log.evictOldest())
         {
             // Each evictOldest() call discards the oldest record, or moves it to the end of the log if still needed.
         }

@@ -1,65 +1,110 @@
 package io.hearsay.internal.core.wire;
 
-import static java.nio.ByteOrder.BIG_ENDIAN;
-
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
+import static java.nio.ByteOrder.BIG_ENDIAN;
+
 /**
- * Reads and writes an ACK record, which acknowledges one packet. The body of a PushAck packet consists of the
- * destination node ID followed by ACK records. The "new count" field is the number of messages in the acknowledged
- * packet that were new to the receiver. All fields are big-endian.
+ * Reads and writes the body of a PushAck packet. The ACK of a probe ends after the packet number.
  * <pre>
- *   0                   1                   2                   3
- *   0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1
- *  +---------------------------------------------------------------+
- *  |                       packet number (8)                       |
- *  +-------------------------------+-------------------------------+
- *  |           new count           |
- *  +-------------------------------+
+ *  offset  length  field
+ *       0       8  to: the node whose packets and streams are acknowledged
+ *       8       8  packet number: the largest received, or that of the probe
+ *      16       4  received: total body length of the packets with messages, modulo 2^32
+ *      20       4  ACK delay in microseconds
+ *      24       4  receive window in bytes
+ *      28       4  push window in bytes
+ *      32      16  broadcast stream: contiguous (8), highest sequence not received (8)
+ *      48      16  point-to-point stream: the same two fields
  * </pre>
  */
 public final class AckFlyweight
 {
-    /** Length of the destination node ID that precedes the ACK records. */
-    public static final int TO_LENGTH = Long.BYTES;
+    public static final int TO_OFFSET = 0;
+    public static final int PACKET_NUMBER_OFFSET = TO_OFFSET + Long.BYTES;
+    public static final int PROBE_LENGTH = PACKET_NUMBER_OFFSET + Long.BYTES;
+    public static final int RECEIVED_OFFSET = PROBE_LENGTH;
+    public static final int DELAY_OFFSET = RECEIVED_OFFSET + Integer.BYTES;
+    public static final int RECEIVE_WINDOW_OFFSET = DELAY_OFFSET + Integer.BYTES;
+    public static final int PUSH_WINDOW_OFFSET = RECEIVE_WINDOW_OFFSET + Integer.BYTES;
+    public static final int BROADCAST_OFFSET = PUSH_WINDOW_OFFSET + Integer.BYTES;
+    public static final int POINT_TO_POINT_OFFSET = BROADCAST_OFFSET + 2 * Long.BYTES;
+    public static final int LENGTH = POINT_TO_POINT_OFFSET + 2 * Long.BYTES;
 
-    /** Length of one ACK record. */
-    public static final int LENGTH = Long.BYTES + Short.BYTES;
-
-    /**
-     * Special value of {@link #newCount}: the receiver rejected at least one message, so the sender should slow down.
-     */
-    public static final int BACK_PRESSURE = 0xFFFF;
-
-    /** The sentinel value in an ACK's {@link #newCount} field that identifies the acknowledged packet as a probe. */
-    public static final int PROBE = 0xFFFE;
-
-    private static final int NEW_COUNT_OFFSET = Long.BYTES;
+    /** The packet number or contiguous sequence number of a node that has nothing to acknowledge yet. */
+    public static final long NONE = -1;
 
     private AckFlyweight()
     {
     }
 
-    public static void put(
-        final MutableDirectBuffer buffer, final int offset, final long packetNumber, final int newCount)
+    public static void putHeader(
+        final MutableDirectBuffer buffer, final int offset, final long to, final long packetNumber)
     {
-        buffer.putLong(offset, packetNumber, BIG_ENDIAN);
-        buffer.putShort(offset + NEW_COUNT_OFFSET, (short)newCount, BIG_ENDIAN);
+        buffer.putLong(offset + TO_OFFSET, to, BIG_ENDIAN);
+        buffer.putLong(offset + PACKET_NUMBER_OFFSET, packetNumber, BIG_ENDIAN);
     }
 
-    /** Returns the packet number that an ACK record acknowledges. */
+    public static void putPath(
+        final MutableDirectBuffer buffer,
+        final int offset,
+        final int received,
+        final int delayUs,
+        final int receiveWindow,
+        final int pushWindow)
+    {
+        buffer.putInt(offset + RECEIVED_OFFSET, received, BIG_ENDIAN);
+        buffer.putInt(offset + DELAY_OFFSET, delayUs, BIG_ENDIAN);
+        buffer.putInt(offset + RECEIVE_WINDOW_OFFSET, receiveWindow, BIG_ENDIAN);
+        buffer.putInt(offset + PUSH_WINDOW_OFFSET, pushWindow, BIG_ENDIAN);
+    }
+
+    /** Writes a cumulative ACK. The offset includes {@link #BROADCAST_OFFSET} or {@link #POINT_TO_POINT_OFFSET}. */
+    public static void putStream(
+        final MutableDirectBuffer buffer, final int streamOffset, final long contiguous, final long highestSkipped)
+    {
+        buffer.putLong(streamOffset, contiguous, BIG_ENDIAN);
+        buffer.putLong(streamOffset + Long.BYTES, highestSkipped, BIG_ENDIAN);
+    }
+
+    public static long to(final DirectBuffer buffer, final int offset)
+    {
+        return buffer.getLong(offset + TO_OFFSET, BIG_ENDIAN);
+    }
+
     public static long packetNumber(final DirectBuffer buffer, final int offset)
     {
-        return buffer.getLong(offset, BIG_ENDIAN);
+        return buffer.getLong(offset + PACKET_NUMBER_OFFSET, BIG_ENDIAN);
     }
 
-    /**
-     * Returns how many messages in the acknowledged packet were new to the receiver, or one of the special values
-     * {@link #BACK_PRESSURE} and {@link #PROBE}.
-     */
-    public static int newCount(final DirectBuffer buffer, final int offset)
+    public static int received(final DirectBuffer buffer, final int offset)
     {
-        return buffer.getShort(offset + NEW_COUNT_OFFSET, BIG_ENDIAN) & 0xFFFF;
+        return buffer.getInt(offset + RECEIVED_OFFSET, BIG_ENDIAN);
+    }
+
+    public static int delayUs(final DirectBuffer buffer, final int offset)
+    {
+        return buffer.getInt(offset + DELAY_OFFSET, BIG_ENDIAN);
+    }
+
+    public static int receiveWindow(final DirectBuffer buffer, final int offset)
+    {
+        return buffer.getInt(offset + RECEIVE_WINDOW_OFFSET, BIG_ENDIAN);
+    }
+
+    public static int pushWindow(final DirectBuffer buffer, final int offset)
+    {
+        return buffer.getInt(offset + PUSH_WINDOW_OFFSET, BIG_ENDIAN);
+    }
+
+    public static long contiguous(final DirectBuffer buffer, final int streamOffset)
+    {
+        return buffer.getLong(streamOffset, BIG_ENDIAN);
+    }
+
+    public static long highestSkipped(final DirectBuffer buffer, final int streamOffset)
+    {
+        return buffer.getLong(streamOffset + Long.BYTES, BIG_ENDIAN);
     }
 }

@@ -1,9 +1,9 @@
 package io.hearsay.internal.core.wire;
 
-import static java.nio.ByteOrder.BIG_ENDIAN;
-
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
+
+import static java.nio.ByteOrder.BIG_ENDIAN;
 
 /**
  * Accessors for the big-endian label (the first six bytes) and header of a datagram.
@@ -65,6 +65,11 @@ public final class PacketFlyweight
 
     /** The flag that indicates that the sender has not finished its initial synchronization of the replicated table. */
     public static final byte NEW = 2;
+
+    /**
+     * The flag that requests a PushAck without delay. It may be set on any packet type except PushAck and KeyExchange.
+     */
+    public static final byte ACK_NOW = 4;
 
     /**
      * The flag that marks a packet in which the cipher's authentication tag is followed by additional MACs. These MACs

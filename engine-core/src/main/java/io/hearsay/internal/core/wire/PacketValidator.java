@@ -1,9 +1,9 @@
 package io.hearsay.internal.core.wire;
 
-import static io.hearsay.internal.core.wire.PacketFlyweight.MAX_PACKET_LENGTH;
-
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import org.agrona.DirectBuffer;
+
+import static io.hearsay.internal.core.wire.PacketFlyweight.MAX_PACKET_LENGTH;
 
 /**
  * Validates the format of received datagrams (PROTOCOL.md, section 2). The flyweights perform no checks, so a datagram
@@ -74,10 +74,10 @@ public final class PacketValidator
                 return areBatchesValid(buffer, offset, length);
 
             case PacketFlyweight.PUSH_ACK:
-                return length >= AckFlyweight.TO_LENGTH && (length - AckFlyweight.TO_LENGTH) % AckFlyweight.LENGTH == 0;
+                return length == AckFlyweight.PROBE_LENGTH || length == AckFlyweight.LENGTH;
 
             case PacketFlyweight.PULL_SYNC:
-                return areRangesValid(buffer, offset, length);
+                return isSyncValid(buffer, offset, length);
 
             case PacketFlyweight.PULL_REQUEST:
                 return length >= RangeFlyweight.TO_LENGTH &&
@@ -163,6 +163,32 @@ public final class PacketValidator
         }
 
         return true;
+    }
+
+    private static boolean isSyncValid(final DirectBuffer buffer, final int offset, final int length)
+    {
+        if (length < StatusFlyweight.DIGEST_COUNT_LENGTH)
+        {
+            return false;
+        }
+        final int digests = offset + StatusFlyweight.DIGEST_COUNT_LENGTH;
+        final int statuses = StatusFlyweight.firstStatus(buffer, offset);
+        final int end = offset + length;
+        if (statuses > end || (end - statuses) % StatusFlyweight.LENGTH != 0)
+        {
+            return false;
+        }
+        for (int at = statuses; at < end; at += StatusFlyweight.LENGTH)
+        {
+            final long first = StatusFlyweight.first(buffer, at);
+            final long highest = StatusFlyweight.highest(buffer, at);
+            final long start = StatusFlyweight.start(buffer, at);
+            if (first < 1 || first - 1 > highest || start < StatusFlyweight.NO_START || start > highest)
+            {
+                return false;
+            }
+        }
+        return areRangesValid(buffer, digests, statuses - digests);
     }
 
     private static boolean areRangesValid(final DirectBuffer buffer, final int offset, final int length)

@@ -1,7 +1,5 @@
 package io.hearsay.internal.core.agent;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +10,8 @@ import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.testing.FuzzBytes;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.junit.jupiter.params.provider.MethodSource;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Fuzzes a running agent with authenticated but malicious datagrams, interleaved with client activity, send failures
@@ -68,8 +68,8 @@ class AgentFuzzer
             case 3, 4 -> world.receive(address, decoder.messages(bytes, PacketFlyweight.PUSH_MESSAGE));
             case 5 -> world.receive(address, decoder.messages(bytes, PacketFlyweight.PULL_RESPONSE));
             case 6 -> world.receive(address, decoder.acks(bytes));
-            case 7, 8 -> world.receive(address, decoder.ranges(bytes, PacketFlyweight.PULL_SYNC));
-            case 9 -> world.receive(address, decoder.ranges(bytes, PacketFlyweight.PULL_REQUEST));
+            case 7, 8 -> world.receive(address, decoder.statuses(bytes));
+            case 9 -> world.receive(address, decoder.request(bytes));
             case 10 -> offer(world.client);
             case 11 -> offer(world.honestClient);
             case 12 -> operateExtraClient(choice >> 4);

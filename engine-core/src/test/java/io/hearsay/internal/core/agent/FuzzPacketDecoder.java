@@ -2,10 +2,10 @@ package io.hearsay.internal.core.agent;
 
 import java.util.Arrays;
 
+import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.testing.FuzzBytes;
 import io.hearsay.internal.core.testing.PacketBuilder;
 import io.hearsay.internal.core.testing.ScriptedPeer;
-import io.hearsay.internal.core.wire.AckFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 
 /**
@@ -61,22 +61,36 @@ final class FuzzPacketDecoder
     byte[] acks(final FuzzBytes bytes)
     {
         final PacketBuilder datagram = datagram(bytes, PacketFlyweight.PUSH_ACK).to(to(bytes));
-        for (int i = bytes.below(8); i > 0; i--)
+        final int choice = bytes.nextByte();
+        final long number = world.lastPacketNumber - (choice & 15);
+        if (choice >= 224)
         {
-            final int choice = bytes.nextByte();
-            datagram.ack(
-                world.lastPacketNumber - (choice & 15), AckFlyweight.BACK_PRESSURE - 8 + (choice >> 4) & 0xFFFF);
+            return datagram.ack(number).bytes();
+        }
+        final int received = bytes.nextShort() << bytes.below(17);
+        final int window = bytes.nextByte() << bytes.below(25);
+        return datagram.cumulativeAck(
+            number, received, window, sequence(bytes) - 2, Origin.MAX_SEQUENCE + sequence(bytes) - 1).bytes();
+    }
+
+    byte[] statuses(final FuzzBytes bytes)
+    {
+        final PacketBuilder datagram = datagram(bytes, PacketFlyweight.PULL_SYNC).raw((byte)0);
+        for (int i = bytes.below(20); i > 0; i--)
+        {
+            final long origin = origin(bytes);
+            final long first = sequence(bytes);
+            final long highest = Math.max(first - 1, sequence(bytes));
+            final long start = Math.min(highest, sequence(bytes) - 2);
+            final long messageAgeNs = FuzzedWorld.duration(bytes.nextByte());
+            datagram.status(origin, first, highest, start, FuzzedWorld.duration(bytes.nextByte()), messageAgeNs);
         }
         return datagram.bytes();
     }
 
-    byte[] ranges(final FuzzBytes bytes, final byte type)
+    byte[] request(final FuzzBytes bytes)
     {
-        final PacketBuilder datagram = datagram(bytes, type);
-        if (type == PacketFlyweight.PULL_REQUEST)
-        {
-            datagram.to(to(bytes));
-        }
+        final PacketBuilder datagram = datagram(bytes, PacketFlyweight.PULL_REQUEST).to(to(bytes));
         for (int i = bytes.below(20); i > 0; i--)
         {
             final long origin = origin(bytes);

@@ -34,12 +34,12 @@ final class FuzzedNode
 
     /** Prefixes of the errors that an agent may legitimately log while it is under attack. */
     private static final List<String> EXPECTED_ERRORS =
-        List.of("No other node ", "Rejected packet from ", "Node ID changed to");
+        List.of("No other node ", "Rejected packet from ", "Node ID changed to", "Publishing is slowed down by ");
 
     private static final CounterDescriptor[] COPY_OUTCOMES = {
         CounterDescriptor.MESSAGES_BY_PUSH, CounterDescriptor.MESSAGES_BY_PULL, CounterDescriptor.DUPLICATES_DROPPED,
         CounterDescriptor.BELOW_BASE, CounterDescriptor.REJECTED_LOG_FULL, CounterDescriptor.REJECTED_BEYOND_WINDOW,
-        CounterDescriptor.REJECTED_ORIGINS_FULL, CounterDescriptor.REJECTED_HOLES_FULL,
+        CounterDescriptor.REJECTED_ORIGINS_FULL, CounterDescriptor.REJECTED_NOT_STARTED,
         CounterDescriptor.REJECTED_LOCAL_ORIGIN};
 
     final FakeTransport transport = new FakeTransport();
@@ -73,7 +73,6 @@ final class FuzzedNode
             .set(EngineOption.MAX_PEERS, MAX_PEERS)
             // Exactly-once delivery is guaranteed only while no origin tombstone is evicted.
             .set(EngineOption.ORIGIN_TOMBSTONES, 1_024)
-            .set(EngineOption.RECEIVE_WINDOW, 1_024)
             .set(EngineOption.ACK_WINDOWS, 16)
             .set(EngineOption.ACK_TIMEOUT, 10 * MS_NS)
             .set(EngineOption.SYNC_INTERVAL, 10 * MS_NS)

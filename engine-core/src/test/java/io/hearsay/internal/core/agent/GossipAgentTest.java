@@ -1,7 +1,6 @@
 package io.hearsay.internal.core.agent;
 
 import java.nio.ByteOrder;
-import java.util.ArrayList;
 import java.util.List;
 
 import io.hearsay.internal.core.config.EngineOption;
@@ -15,10 +14,10 @@ import io.hearsay.internal.core.testing.TestMembers;
 import io.hearsay.internal.core.wire.AckFlyweight;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
-import io.hearsay.internal.core.wire.PacketValidator;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
+import static io.hearsay.internal.core.testing.TimeUnits.HOUR_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -35,7 +34,6 @@ class GossipAgentTest
     private static final byte RESPONSE = PacketFlyweight.PULL_RESPONSE;
     private static final int BODY = PacketFlyweight.BODY_OFFSET;
     private static final long PEER = 77;
-    private static final long OTHER = 78;
     private static final int ADDRESS = 3;
 
     private final NodeFixture node = new NodeFixture();
@@ -48,41 +46,37 @@ class GossipAgentTest
         receive(node.from(PEER, PUSH));
         final UnsafeBuffer ack = onlySent(ACK);
         assertEquals(PEER, ack.getLong(BODY, ByteOrder.BIG_ENDIAN));
-        assertEquals(1, AckFlyweight.packetNumber(ack, BODY + 8));
-        assertEquals(AckFlyweight.PROBE, AckFlyweight.newCount(ack, BODY + 8));
-        assertEquals(BODY + 8 + 10 + PassThroughProtection.TAG_LENGTH, ack.capacity());
+        assertEquals(1, AckFlyweight.packetNumber(ack, BODY));
+        assertEquals(BODY + AckFlyweight.PROBE_LENGTH + PassThroughProtection.TAG_LENGTH, ack.capacity());
     }
 
     @Test
-    void shouldAcknowledgePushWithNewMessageCount()
+    void shouldAcknowledgeContiguousMessages()
     {
         connectPeer();
-        receive(node.from(PEER, PUSH).batch(9, 2, 1, payload(1), payload(2)));
-        assertNewCount(2, onlySent(ACK));
-        receive(node.from(PEER, PUSH)
-            .batch(9, 1, 1, payload(0), payload(1), payload(2), payload(3))
-            .batch(8, 5, 1, payload(1)));
-        assertNewCount(3, onlySent(ACK));
-        assertEquals(5, node.count(CounterDescriptor.MESSAGES_BY_PUSH));
+        receive(node.from(PEER, SYNC).status(PEER, 5, 4, 4, HOUR_NS, HOUR_NS));
+        assertAcked(4, onlySent(ACK));
+
+        receive(node.from(PEER, PUSH).batch(PEER, 6, 1, payload(1), payload(2)));
+        assertAcked(4, onlySent(ACK));
+        receive(node.from(PEER, PUSH).batch(PEER, 5, 1, payload(0), payload(1), payload(2), payload(3)));
+        assertAcked(8, onlySent(ACK));
+        receive(node.from(PEER, PUSH).batch(PEER, 4, 1, payload(0)));
+        assertAcked(8, onlySent(ACK));
+
+        assertEquals(4, node.count(CounterDescriptor.MESSAGES_BY_PUSH));
         assertEquals(2, node.count(CounterDescriptor.DUPLICATES_DROPPED));
+        assertEquals(1, node.count(CounterDescriptor.BELOW_BASE));
         assertEquals(7, node.count(CounterDescriptor.PAYLOAD_COPIES));
-        receive(node.from(PEER, SYNC).range(8, 5, 5));
-        node.advance(2 * SECOND_NS);
-        agent.doWork();
-        node.transport.takeSent();
-        receive(node.from(PEER, PUSH).batch(8, 4, 1, payload(0), payload(1), payload(2)));
-        assertNewCount(1, onlySent(ACK));
-        assertEquals(
-            1, node.count(CounterDescriptor.BELOW_BASE),
-            "The message below the start of the receive window should be dropped");
     }
 
     @Test
-    void shouldSignalBackPressureWhenAnyMessageIsRejected()
+    void shouldNotAcknowledgeRejectedMessages()
     {
         connectPeer();
-        receive(node.from(PEER, PUSH).batch(9, 1, 1, payload(1)).batch(8, Long.MAX_VALUE, 1, payload(1)));
-        assertNewCount(AckFlyweight.BACK_PRESSURE, onlySent(ACK));
+        receive(node.from(PEER, PUSH).batch(PEER, 1, 1, payload(1)).batch(PEER, Long.MAX_VALUE, 1, payload(1)));
+
+        assertAcked(1, onlySent(ACK));
         assertEquals(1, node.count(CounterDescriptor.REJECTED_BEYOND_WINDOW));
     }
 
@@ -91,7 +85,7 @@ class GossipAgentTest
     {
         connectPeer();
         receive(node.from(PEER, PUSH).batch(NodeFixture.NODE_ID, 1, 1, payload(1)));
-        assertNewCount(0, onlySent(ACK));
+        assertAcked(AckFlyweight.NONE, onlySent(ACK));
         assertEquals(1, node.count(CounterDescriptor.REJECTED_LOCAL_ORIGIN));
         assertEquals(0, node.count(CounterDescriptor.MESSAGES_BY_PUSH));
     }
@@ -102,6 +96,7 @@ class GossipAgentTest
         agent = new GossipAgent(node.context(new Settings().set(EngineOption.EAGER_HOPS, 255)), TestMembers.LOCAL);
         discover(ADDRESS, 4);
         receive(4, node.from(PEER + 1, PUSH).bytes());
+        receive(node.from(PEER, SYNC).status(9, 1, 0));
         receive(node.from(PEER, PUSH).batch(9, 1, 254, payload(1)));
         final UnsafeBuffer push = firstSent(PUSH, 4);
         assertEquals(255, BatchFlyweight.hops(push, BODY));
@@ -114,7 +109,7 @@ class GossipAgentTest
     @Test
     void shouldDropMalformedPacketsWithoutSideEffects()
     {
-        final byte[] valid = node.from(PEER, PUSH).batch(9, 1, 1, payload(1)).bytes();
+        final byte[] valid = node.from(PEER, PUSH).batch(PEER, 1, 1, payload(1)).bytes();
         for (int length = 0; length < valid.length; length++)
         {
             final byte[] truncated = new byte[length];
@@ -136,14 +131,14 @@ class GossipAgentTest
                     CounterDescriptor.MALFORMED_TYPE, flipped);
             }
         }
-        assertRejected(CounterDescriptor.MALFORMED_BODY, node.from(PEER, PUSH).batch(9, 0, 1, payload(1)).bytes());
-        assertRejected(CounterDescriptor.MALFORMED_BODY, node.from(PEER, PUSH).batch(9, 1, 1).bytes());
+        assertRejected(CounterDescriptor.MALFORMED_BODY, node.from(PEER, PUSH).batch(PEER, 0, 1, payload(1)).bytes());
+        assertRejected(CounterDescriptor.MALFORMED_BODY, node.from(PEER, PUSH).batch(PEER, 1, 1).bytes());
         assertRejected(CounterDescriptor.MALFORMED_BODY, node.from(PEER, ACK).raw(new byte[7]).bytes());
-        assertRejected(CounterDescriptor.MALFORMED_BODY, node.from(PEER, SYNC).range(9, 2, 1).bytes());
+        assertRejected(CounterDescriptor.MALFORMED_BODY, node.from(PEER, SYNC).status(9, 3, 1).bytes());
         assertRejected(CounterDescriptor.MALFORMED_BODY, node.from(PEER, REQUEST).to(1).raw(new byte[1]).bytes());
         assertRejected(CounterDescriptor.MALFORMED_BODY, node.from(PEER, RESPONSE).bytes());
         assertRejected(CounterDescriptor.MALFORMED_BODY,
-            node.from(PEER, RESPONSE).batch(9, 1, 1, payload(1)).raw((byte)0).bytes());
+            node.from(PEER, RESPONSE).batch(PEER, 1, 1, payload(1)).raw((byte)0).bytes());
 
         receive(ADDRESS, valid);
         assertEquals(1, node.count(CounterDescriptor.MESSAGES_BY_PUSH), "The valid packet should be accepted");
@@ -152,7 +147,7 @@ class GossipAgentTest
     @Test
     void shouldIgnoreUnknownLowFlagsAndRejectUnknownHighFlags()
     {
-        final byte[] valid = node.from(PEER, PUSH).batch(9, 1, 1, payload(1)).bytes();
+        final byte[] valid = node.from(PEER, PUSH).batch(PEER, 1, 1, payload(1)).bytes();
         for (int bit = 4; bit < 8; bit++)
         {
             assertRejected(
@@ -170,16 +165,17 @@ class GossipAgentTest
         receive(ADDRESS, flip(
             flip(valid, PacketFlyweight.FLAGS_OFFSET * 8 + 3), (BODY + BatchFlyweight.FLAGS_OFFSET) * 8 + 3));
         assertEquals(1, node.count(CounterDescriptor.MESSAGES_BY_PUSH));
-        receive(node.from(PEER, REQUEST).to(NodeFixture.NODE_ID).range(9, 1, 1));
+        discover(ADDRESS, 4);
+        receive(4, node.from(PEER + 1, REQUEST).to(NodeFixture.NODE_ID).range(PEER, 1, 1).bytes());
         assertEquals(
-            8, BatchFlyweight.flags(firstSent(RESPONSE, ADDRESS), BODY),
+            8, BatchFlyweight.flags(firstSent(RESPONSE, 4), BODY),
             "The unknown flag should be preserved when the batch is forwarded");
     }
 
     @Test
     void shouldCountProtectionFailuresByCauseWithoutSideEffects()
     {
-        final byte[] valid = node.from(PEER, PUSH).batch(9, 1, 1, payload(1)).bytes();
+        final byte[] valid = node.from(PEER, PUSH).batch(PEER, 1, 1, payload(1)).bytes();
         final int[] openResults = {
             PacketProtection.UNKNOWN_KEY, PacketProtection.ALGORITHM_NOT_ACCEPTED, PacketProtection.STALE,
             PacketProtection.REPLAYED, PacketProtection.TOO_OLD, PacketProtection.NOT_AUTHENTIC,
@@ -207,7 +203,7 @@ class GossipAgentTest
         assertTrue(node.transport.takeSent().isEmpty());
 
         node.transport.receive(ADDRESS, PacketBuilder.of(PUSH, NodeFixture.NODE_ID, 1_000, node.nowUs).bytes());
-        node.transport.receive(ADDRESS, node.from(PEER, PUSH).batch(9, 1, 1, payload(1)).bytes());
+        node.transport.receive(ADDRESS, node.from(PEER, PUSH).batch(PEER, 1, 1, payload(1)).bytes());
         agent.doWork();
         assertTrue(node.transport.takeSent().isEmpty(), "a nonce must never repeat");
         node.advance(100 * MS_NS);
@@ -224,14 +220,15 @@ class GossipAgentTest
     void shouldIgnoreAcksAndRequestsAddressedToAnotherNode()
     {
         connectPeer();
-        receive(node.from(PEER, PUSH).batch(9, 1, 1, payload(1)));
+        receive(node.from(PEER, PUSH).batch(PEER, 1, 1, payload(1)));
         node.transport.takeSent();
         receive(node.from(PEER, ACK).to(NodeFixture.NODE_ID + 1).ack(0));
         assertEquals(1, node.count(CounterDescriptor.ACKS_MISDIRECTED));
-        receive(node.from(PEER, REQUEST).to(NodeFixture.NODE_ID + 1).range(9, 1, 1));
+        receive(node.from(PEER, REQUEST).to(NodeFixture.NODE_ID + 1).range(PEER, 1, 1));
         assertEquals(1, node.count(CounterDescriptor.REQUESTS_MISDIRECTED));
         assertEquals(0, node.count(CounterDescriptor.RESPONSES_SENT));
-        receive(node.from(PEER, ACK).to(NodeFixture.NODE_ID).ack(12_345, 1).ack(12_346));
+        receive(node.from(PEER, ACK).to(NodeFixture.NODE_ID).ack(12_346));
+        receive(node.from(PEER, ACK).to(NodeFixture.NODE_ID).cumulativeAck(12_345, 0, 1, 0, AckFlyweight.NONE));
         assertEquals(2, node.count(CounterDescriptor.ACKS_UNSOLICITED));
     }
 
@@ -240,56 +237,14 @@ class GossipAgentTest
     {
         connectPeer();
         final long first = 1L << 61;
-        receive(node.from(PEER, PUSH).batch(9, first, 1, payload(1), payload(2)));
+        receive(node.from(PEER, SYNC).status(PEER, first, first - 1, first - 1, HOUR_NS, HOUR_NS));
+        receive(node.from(PEER, PUSH).batch(PEER, first, 1, payload(1), payload(2)));
         node.transport.takeSent();
-        receive(node.from(PEER, REQUEST).to(NodeFixture.NODE_ID).range(9, 1, Long.MAX_VALUE));
-        final UnsafeBuffer response = firstSent(RESPONSE, ADDRESS);
+        discover(ADDRESS, 4);
+        receive(4, node.from(PEER + 1, REQUEST).to(NodeFixture.NODE_ID).range(PEER, 1, Long.MAX_VALUE).bytes());
+        final UnsafeBuffer response = firstSent(RESPONSE, 4);
         assertEquals(first, BatchFlyweight.firstSequence(response, BODY));
         assertEquals(2, BatchFlyweight.count(response, BODY));
-    }
-
-    @Test
-    void shouldFinishRelayingBatchWhenHopLimitDrops()
-    {
-        node.transport.maxDatagramLength(128);
-        agent =
-            new GossipAgent(node.context(new Settings().set(EngineOption.FULL_MESH_MAX_PEERS, 0)), TestMembers.LOCAL);
-        final int[] many = new int[200];
-        for (int i = 0; i < many.length; i++)
-        {
-            many[i] = 10 + i;
-        }
-        discover(many);
-        final byte[][] payloads = new byte[800][];
-        for (int i = 0; i < payloads.length; i++)
-        {
-            payloads[i] = payload(i);
-        }
-        node.transport.receive(10, node.from(PEER, PUSH).batch(9, 1, 2, payloads).bytes());
-        agent.doWork();
-        discover(10, 11); // Shrinking the cluster to two peers lowers the hop limit for pushes.
-        receive(11, node.from(OTHER, PUSH).batch(8, 1, 0, payload(7)).bytes());
-        final List<Long> relayed = new ArrayList<>();
-        boolean isOtherRelayed = false;
-        for (int i = 0; i < 20; i++)
-        {
-            node.advance(MS_NS);
-            agent.doWork();
-        }
-        for (final FakeTransport.Packet packet : node.transport.takeSent())
-        {
-            final UnsafeBuffer buffer = new UnsafeBuffer(packet.bytes());
-            final int bodyLength = buffer.capacity() - BODY - PassThroughProtection.TAG_LENGTH;
-            if (packet.bytes()[0] == PUSH && bodyLength > 0)
-            {
-                assertTrue(PacketValidator.isBodyValid(PUSH, buffer, BODY, bodyLength));
-                isOtherRelayed |= BatchFlyweight.origin(buffer, BODY) == 8;
-                relayed.add(BatchFlyweight.firstSequence(buffer, BODY));
-            }
-        }
-        assertTrue(isOtherRelayed, "relayed: " + relayed);
-        assertEquals(
-            800, relayed.stream().filter((sequence) -> sequence > 1).max(Long::compare).orElse(0L), 4, "" + relayed);
     }
 
     @Test
@@ -303,7 +258,7 @@ class GossipAgentTest
             final GossipAgent tested = new GossipAgent(other.context(new Settings()), TestMembers.LOCAL);
             tested.discovered(new String[] {"x:3", "x:4"});
             tested.doWork();
-            other.transport.receive(3, other.from(PEER, PUSH).batch(9, 1, 200, payload(1)).bytes());
+            other.transport.receive(3, other.from(PEER, PUSH).batch(PEER, 1, 200, payload(1)).bytes());
             for (int i = 0; i < 500; i++)
             {
                 other.advance(MS_NS);
@@ -389,11 +344,10 @@ class GossipAgentTest
         throw new AssertionError("no packet of type " + type + " to " + address);
     }
 
-    private static void assertNewCount(final int expected, final UnsafeBuffer ack)
+    private static void assertAcked(final long expected, final UnsafeBuffer ack)
     {
-        assertEquals(
-            BODY + AckFlyweight.TO_LENGTH + AckFlyweight.LENGTH + PassThroughProtection.TAG_LENGTH, ack.capacity());
-        assertEquals(expected, AckFlyweight.newCount(ack, BODY + AckFlyweight.TO_LENGTH));
+        assertEquals(BODY + AckFlyweight.LENGTH + PassThroughProtection.TAG_LENGTH, ack.capacity());
+        assertEquals(expected, AckFlyweight.contiguous(ack, BODY + AckFlyweight.BROADCAST_OFFSET));
     }
 
     private static byte[] flip(final byte[] bytes, final int bit)

@@ -1,18 +1,20 @@
 package io.hearsay.internal.core.agent;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.origin.Hole;
 import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.origin.OriginTable;
+import io.hearsay.internal.core.origin.ReceiveWindow;
 import io.hearsay.internal.core.testing.AcceptingJournal;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -24,46 +26,59 @@ class JournalRestoreTest
 
     private final NodeFixture fixture = new NodeFixture();
     private final List<long[]> ranges = new ArrayList<>();
+    private final Map<Long, Long> starts = new HashMap<>();
 
     @Test
     void shouldRestoreReceivedRangesAndHolesBetweenThem()
     {
+        starts.put(7L, 10L);
         add(7, 11, 20);
         add(7, 31, 40);
 
         final NodeComponents node = restore();
 
         final Origin origin = node.store.origins().find(7);
-        assertTrue(
-            origin.window.isHistoryOpen(), "Earlier messages may have been in flight and should still be accepted");
-        assertEquals(11, origin.window.begin());
-        assertEquals(21, origin.window.nextMissing(11));
-        assertEquals(40, origin.window.highest());
-        assertEquals(10 + 10, origin.window.missingCount());
-        assertEquals(-10, origin.window.classify(11, 99));
+        assertEquals(10, origin.window.base());
+        assertEquals(20, origin.window.contiguous());
+        assertEquals(30, origin.window.endOfHole(21, 99));
+        assertEquals(41, origin.window.nextMissing(31));
+        assertEquals(10, origin.window.missingCount());
         assertTrue(origin.sync.isChanged(), "The restored origin should be advertised to peers");
         assertEquals(20, fixture.count(CounterDescriptor.JOURNAL_RESTORED));
-        assertEquals(11, node.store.ranges().lowest(origin));
-        assertEquals(20, node.store.ranges().endOfRange(origin, 11));
-        assertEquals(31, node.store.ranges().next(origin, 21, 40));
+        assertEquals(11, node.store.ranges().next(origin, 1));
+        assertEquals(20, node.store.ranges().endOfStored(origin, 11, 40));
     }
 
     @Test
-    void shouldAllowOneWindowJumpAfterRestore()
+    void shouldTreatMessagesBetweenStartPositionAndFirstRangeAsMissing()
+    {
+        starts.put(7L, 4L);
+        add(7, 11, 20);
+        add(8, 11, 20);
+
+        final OriginTable origins = restore().store.origins();
+
+        assertEquals(5, origins.find(7).window.nextMissing(1));
+        assertEquals(1, origins.find(8).window.nextMissing(1));
+    }
+
+    @Test
+    void shouldKeepStartPositionOfStreamWithoutMessagesAsTombstone()
+    {
+        starts.put(7L, 40L);
+
+        final OriginTable origins = restore().store.origins();
+
+        assertNull(origins.find(7));
+        assertEquals(40, origins.tombstone(7));
+    }
+
+    @Test
+    void shouldAcceptMessagesFarAheadOfRestoredPosition()
     {
         add(7, 1, 100);
-        final int width = 1 << 20;
 
-        final Origin origin = restore().store.origins().find(7);
-
-        final long live = 3L << 30;
-        assertFalse(origin.window.isBeyondWindow(live, width));
-        origin.window.jump(live, live, width);
-        origin.accept(live, live, 1);
-        assertEquals(100, origin.window.contiguous());
-        assertEquals(live - 101, origin.window.missingCount());
-        assertFalse(origin.window.isBeyondWindow(live + width - 1, width));
-        assertTrue(origin.window.isBeyondWindow(live + width, width), "The receive window should jump only once");
+        assertTrue(restore().store.origins().find(7).window.isPlausible(3L << 30));
     }
 
     @Test
@@ -92,9 +107,6 @@ class JournalRestoreTest
         assertEquals(
             12, fixture.count(CounterDescriptor.ORIGINS_EVICTED),
             "An origin without stored messages should not count as evicted");
-        assertEquals(
-            4, fixture.count(CounterDescriptor.HISTORY_SKIPPED),
-            "The messages between its ranges should count as skipped");
     }
 
     @Test
@@ -110,15 +122,9 @@ class JournalRestoreTest
         final Origin origin = node.store.origins().find(7);
         assertTrue(origin.window.base() > 0);
         assertEquals(9_999, origin.window.highest());
-        int holeCount = 0;
-        for (Hole hole = origin.window.firstHole(); hole != null; hole = hole.next())
-        {
-            holeCount++;
-        }
-        final int capacity = node.store.origins().holes().freeCount() + holeCount;
-        assertTrue(node.store.origins().holes().freeCount() >= capacity / 2);
-        assertEquals(999 - holeCount, fixture.count(CounterDescriptor.HISTORY_SKIPPED));
-        assertEquals(holeCount, origin.window.missingCount());
+        assertEquals(ReceiveWindow.MAX_RESTORED_RANGES, origin.window.missingCount());
+        assertEquals(
+            1_000 - ReceiveWindow.MAX_RESTORED_RANGES, fixture.count(CounterDescriptor.JOURNAL_RANGES_IGNORED));
     }
 
     @Test
@@ -136,11 +142,11 @@ class JournalRestoreTest
 
         final NodeComponents node = restore();
 
-        assertEquals(19, node.store.origins().find(7).window.highest());
+        assertEquals(50, node.store.origins().find(7).window.highest());
         assertEquals(5, node.store.origins().find(8).window.highest());
         assertEquals(0, node.localNode.origin().window.highest());
-        assertEquals(7, fixture.count(CounterDescriptor.JOURNAL_RANGES_IGNORED));
-        assertEquals(15, fixture.count(CounterDescriptor.JOURNAL_RESTORED));
+        assertEquals(6, fixture.count(CounterDescriptor.JOURNAL_RANGES_IGNORED));
+        assertEquals(26, fixture.count(CounterDescriptor.JOURNAL_RESTORED));
     }
 
     private void add(final long origin, final long first, final long last)
@@ -152,7 +158,7 @@ class JournalRestoreTest
     {
         final Settings settings = new Settings().set(EngineOption.MAX_ORIGINS, MAX_ORIGINS);
         final NodeComponents node = new NodeComponents(fixture.context(settings, new RangeJournal()));
-        new JournalRestore(node.localNode, node.store, node.settings, node.counters).restore();
+        new JournalRestore(node.localNode, node.store, node.counters).restore();
         return node;
     }
 
@@ -163,6 +169,12 @@ class JournalRestoreTest
         public void restore(final RangeHandler handler)
         {
             ranges.forEach((range) -> handler.onRange(range[0], range[1], range[2]));
+        }
+
+        @Override
+        public void restoreStarts(final StartHandler handler)
+        {
+            starts.forEach(handler::onStart);
         }
 
         @Override

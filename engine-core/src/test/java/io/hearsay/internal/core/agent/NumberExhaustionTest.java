@@ -45,11 +45,7 @@ class NumberExhaustionTest
         probe();
         probe();
         // The highest packet number is never sent, because it marks the number space as exhausted.
-        assertEquals(List.of(-3L, -2L), sentNumbers());
-        assertEquals(NodeFixture.NODE_ID, fixture.agent.nodeId());
-
-        probe();
-        assertEquals(0L, sentNumbers().get(0));
+        assertEquals(List.of(-3L, -2L, 0L), sentNumbers().subList(0, 3));
         assertNotEquals(NodeFixture.NODE_ID, fixture.agent.nodeId());
     }
 
@@ -60,7 +56,8 @@ class NumberExhaustionTest
         final Origin localOrigin = fixture.agent.state().localNode.origin();
         fixture.run(MS_NS);
         final long last = Origin.MAX_SEQUENCE - (1L << 31) + 1;
-        localOrigin.accept(last, last, fixture.node.nowNs);
+        localOrigin.window.start(last);
+        localOrigin.sendWindow().reset(last);
 
         fixture.run(MS_NS);
 

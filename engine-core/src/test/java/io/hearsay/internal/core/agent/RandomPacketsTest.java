@@ -13,10 +13,13 @@ import io.hearsay.internal.core.testing.PacketBuilder;
 import io.hearsay.internal.core.testing.Seeded;
 import io.hearsay.internal.core.testing.TestMembers;
 import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.core.wire.StatusFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
+import static io.hearsay.internal.core.testing.TimeUnits.HOUR_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -48,7 +51,6 @@ class RandomPacketsTest
                 .set(EngineOption.LOG_LENGTH, 64 * 1024)
                 .set(EngineOption.MAX_ORIGINS, 4)
                 .set(EngineOption.ORIGIN_LINGER, 10 * MS_NS)
-                .set(EngineOption.RECEIVE_WINDOW, 1_024)
                 .set(EngineOption.GAP_TIMEOUT, 20 * MS_NS);
             final GossipAgent agent = new GossipAgent(node.context(settings), TestMembers.LOCAL);
             for (int i = 0; i < 5_000; i++)
@@ -84,11 +86,11 @@ class RandomPacketsTest
         switch (type)
         {
             case PacketFlyweight.PUSH_ACK:
-                addAcks(datagram);
+                addAck(datagram);
                 break;
 
             case PacketFlyweight.PULL_SYNC:
-                addRanges(datagram, random.nextInt(20));
+                addStatuses(datagram, 1 + random.nextInt(20));
                 break;
 
             case PacketFlyweight.PULL_REQUEST:
@@ -123,12 +125,29 @@ class RandomPacketsTest
         }
     }
 
-    private void addAcks(final PacketBuilder datagram)
+    private void addAck(final PacketBuilder datagram)
     {
         datagram.to(random.nextInt(5) == 0 ? 1 : NodeFixture.NODE_ID);
-        for (int i = random.nextInt(6); i > 0; i--)
+        final long number = lastPacketNumber - random.nextInt(10);
+        if (random.nextInt(3) == 0)
         {
-            datagram.ack(lastPacketNumber - random.nextInt(10), random.nextInt(4));
+            datagram.ack(number);
+        }
+        else
+        {
+            final int window = random.nextInt() >> random.nextInt(32);
+            datagram.cumulativeAck(number, random.nextInt(), window, random.nextInt(-1, 4), sequence());
+        }
+    }
+
+    private void addStatuses(final PacketBuilder datagram, final int count)
+    {
+        for (int i = 0; i < count; i++)
+        {
+            final long first = sequence();
+            final long highest = Math.max(first - 1, first - 1 + random.nextInt(1 << random.nextInt(7)));
+            final long start = random.nextBoolean() ? StatusFlyweight.NO_START : Math.min(highest, sequence());
+            datagram.status(origin(), first, highest, start, random.nextLong(HOUR_NS), random.nextLong(SECOND_NS));
         }
     }
 

@@ -9,7 +9,7 @@ import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.push.Publisher;
-import io.hearsay.internal.core.reliability.RetransmitBuffer;
+import io.hearsay.internal.core.reliability.OutboundStreams;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.testing.AcceptingJournal;
@@ -32,14 +32,14 @@ class ClientSessionTest
     {
         appendGap();
         final Publisher publisher = new Publisher(
-            node.clock, node.localNode, node.store, node.peers, node.sender, node.table, node.authenticator,
+            node.clock, node.localNode, node.store, node.sender, node.table, node.authenticator,
             node.settings, node.counters,
-            new RetransmitBuffer(
-                node.clock, node.localNode, node.topology, node.rtt, node.store, node.peers, node.staleBits,
-                node.sender, node.settings, node.counters, node.errorHandler), null, null, null);
+            new OutboundStreams(
+                node.clock, node.localNode, node.store, node.peers, node.sender, node.settings, node.counters,
+                node.errorHandler), null, null);
         final ClientSession session = new ClientSession(
             node.clock, node.localNode, node.topology, node.store, node.peers, node.settings, node.counters,
-            node.errorHandler, publisher, List.of(), null,
+            node.errorHandler, publisher, List.of(),
             new JournalCursor(node.clock, node.store, node.settings, node.counters), new FakeMembers(), port);
         appendBatch();
         appendGap();

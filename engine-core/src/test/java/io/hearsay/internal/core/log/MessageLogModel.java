@@ -1,10 +1,5 @@
 package io.hearsay.internal.core.log;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -12,6 +7,11 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 import org.agrona.concurrent.UnsafeBuffer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Applies operations to a {@link MessageLog} and checks it against a list of the expected records.
@@ -57,6 +57,12 @@ final class MessageLogModel implements EvictionHandler
         return movedCount;
     }
 
+    int retainedLength()
+    {
+        return records.stream().mapToInt((record) -> record.isUnacked ? RecordDescriptor.aligned(record.length) : 0)
+            .sum();
+    }
+
     void step(final SplittableRandom random)
     {
         final int maxBody = MessageLog.MAX_RECORD_LENGTH - HEADER;
@@ -67,9 +73,6 @@ final class MessageLogModel implements EvictionHandler
                 break;
 
             case 1:
-                growLast(1 + random.nextInt(200));
-                break;
-
             case 2:
                 acknowledge(random);
                 break;
@@ -88,7 +91,7 @@ final class MessageLogModel implements EvictionHandler
             default:
                 final int bits = random.nextInt(14);
                 final int length = HEADER + ID_LENGTH + Math.min(random.nextInt(1 << bits), maxBody - ID_LENGTH);
-                final boolean isUnacked = random.nextInt(3) == 0 && log.unackedLength() + length <= log.capacity() / 2;
+                final boolean isUnacked = random.nextInt(3) == 0 && retainedLength() + length <= log.capacity() / 2;
                 append(length, isUnacked);
                 break;
         }
@@ -97,11 +100,11 @@ final class MessageLogModel implements EvictionHandler
 
     boolean append(final int length, final boolean isUnacked)
     {
-        final boolean hasCapacity = log.hasCapacity(length, 0);
-        final int offset = log.claim(length, 0);
+        final boolean hasCapacity = log.hasCapacity(length);
+        final int offset = log.claim(length);
         if (offset < 0)
         {
-            assertTrue(cursors.stream().anyMatch(log::isBlockedBy), "only a cursor may cause a claim to fail");
+            assertEquals(log.tail(), log.slowestPosition(), "only a cursor may cause a claim to fail");
             return false;
         }
 
@@ -112,9 +115,8 @@ final class MessageLogModel implements EvictionHandler
         record.offset = offset;
         record.length = length;
         record.isUnacked = isUnacked;
-        fill(record, HEADER);
-        log.append(
-            offset, length, RecordDescriptor.BATCH, isUnacked ? RecordDescriptor.UNACKED : 0, record.id, ~record.id);
+        fill(record);
+        log.append(offset, length, RecordDescriptor.BATCH, 0, record.id, ~record.id);
         records.add(record);
         return true;
     }
@@ -122,7 +124,6 @@ final class MessageLogModel implements EvictionHandler
     void verify()
     {
         final Iterator<Record> expected = records.iterator();
-        long unacked = 0;
         long position = log.tail();
         while (position < log.head())
         {
@@ -132,13 +133,11 @@ final class MessageLogModel implements EvictionHandler
                 final Record record = expected.next();
                 assertEquals(record.offset, offset);
                 verify(record);
-                unacked += record.isUnacked ? RecordDescriptor.aligned(record.length) : 0;
             }
             position = log.next(position);
         }
         assertEquals(log.head(), position);
         assertFalse(expected.hasNext());
-        assertEquals(unacked, log.unackedLength());
         for (final LogCursor cursor : cursors)
         {
             assertTrue(cursor.position() >= log.tail(), "an unread record was evicted");
@@ -159,7 +158,8 @@ final class MessageLogModel implements EvictionHandler
     @Override
     public boolean isRetained(final int offset)
     {
-        return false;
+        assertEquals(records.element().offset, offset);
+        return records.element().isUnacked;
     }
 
     @Override
@@ -189,27 +189,12 @@ final class MessageLogModel implements EvictionHandler
         }
     }
 
-    private void growLast(final int extra)
-    {
-        final Record last = records.peekLast();
-        final long start = last == null ? 0 : log.head() - RecordDescriptor.aligned(last.length);
-        if (last != null && last.length + extra <= MessageLog.MAX_RECORD_LENGTH && start >= log.tail() &&
-            log.offset(start) == last.offset && !log.isPassed(start) &&
-            (!last.isUnacked || log.unackedLength() + extra <= log.capacity() / 2) && log.grow(start, extra))
-        {
-            final int before = last.length;
-            last.length += extra;
-            fill(last, before);
-        }
-    }
-
     private void acknowledge(final SplittableRandom random)
     {
         final List<Record> unacked = records.stream().filter((record) -> record.isUnacked).toList();
         if (!unacked.isEmpty())
         {
             final Record record = unacked.get(random.nextInt(unacked.size()));
-            log.clearUnacked(record.offset);
             record.isUnacked = false;
         }
     }
@@ -225,10 +210,10 @@ final class MessageLogModel implements EvictionHandler
         }
     }
 
-    private void fill(final Record record, final int from)
+    private void fill(final Record record)
     {
         final UnsafeBuffer buffer = log.buffer();
-        for (int i = from; i < record.length; i++)
+        for (int i = HEADER; i < record.length; i++)
         {
             buffer.putByte(record.offset + i, (byte)(record.id * 31 + i));
         }
@@ -240,7 +225,6 @@ final class MessageLogModel implements EvictionHandler
         assertEquals(record.length, RecordDescriptor.length(buffer, record.offset));
         assertEquals(record.id, RecordDescriptor.originIndex(buffer, record.offset));
         assertEquals(~record.id, RecordDescriptor.source(buffer, record.offset));
-        assertEquals(record.isUnacked, RecordDescriptor.is(buffer, record.offset, RecordDescriptor.UNACKED));
         assertEquals(record.isMoved, RecordDescriptor.is(buffer, record.offset, RecordDescriptor.MOVED));
         for (int i = HEADER; i < record.length; i++)
         {

@@ -1,15 +1,15 @@
 package io.hearsay.internal.core.log;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.ArrayList;
 import java.util.List;
 
 import io.hearsay.internal.core.testing.Seeded;
 import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class MessageLogTest
 {
@@ -51,7 +51,7 @@ class MessageLogTest
     @Test
     void shouldRelocateRecordsThatTheHandlerKeeps()
     {
-        final int offset = log.claim(HEADER + 100, 0);
+        final int offset = log.claim(HEADER + 100);
         log.append(offset, HEADER + 100, RecordDescriptor.BATCH, 0, KEPT_ORIGIN, 0);
         for (int i = 0; i < 1_000; i++)
         {
@@ -59,7 +59,6 @@ class MessageLogTest
         }
 
         assertTrue(moved.size() > 5, "moved " + moved.size() + " times");
-        assertEquals(0, log.unackedLength());
         final int last = moved.get(moved.size() - 1);
         assertEquals(KEPT_ORIGIN, log.buffer().getInt(last + RecordDescriptor.ORIGIN_INDEX_OFFSET));
         assertEquals(HEADER + 100, RecordDescriptor.length(log.buffer(), last));
@@ -77,12 +76,12 @@ class MessageLogTest
         }
 
         assertTrue(appended >= 40, "appended " + appended);
-        assertTrue(log.isBlockedBy(cursor));
-        assertFalse(log.hasCapacity(1_000, 0));
+        assertEquals(log.tail(), log.slowestPosition());
+        assertFalse(log.hasCapacity(1_000));
         assertTrue(evicted.isEmpty());
         cursor.position(log.next(cursor.position()));
-        assertFalse(log.isBlockedBy(cursor));
-        assertTrue(log.hasCapacity(1_000, 0));
+        assertEquals(log.next(log.tail()), log.slowestPosition());
+        assertTrue(log.hasCapacity(1_000));
         assertEquals(1, evicted.size());
         assertTrue(append(1_000, 0) >= 0);
         assertTrue(append(1_000, 0) < 0);
@@ -91,145 +90,27 @@ class MessageLogTest
     }
 
     @Test
-    void shouldLeaveReservedSpaceFree()
-    {
-        final LogCursor cursor = new LogCursor();
-        log.add(cursor, log.head());
-        final int reserve = log.reserveLength();
-        while (log.hasCapacity(1_000, reserve))
-        {
-            assertTrue(append(1_000, 0) >= 0);
-        }
-
-        assertEquals(MessageLog.FULL, log.claim(1_000, reserve));
-        assertTrue(log.freeLength() < reserve + 1_000 && log.freeLength() >= reserve, log.freeLength() + " free");
-        final int offset = log.claim(reserve / 2, 0);
-        assertTrue(offset >= 0);
-        log.append(offset, reserve / 2, RecordDescriptor.BATCH, 0, 0, 0);
-        cursor.position(log.head());
-        assertTrue(log.hasCapacity(1_000, reserve));
-    }
-
-    @Test
     void shouldNotAdvanceHeadOnClaim()
     {
         final long head = log.head();
-        assertEquals(0, log.claim(100, 0));
-        assertEquals(0, log.claim(200, 0));
+        assertEquals(0, log.claim(100));
+        assertEquals(0, log.claim(200));
         assertEquals(head, log.head());
         assertEquals(head, log.tail());
         assertFalse(log.evictOldest());
     }
 
     @Test
-    void shouldGrowTheLastRecordInPlace()
+    void shouldReportFullAfterOneLapOfRetainedRecords()
     {
-        final long position = append(HEADER + 3, RecordDescriptor.UNACKED);
-        assertTrue(log.grow(position, 10));
-        final int offset = log.offset(position);
-        assertEquals(HEADER + 13, RecordDescriptor.length(log.buffer(), offset));
-        assertEquals(RecordDescriptor.aligned(HEADER + 13), log.head());
-        assertEquals(log.head(), log.next(position));
-        assertEquals(log.head(), log.unackedLength());
-        log.clearUnacked(offset);
-        assertEquals(0, log.unackedLength());
-        log.clearUnacked(offset);
-        assertEquals(0, log.unackedLength());
-    }
+        int appended = 0;
+        while (append(1_000, KEPT_ORIGIN) >= 0)
+        {
+            assertTrue(++appended <= log.usableLength() / 1_000);
+        }
 
-    @Test
-    void shouldNotGrowIntoTheReserveOrPastTheBufferEnd()
-    {
-        final LogCursor cursor = new LogCursor();
-        log.add(cursor, log.head());
-        long last = append(1_000, 0);
-        for (long next = last; next >= 0; next = append(1_000, 0))
-        {
-            last = next;
-        }
-        while (log.grow(last, 8))
-        {
-            assertTrue(log.head() - log.tail() <= log.capacity() - 2 * MessageLog.MAX_RECORD_LENGTH);
-        }
-        assertTrue(log.head() - log.tail() > log.capacity() - 2 * MessageLog.MAX_RECORD_LENGTH - 8);
-
-        cursor.position(log.head());
-        while (log.offset(log.head()) + 1_000 <= log.capacity())
-        {
-            last = append(1_000, 0);
-            cursor.position(log.head());
-        }
-        for (int i = 0; i < 20; i++)
-        {
-            assertTrue(log.evictOldest());
-        }
-        while (log.grow(last, 8))
-        {
-            assertTrue(log.offset(last) + RecordDescriptor.length(log.buffer(), log.offset(last)) <= log.capacity());
-            assertEquals(last, log.position(log.offset(last)));
-            assertEquals(log.tail(), log.position(log.offset(log.tail())));
-        }
-        assertEquals(0, log.offset(log.head()), "the record grows up to the very end");
-    }
-
-    @Test
-    void shouldEvictOldRecordsToGrowTheLastRecord()
-    {
-        while (log.tail() < log.capacity() || log.offset(log.head()) > log.capacity() / 2)
-        {
-            append(HEADER + 1, 0);
-        }
-        final int before = evicted.size();
-        final long last = append(HEADER + 1, 0);
-        for (int i = 0; i < 500; i++)
-        {
-            assertTrue(log.grow(last, 8), "grown " + i + " times");
-        }
-        assertEquals(500 / (RecordDescriptor.aligned(HEADER + 1) / 8), evicted.size() - before, 1.0);
-        assertTrue(log.head() - log.tail() <= log.capacity() - 2 * MessageLog.MAX_RECORD_LENGTH);
-        assertEquals(last, log.position(log.offset(last)));
-
-        final LogCursor cursor = new LogCursor();
-        log.add(cursor, log.tail());
-        final int after = evicted.size();
-        while (log.grow(last, 8))
-        {
-            assertEquals(after, evicted.size(), "the cursor must prevent eviction");
-        }
-        assertTrue(log.freeLength() < 8);
-    }
-
-    @Test
-    void shouldNotRelocateRecordsToGrowTheLastRecord()
-    {
-        final long unacked = append(500, RecordDescriptor.UNACKED);
-        long last = append(1_000, 0);
-        while (log.freeLength() > 1_000)
-        {
-            last = append(1_000, 0);
-        }
-        while (log.grow(last, 8))
-        {
-            assertTrue(moved.isEmpty());
-        }
-        assertEquals(unacked, log.tail());
-        log.clearUnacked(log.offset(unacked));
-        assertTrue(log.grow(last, 8));
-        assertEquals(List.of(log.offset(unacked)), evicted);
-        assertTrue(moved.isEmpty());
-    }
-
-    @Test
-    void shouldNotEvictTheGrowingRecord()
-    {
-        final long only = append(1_000, 0);
-        while (log.grow(only, 1_000))
-        {
-            assertTrue(evicted.isEmpty());
-        }
         assertTrue(evicted.isEmpty());
-        assertEquals(only, log.tail());
-        assertTrue(log.freeLength() < 1_000);
+        assertEquals(appended, moved.size(), "each record is moved once before the claim fails");
     }
 
     @Test
@@ -257,7 +138,7 @@ class MessageLogTest
     @Test
     void shouldRelocateUnackedRecordsUntilReleased()
     {
-        final long position = append(500, RecordDescriptor.UNACKED);
+        final long position = append(500, KEPT_ORIGIN);
         log.buffer().setMemory(log.offset(position) + HEADER, 500 - HEADER, (byte)7);
         while (moved.isEmpty())
         {
@@ -266,12 +147,10 @@ class MessageLogTest
 
         final int to = moved.get(0);
         assertTrue(RecordDescriptor.is(log.buffer(), to, RecordDescriptor.MOVED));
-        assertTrue(RecordDescriptor.is(log.buffer(), to, RecordDescriptor.UNACKED));
         assertEquals(7, log.buffer().getByte(to + HEADER));
         assertEquals(7, log.buffer().getByte(to + 499));
         assertFalse(evicted.contains(log.offset(position)));
-        assertEquals(RecordDescriptor.aligned(500), log.unackedLength());
-        log.clearUnacked(to);
+        log.buffer().putInt(to + RecordDescriptor.ORIGIN_INDEX_OFFSET, 0);
         while (!evicted.contains(to))
         {
             append(1_000, 0);
@@ -287,7 +166,7 @@ class MessageLogTest
             final MessageLogModel model = new MessageLogModel(MessageLog.MIN_CAPACITY);
             for (int i = 0; i < 300; i++)
             {
-                final int maxUnacked = MessageLog.MIN_CAPACITY / 2 - (int)model.log().unackedLength() - HEADER;
+                final int maxUnacked = MessageLog.MIN_CAPACITY / 2 - model.retainedLength() - HEADER;
                 final int length = Math.min(
                     maxUnacked, HEADER + 8 + random.nextInt(MessageLog.MAX_RECORD_LENGTH - HEADER - 7));
                 final boolean isUnacked = random.nextBoolean() && length >= HEADER + 8;
@@ -317,9 +196,9 @@ class MessageLogTest
         });
     }
 
-    private long append(final int length, final int flags)
+    private long append(final int length, final int originIndex)
     {
-        final int offset = log.claim(length, 0);
-        return offset < 0 ? offset : log.append(offset, length, RecordDescriptor.BATCH, flags, 0, 0);
+        final int offset = log.claim(length);
+        return offset < 0 ? offset : log.append(offset, length, RecordDescriptor.BATCH, 0, originIndex, 0);
     }
 }

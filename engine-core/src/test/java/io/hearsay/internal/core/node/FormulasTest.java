@@ -8,13 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 class FormulasTest
 {
     @Test
-    void shouldDeriveSpreadTimeFromGossipRounds()
-    {
-        assertEquals(8 * 220_000, Formulas.spreadNs(8, 220_000, 300 * MS_NS));
-        assertEquals(300 * MS_NS, Formulas.spreadNs(8, 100 * MS_NS, 300 * MS_NS), "capped at the ACK timeout");
-    }
-
-    @Test
     void shouldPushEagerlyForAllButTheLastHop()
     {
         assertEquals(1, Formulas.eagerHops(1, 3));
@@ -53,33 +46,5 @@ class FormulasTest
         assertEquals(10 * MS_NS, Formulas.quietSyncIntervalNs(0));
         assertEquals(100_000, Formulas.quietSyncIntervalNs(1));
         assertEquals(MS_NS, Formulas.quietSyncIntervalNs(MS_NS));
-    }
-
-    @Test
-    void shouldBoundTimeouts()
-    {
-        assertEquals(300 * MS_NS, Formulas.minRtoNs(0, 500_000, 300 * MS_NS));
-        assertEquals(5 * MS_NS, Formulas.minRtoNs(1, 500_000, 300 * MS_NS));
-        assertEquals(31 * MS_NS, Formulas.minRtoNs(10 * MS_NS, 500_000, 300 * MS_NS));
-        assertEquals(300 * MS_NS, Formulas.minRtoNs(1_000 * MS_NS, 500_000, 300 * MS_NS));
-        assertEquals(MS_NS, Formulas.minRtoNs(1, 500_000, MS_NS), "never above the timeout");
-        assertEquals(300 * MS_NS, Formulas.requestTimeoutNs(0, false, 300 * MS_NS));
-        assertEquals(10 * MS_NS, Formulas.requestTimeoutNs(1, false, 300 * MS_NS));
-        assertEquals(30 * MS_NS, Formulas.requestTimeoutNs(10 * MS_NS, false, 300 * MS_NS));
-        assertEquals(300 * MS_NS, Formulas.requestTimeoutNs(101 * MS_NS, false, 300 * MS_NS));
-        assertEquals(300 * MS_NS, Formulas.requestTimeoutNs(0, true, 300 * MS_NS));
-        assertEquals(2 * MS_NS, Formulas.requestTimeoutNs(1, true, 300 * MS_NS));
-        assertEquals(30 * MS_NS, Formulas.requestTimeoutNs(10 * MS_NS, true, 300 * MS_NS), "high RTT");
-    }
-
-    @Test
-    void shouldBackOffExponentiallyAfterTwoFailedRequests()
-    {
-        assertEquals(0, Formulas.backOffNs(1));
-        assertEquals(0, Formulas.backOffNs(2));
-        assertEquals(10 * MS_NS, Formulas.backOffNs(3));
-        assertEquals(20 * MS_NS, Formulas.backOffNs(4));
-        assertEquals(2_560 * MS_NS, Formulas.backOffNs(11));
-        assertEquals(2_560 * MS_NS, Formulas.backOffNs(127));
     }
 }

@@ -7,6 +7,7 @@ import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.origin.SendWindow;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.junit.jupiter.api.Test;
 
@@ -54,7 +55,7 @@ class MessageStoreTest
         {
             assertTrue(node.store.ensureOriginCapacity());
             // Sequence 1 is missing, so the new origin is not idle.
-            node.store.origins().add(1_000_000 + i, 0, 0).accept(2, 2, 0);
+            node.store.origins().add(1_000_000 + i, 0).extendTo(1, 0);
         }
         assertNotNull(node.store.origins().find(150));
         assertEquals(0, node.store.log().tail());
@@ -62,16 +63,17 @@ class MessageStoreTest
         assertTrue(node.store.ensureOriginCapacity());
         assertNull(node.store.origins().find(150));
         assertEquals(node.store.log().head(), node.store.log().tail());
-        node.store.origins().add(2_000_000, 0, 0).accept(2, 2, 0);
+        node.store.origins().add(2_000_000, 0).extendTo(1, 0);
         assertFalse(node.store.ensureOriginCapacity());
     }
 
     private void fill()
     {
         node = new NodeComponents(fixture.context(new Settings().set(EngineOption.MAX_ORIGINS, MAX_ORIGINS)));
+        node.localNode.origin().sendWindow(new SendWindow()); // A stream that is being published is never evicted.
         for (int i = 1; i < MAX_ORIGINS; i++)
         {
-            node.store.origins().add(i, 0, 0);
+            node.store.origins().add(i, 0).window.start(0);
         }
         assertTrue(node.store.origins().isFull());
     }
@@ -85,8 +87,6 @@ class MessageStoreTest
         BatchFlyweight.putHeader(node.store.log().buffer(), batch, origin.id(), 1, 0, 1, 1);
         BatchFlyweight.entryLength(node.store.log().buffer(), batch + BatchFlyweight.HEADER_LENGTH, 0);
         node.store.log().append(offset, length, RecordDescriptor.BATCH, 0, origin.index(), 0);
-        node.store.index().put(origin.index(), 1, 1, offset);
-        origin.accept(1, 1, 0);
-        origin.retained(1, 1);
+        node.store.onAppended(origin, offset, 1, 1);
     }
 }

@@ -30,15 +30,15 @@ class PacketSenderTest
 
         // The peer moves, and is probed at an address whose handle is only valid in this cycle.
         fixture.node.transport.sendResult(PacketTransport.BACK_PRESSURED);
-        fixture.receive(5, fixture.node.from(PEER, SYNC));
+        fixture.receive(5, fixture.node.from(PEER, SYNC).raw((byte)0));
         assertEquals(1, fixture.count(CounterDescriptor.SEND_ABANDONED));
         fixture.node.transport.sendResult(0);
         fixture.run(500 * MS_NS);
 
         assertTrue(fixture.node.transport.takeSent().stream().noneMatch((packet) -> packet.address() == 5));
-        fixture.receive(5, fixture.node.from(PEER, SYNC));
+        fixture.receive(5, fixture.node.from(PEER, SYNC).raw((byte)0));
         fixture.run(600 * MS_NS);
-        fixture.receive(5, fixture.node.from(PEER, SYNC));
+        fixture.receive(5, fixture.node.from(PEER, SYNC).raw((byte)0));
         assertTrue(
             fixture.takeSent(PUSH).stream().anyMatch((packet) -> packet.address() == 5), "probed after an interval");
     }

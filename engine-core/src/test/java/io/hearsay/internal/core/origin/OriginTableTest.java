@@ -1,12 +1,5 @@
 package io.hearsay.internal.core.origin;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertSame;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -15,18 +8,27 @@ import java.util.Set;
 import io.hearsay.internal.core.testing.Seeded;
 import org.junit.jupiter.api.Test;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 class OriginTableTest
 {
-    private final OriginTable table = new OriginTable(4, 16, false);
+    private final OriginTable table = new OriginTable(4, 16, false, new RetainedIndex(8));
 
     @Test
     void shouldFindByIdAndIndexUntilEvicted()
     {
-        final Origin origin = table.add(-1, 10, 5);
+        final Origin origin = table.add(-1, 5);
+        assertFalse(origin.window.isStarted());
+        origin.window.start(10);
         assertSame(origin, table.find(-1));
         assertSame(origin, table.at(origin.index()));
         assertEquals(10, origin.window.base());
-        assertEquals(0, table.evict(origin));
+        assertEquals(0, table.evict(origin, 0));
         assertNull(table.find(-1));
         assertNull(table.at(origin.index()));
         assertEquals(10, table.tombstone(-1));
@@ -40,13 +42,13 @@ class OriginTableTest
         for (long id = 0; id < 4; id++)
         {
             assertFalse(table.isFull());
-            table.add(id, 0, 0);
+            table.add(id, 0);
         }
         assertTrue(table.isFull());
         final int index = table.find(2).index();
-        table.evict(table.find(2));
+        table.evict(table.find(2), 0);
         assertFalse(table.isFull());
-        assertEquals(index, table.add(77, 0, 0).index());
+        assertEquals(index, table.add(77, 0).index());
         assertTrue(table.isFull());
         assertEquals(4, table.indexLimit());
     }
@@ -54,30 +56,27 @@ class OriginTableTest
     @Test
     void shouldResumeAfterTombstoneSequence()
     {
-        for (final long base : new long[] {20, 70})
-        {
-            final Origin origin = table.add(base, 0, 0);
-            origin.accept(1, 50, 0);
-            table.evict(origin);
-            final Origin again = table.add(base, base, 0);
-            assertEquals(50, again.window.base());
-            assertEquals(0, table.tombstone(base), "the receive window replaces the tombstone");
-            again.accept(71, 71, 0);
-            assertEquals(20, again.window.missingCount());
-            assertFalse(again.window.isHistoryOpen(), "messages after the tombstone are required");
-        }
+        addTombstone(9, 50);
+
+        final Origin again = table.add(9, 0);
+
+        assertTrue(again.window.isStarted());
+        assertEquals(50, again.window.base());
+        assertEquals(0, table.tombstone(9), "the receive window replaces the tombstone");
     }
 
     @Test
-    void shouldFreeHolesOfEvictedOrigin()
+    void shouldRememberEvictionTimeOfLastDiscardedTombstone()
     {
-        final int free = table.holes().freeCount();
-        final Origin origin = table.add(9, 0, 0);
-        origin.accept(10, 10, 0);
-        origin.accept(20, 20, 0);
-        assertEquals(free - 2, table.holes().freeCount());
-        table.evict(origin);
-        assertEquals(free, table.holes().freeCount());
+        for (long id = 1; id <= 16; id++)
+        {
+            table.addTombstone(id, 1, 100 * id);
+        }
+        assertEquals(Long.MIN_VALUE, table.forgottenNs());
+
+        table.addTombstone(17, 1, 1_700);
+
+        assertEquals(100, table.forgottenNs());
     }
 
     @Test
@@ -115,7 +114,7 @@ class OriginTableTest
     {
         Seeded.run(20, (random) ->
         {
-            final OriginTable tested = new OriginTable(8, 16, false);
+            final OriginTable tested = new OriginTable(8, 16, false, new RetainedIndex(8));
             final Map<Long, Long> known = new HashMap<>();
             final Map<Long, Long> tombstones = new HashMap<>();
             for (int i = 0; i < 3_000; i++)
@@ -126,7 +125,7 @@ class OriginTableTest
                     final Origin origin = tested.find(id);
                     assertSame(origin, tested.at(origin.index()));
                     assertEquals(known.remove(id), origin.window.highest());
-                    tested.evict(origin);
+                    tested.evict(origin, 0);
                     tombstones.put(id, origin.window.highest());
                     assertEquals(origin.window.highest(), tested.tombstone(id), "fresh tombstone");
                 }
@@ -134,9 +133,9 @@ class OriginTableTest
                 {
                     final long tombstone = tested.tombstone(id);
                     assertTrue(tombstone == 0 || tombstone == tombstones.get(id));
-                    final Origin origin = tested.add(id, 0, 0);
+                    final Origin origin = tested.add(id, 0);
                     assertNotNull(origin);
-                    origin.accept(origin.window.base() + 1, origin.window.base() + 5, 0);
+                    origin.accept(origin.window.base() + 1, 5, 0);
                     known.put(id, origin.window.highest());
                 }
                 verify(tested, known);
@@ -162,11 +161,11 @@ class OriginTableTest
 
     private int addTombstone(final long id, final long highest)
     {
-        final Origin origin = table.add(id, 0, 0);
+        final Origin origin = table.add(id, 0);
         if (highest > origin.window.base())
         {
-            origin.accept(origin.window.base() + 1, highest, 0);
+            origin.accept(origin.window.base() + 1, (int)(highest - origin.window.base()), 0);
         }
-        return table.evict(origin);
+        return table.evict(origin, 0);
     }
 }

@@ -1,9 +1,5 @@
 package io.hearsay.internal.core.origin;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -11,6 +7,10 @@ import java.util.TreeMap;
 
 import io.hearsay.internal.core.testing.Seeded;
 import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class RetainedIndexTest
 {
@@ -38,9 +38,8 @@ class RetainedIndexTest
         assertEquals(0, index.getGap(3, 10));
         assertEquals(RetainedIndex.NOT_RETAINED, index.get(3, 10));
         assertEquals(11, index.next(3, 1, 20));
-        assertEquals(11, index.startOfRange(3, 12, 1));
-        assertEquals(12, index.previous(3, 20, 1));
-        assertEquals(0, index.previous(3, 10, 1));
+        assertEquals(10, index.nextAbsent(3, 10));
+        assertEquals(13, index.nextAbsent(3, 11));
         index.remove(3, 10, 1);
         assertEquals(RetainedIndex.NOT_RETAINED, index.getGap(3, 10));
         index.remove(3, 11, 2);
@@ -72,15 +71,12 @@ class RetainedIndexTest
     }
 
     @Test
-    void shouldScanABoundedNumberOfPages()
+    void shouldSearchDistantSequencesWithoutVisitingEveryPage()
     {
         index.put(0, 1, 1, 8);
-        index.put(0, 100_000, 20_000, 16);
-        assertEquals(0, index.previous(0, 99_999, 1), "too far away to be found");
-        final long end = index.endOfRange(0, 100_000, 200_000);
-        assertTrue(end >= 100_000 + 63 * 128 && end <= 119_999, "end " + end);
-        final long start = index.startOfRange(0, 119_999, 1);
-        assertTrue(start <= 119_999 - 63 * 128 && start >= 100_000, "start " + start);
+        index.put(0, 1L << 45, 20_000, 16);
+        assertEquals(1L << 45, index.next(0, 2, 1L << 60));
+        assertEquals((1L << 45) + 20_000, index.nextAbsent(0, 1L << 45));
     }
 
     @Test
@@ -90,7 +86,7 @@ class RetainedIndexTest
         index.put(0, Origin.MAX_SEQUENCE, 1, 16);
         assertEquals(16, index.get(0, Origin.MAX_SEQUENCE));
         assertEquals(Origin.MAX_SEQUENCE, index.next(0, Origin.MAX_SEQUENCE - 100, Origin.MAX_SEQUENCE));
-        assertEquals(Origin.MAX_SEQUENCE, index.endOfRange(0, Origin.MAX_SEQUENCE, Origin.MAX_SEQUENCE));
+        assertEquals(Origin.MAX_SEQUENCE + 1, index.nextAbsent(0, Origin.MAX_SEQUENCE));
         index.remove(0, Origin.MAX_SEQUENCE, 1);
         assertEquals(Origin.MAX_SEQUENCE - 200, index.next(0, Origin.MAX_SEQUENCE - 500, Origin.MAX_SEQUENCE));
         index.remove(0, Origin.MAX_SEQUENCE - 200, 100);
@@ -177,27 +173,12 @@ class RetainedIndexTest
             next++;
         }
         assertEquals(next, tested.next(origin, from, to));
-        long previous = to;
-        while (previous >= from && !isRetained(model, previous))
+        long absent = from;
+        while (isRetained(model, absent))
         {
-            previous--;
+            absent++;
         }
-        assertEquals(previous, tested.previous(origin, to, from));
-        if (next <= to)
-        {
-            long end = next;
-            while (end < to && isRetained(model, end + 1))
-            {
-                end++;
-            }
-            assertEquals(end, tested.endOfRange(origin, next, to));
-            long start = previous;
-            while (start > from && isRetained(model, start - 1))
-            {
-                start--;
-            }
-            assertEquals(start, tested.startOfRange(origin, previous, from));
-        }
+        assertEquals(absent, tested.nextAbsent(origin, from));
     }
 
     private static boolean isRetained(final TreeMap<Long, Integer> model, final long sequence)

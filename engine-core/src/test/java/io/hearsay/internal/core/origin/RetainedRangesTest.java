@@ -1,39 +1,32 @@
 package io.hearsay.internal.core.origin;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.List;
 import java.util.SplittableRandom;
 
 import io.hearsay.internal.core.testing.AcceptingJournal;
 import io.hearsay.internal.core.testing.Seeded;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 class RetainedRangesTest
 {
-    private static final int MAX = 40;
     private static final int SPAN = 900;
 
-    private final HolePool holes = new HolePool(100_000);
     private final RetainedIndex index = new RetainedIndex(4_096);
     private final BitSet retained = new BitSet();
     private final BitSet stored = new BitSet();
     private boolean isJournaled;
     private RetainedRanges ranges = new RetainedRanges(index, null);
-    private Origin origin = new Origin(0, holes, false);
+    private Origin origin = new Origin(0, index, false);
     private long storedFrom = 1;
     private final ArrayDeque<long[]> log = new ArrayDeque<>();
-    private final long[] firsts = new long[MAX];
-    private final long[] lasts = new long[MAX];
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldListNewestRetainedRanges(final boolean withJournal)
+    void shouldFindMessagesInLogAndJournal(final boolean withJournal)
     {
         Seeded.run(20, (random) ->
         {
@@ -42,8 +35,8 @@ class RetainedRangesTest
             {
                 test.addJournal();
             }
-            test.origin.init(7, 0, 0);
-            test.origin.begin(100, 100 + random.nextInt(100), 100, false, 0);
+            test.origin.init(7, 0);
+            test.origin.window.start(100);
             for (int i = 0; i < 600; i++)
             {
                 test.step(random);
@@ -52,39 +45,10 @@ class RetainedRangesTest
         });
     }
 
-    @Test
-    void shouldMergeContiguousRangesAboveTheFloor()
-    {
-        origin.init(7, 0, 0);
-        accept(1, 1);
-        for (int first = 3; first < 100_000; first += 1_000)
-        {
-            accept(first, first + 999);
-        }
-        assertEquals(MAX - 1, ranges.newest(origin, 1, MAX, firsts, lasts));
-        assertEquals(3, firsts[MAX - 1]);
-        assertEquals(origin.window.highest(), lasts[MAX - 1]);
-        assertEquals(origin.window.highest(), ranges.endOfRange(origin, 3));
-    }
-
-    @Test
-    void shouldRaiseFloorOverSkippedLostAndEvictedMessages()
-    {
-        origin.begin(40, 51, 59, false, 0);
-        assertEquals(40, origin.retainedFloor());
-        accept(60, 70);
-        assertEquals(10, origin.dropHistory());
-        assertEquals(50, origin.retainedFloor());
-        origin.close(origin.window.firstHole());
-        assertEquals(59, origin.retainedFloor(), "lost messages raise the floor");
-        evict(true);
-        assertEquals(70, origin.retainedFloor());
-    }
-
     private void addJournal()
     {
         isJournaled = true;
-        origin = new Origin(0, holes, true);
+        origin = new Origin(0, index, true);
         ranges = new RetainedRanges(index, new AcceptingJournal()
         {
             @Override
@@ -105,9 +69,9 @@ class RetainedRangesTest
         switch (random.nextInt(8))
         {
             case 0:
-                if (origin.window.firstHole() != null)
+                if (origin.window.hasHoles())
                 {
-                    origin.close(origin.window.firstHole());
+                    origin.skipTo(origin.window.endOfHole(origin.window.contiguous() + 1, origin.window.highest()));
                 }
                 break;
 
@@ -116,18 +80,11 @@ class RetainedRangesTest
                 evict(random.nextInt(6) > 0);
                 break;
 
-            case 3:
-                if (origin.window.isHistoryOpen())
-                {
-                    origin.dropHistory();
-                }
-                break;
-
             default:
                 final long from = Math.max(origin.window.base() + 1, origin.window.highest() - random.nextInt(SPAN));
                 final long first = random.nextInt(3) == 0 ?
                     origin.window.highest() + 1 + random.nextInt(3) : origin.window.nextMissing(from);
-                final long end = Math.min(origin.window.endOfMissing(first), first + random.nextInt(80));
+                final long end = origin.window.endOfHole(first, first + random.nextInt(80));
                 accept(first, end);
                 break;
         }
@@ -135,55 +92,18 @@ class RetainedRangesTest
 
     private void verify(final SplittableRandom random)
     {
-        final long above = origin.window.base() + random.nextInt(SPAN);
-        final List<Long> expected = new ArrayList<>();
+        final long from = 1 + random.nextLong(origin.window.highest());
+        final long to = from + random.nextInt(SPAN);
         final BitSet available = available();
-        int end;
-        for (int first = available.nextSetBit((int)above + 1); first >= 0; first = available.nextSetBit(end))
-        {
-            end = available.nextClearBit(first);
-            expected.add((long)first);
-            expected.add((long)end - 1);
-        }
-
-        final int max = 1 + random.nextInt(MAX);
-        final int from = ranges.newest(origin, above, max, firsts, lasts);
-        final List<Long> actual = new ArrayList<>();
-        for (int i = from; i < max; i++)
-        {
-            actual.add(firsts[i]);
-            actual.add(lasts[i]);
-        }
-        assertEquals(expected.subList(Math.max(0, expected.size() - 2 * max), expected.size()), actual);
-        if (!expected.isEmpty())
-        {
-            assertEquals(expected.get(1), ranges.endOfRange(origin, expected.get(0)));
-        }
-        verifyLookups(available, above, above + random.nextInt(SPAN));
-    }
-
-    private void verifyLookups(final BitSet available, final long from, final long to)
-    {
         final int next = available.nextSetBit((int)from);
-        final boolean isAny = next >= 0 && next <= to;
-        assertEquals(isAny ? next : to + 1, ranges.next(origin, from, to));
-        assertEquals(isAny, ranges.hasAny(origin, from, to));
-        assertEquals(
-            available.isEmpty() ? origin.window.highest() + 1 : available.nextSetBit(0), ranges.lowest(origin));
-        assertEquals(!available.isEmpty(), ranges.hasAny(origin));
-        if (isAny && !retained.get(next))
+        assertEquals(next >= 0 ? next : origin.window.highest() + 1, ranges.next(origin, from));
+
+        int end = (int)from - 1;
+        while (end < to && available.get(end + 1) && !retained.get(end + 1))
         {
-            int end = next;
-            while (end < to && available.get(end + 1) && !retained.get(end + 1))
-            {
-                end++;
-            }
-            assertEquals(end, ranges.endOfStored(origin, next, to));
+            end++;
         }
-        else if (!available.get((int)from))
-        {
-            assertEquals(from - 1, ranges.endOfStored(origin, from, to));
-        }
+        assertEquals(end, ranges.endOfStored(origin, from, to));
     }
 
     /** Returns the sequences in the log, plus the journaled sequences above the retention and lost-range floors. */
@@ -193,7 +113,7 @@ class RetainedRangesTest
         if (isJournaled)
         {
             available.or(stored);
-            available.clear(0, (int)Math.max(storedFrom, origin.lostFloor() + 1));
+            available.clear(0, (int)Math.max(storedFrom, origin.unstored().floor() + 1));
         }
         available.or(retained);
 
@@ -203,9 +123,8 @@ class RetainedRangesTest
     private void accept(final long first, final long last)
     {
         final int count = (int)(last - first + 1);
-        origin.accept(first, last, 0);
         index.put(0, first, count, 8);
-        origin.retained(first, count);
+        origin.accept(first, count, 0);
         log.add(new long[]{first, last});
         retained.set((int)first, (int)last + 1);
     }
@@ -213,7 +132,11 @@ class RetainedRangesTest
     private void evict(final boolean isStored)
     {
         final long[] batch = log.poll();
-        if (batch != null)
+        if (batch != null && batch[1] > origin.window.contiguous())
+        {
+            log.add(batch); // The log retains messages that follow a hole.
+        }
+        else if (batch != null)
         {
             final int count = (int)(batch[1] - batch[0] + 1);
             index.remove(0, batch[0], count);
@@ -224,7 +147,7 @@ class RetainedRangesTest
             }
             else
             {
-                origin.lost(batch[0], batch[1]);
+                origin.onUnstored(batch[0], batch[1]);
             }
             retained.clear((int)batch[0], (int)batch[1] + 1);
         }

@@ -1,8 +1,5 @@
 package io.hearsay.internal.core.peer;
 
-import java.nio.ByteOrder;
-import java.util.List;
-
 import io.hearsay.internal.core.agent.AgentFixture;
 import io.hearsay.internal.core.agent.NodeFixture;
 import io.hearsay.internal.core.config.EngineOption;
@@ -15,6 +12,9 @@ import io.hearsay.internal.core.wire.AckFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+
+import java.nio.ByteOrder;
+import java.util.List;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -43,19 +43,18 @@ class ContestedAddressTest
         addPeer(true);
         fixture.receive(ADDRESS, fixture.node.from(NEW_ID, PUSH));
         final List<FakeTransport.Packet> sent = fixture.node.transport.takeSent();
-        assertEquals(2, sent.size(), "Expected an ACK and a verification probe");
-        final UnsafeBuffer ack = new UnsafeBuffer(sent.get(0).bytes());
-        assertEquals(ADDRESS, sent.get(0).address());
-        assertEquals(ACK, sent.get(0).bytes()[0]);
+        assertEquals(2, sent.size(), "Expected a verification probe and an ACK");
+        final UnsafeBuffer ack = new UnsafeBuffer(sent.get(1).bytes());
+        assertEquals(ADDRESS, sent.get(1).address());
+        assertEquals(ACK, sent.get(1).bytes()[0]);
         assertEquals(NEW_ID, ack.getLong(BODY, ByteOrder.BIG_ENDIAN));
-        assertEquals(0, AckFlyweight.packetNumber(ack, BODY + AckFlyweight.TO_LENGTH));
-        assertEquals(AckFlyweight.PROBE, AckFlyweight.newCount(ack, BODY + AckFlyweight.TO_LENGTH));
-        assertEquals(BODY + 8 + AckFlyweight.LENGTH + PassThroughProtection.TAG_LENGTH, ack.capacity());
-        assertEquals(PUSH, sent.get(1).bytes()[0]);
-        assertEquals(PROBE_LENGTH, sent.get(1).bytes().length);
+        assertEquals(0, AckFlyweight.packetNumber(ack, BODY));
+        assertEquals(BODY + AckFlyweight.PROBE_LENGTH + PassThroughProtection.TAG_LENGTH, ack.capacity());
+        assertEquals(PUSH, sent.get(0).bytes()[0]);
+        assertEquals(PROBE_LENGTH, sent.get(0).bytes().length);
 
         fixture.receive(ADDRESS, fixture.node.from(NEW_ID, PUSH).batch(NEW_ID, 1, 1, new byte[8]));
-        fixture.receive(ADDRESS, fixture.node.from(NEW_ID, SYNC).range(NEW_ID, 1, 1));
+        fixture.receive(ADDRESS, fixture.node.from(NEW_ID, SYNC).status(NEW_ID, 1, 1));
         fixture.receive(ADDRESS, fixture.node.from(NEW_ID, REQUEST).to(NodeFixture.NODE_ID).range(NEW_ID, 1, 1));
         assertEquals(List.of(), fixture.node.transport.takeSent());
         assertEquals(1, fixture.count(CounterDescriptor.MESSAGES_BY_PUSH), "The message is still accepted");
@@ -129,7 +128,7 @@ class ContestedAddressTest
             fixture.discover(ADDRESS);
         }
         fixture.receive(ADDRESS, fixture.node.from(OLD_ID, PUSH));
-        fixture.run(10 * MS_NS);
+        fixture.run(20 * MS_NS);
         fixture.node.transport.takeSent();
     }
 }

@@ -1,11 +1,5 @@
 package io.hearsay.internal.core.peer;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertSame;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -14,6 +8,12 @@ import java.util.random.RandomGenerator;
 
 import io.hearsay.internal.core.testing.Seeded;
 import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class KnownAddressesTest
 {
@@ -49,7 +49,7 @@ class KnownAddressesTest
                     {
                         if (!peers.containsKey(address))
                         {
-                            peers.put(address, new Peer(step, address, 0));
+                            peers.put(address, new Peer(step, address, null));
                             tested.add(peers.get(address));
                         }
                     }

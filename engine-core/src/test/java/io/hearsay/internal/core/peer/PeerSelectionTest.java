@@ -121,20 +121,7 @@ class PeerSelectionTest
 
     private PeerTable newTable(final Settings settings, final long seed)
     {
-        final PeerHandler handler = new PeerHandler()
-        {
-            @Override
-            public void onNotLive(final Peer peer)
-            {
-            }
-
-            @Override
-            public void onRemoved(final Peer peer)
-            {
-            }
-        };
-        return new PeerTable(
-            transport, settings.conclude(), new SplittableRandom(seed), TestCounters.create(), handler);
+        return new PeerTable(transport, settings.conclude(), new SplittableRandom(seed), TestCounters.create());
     }
 
     private void receiveFrom(final int address, final long id)

@@ -17,7 +17,6 @@ import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -39,9 +38,9 @@ class PeerTableTest
         }
 
         @Override
-        public void onRemoved(final Peer peer)
+        public void onLive(final Peer peer)
         {
-            events.add("evicted " + peer.id());
+            events.add("live " + peer.id());
         }
     };
     private final PeerTable table = newTable(new Settings().set(EngineOption.MAX_PEERS, 1_000), 1);
@@ -78,7 +77,9 @@ class PeerTableTest
         assertTrue(table.isCandidate(3));
         assertEquals(List.of(3), probesUntil(nowNs + 1));
         assertFalse(table.isCandidate(3), "the peer fails after 49 unacknowledged probes");
-        assertEquals(5, probesUntil(nowNs + 5 * SECOND_NS).size(), "a failed peer is probed once per interval");
+        assertEquals(50, probesUntil(nowNs + 5 * SECOND_NS).size(), "ten probes per interval for one more peerTimeout");
+        probesUntil(nowNs + SECOND_NS);
+        assertEquals(5, probesUntil(nowNs + 5 * SECOND_NS).size(), "then one probe per interval");
         receiveFrom(3, 77);
         assertTrue(table.isCandidate(3));
         assertTrue(probesUntil(nowNs + 2 * SECOND_NS).isEmpty());
@@ -95,7 +96,8 @@ class PeerTableTest
         probesUntil(nowNs + SECOND_NS);
         nowNs += 3_600 * SECOND_NS;
         assertEquals(List.of(3, 9), probesUntil(nowNs));
-        probesUntil(nowNs + 449 * MS_NS);
+        // From the second pause on, Lifeguard counts waiting time by half, so the remaining 700 ms take 1,400 ms.
+        probesUntil(nowNs + 1_399 * MS_NS);
         assertEquals(2, table.livePeerCount());
         probesUntil(nowNs + MS_NS);
         assertEquals(0, table.livePeerCount());
@@ -206,11 +208,11 @@ class PeerTableTest
         receiveFrom(3, 77);
         probesUntil(nowNs + 4_960 * MS_NS);
         assertFalse(table.isCandidate(3));
-        assertEquals(List.of("silent 77"), events);
+        assertEquals(List.of("live 77", "silent 77"), events);
         table.discovery().discover(3);
         transport.retain(3);
         assertFalse(table.isCandidate(3));
-        assertEquals(2, probesUntil(nowNs + 2_000 * MS_NS).size());
+        assertEquals(20, probesUntil(nowNs + 2_000 * MS_NS).size());
         receiveFrom(3, 77);
         assertTrue(table.isCandidate(3));
         assertEquals(1, table.livePeerCount());
@@ -428,55 +430,27 @@ class PeerTableTest
     }
 
     @Test
-    void shouldTrackMinimumRecentRtt()
+    void shouldDoubleAckTimeoutUpToLimit()
     {
-        final Peer peer = new Peer(1, 0, 0);
-        assertEquals(0, peer.rttNs());
-        peer.onRttSample(500, 0);
-        peer.onRttSample(300, 10);
-        peer.onRttSample(900, 20);
-        assertEquals(300, peer.rttNs());
-        peer.onRttSample(800, SECOND_NS);
-        assertEquals(300, peer.rttNs());
-        peer.onRttSample(850, 2 * SECOND_NS);
-        assertEquals(800, peer.rttNs());
-        peer.onRttSample(0, 2 * SECOND_NS);
-        assertEquals(1, peer.rttNs());
-    }
-
-    @Test
-    void shouldStopExpectingAcksAfterThreeTimeouts()
-    {
-        table.discovery().discover(3);
         final Peer peer = receiveFrom(3, 77);
-        for (int i = 0; i < 10; i++)
+        final long sinceNs = nowNs;
+        for (final long timeoutNs : new long[]{100, 200, 400, 500, 500})
         {
-            peer.onAckTimeout(100, nowNs + i, nowNs + 300 * MS_NS); // Timeouts from a single burst count once.
+            nowNs += timeoutNs;
+            assertFalse(peer.isAckOverdue(sinceNs, 100, 500, nowNs - 1));
+            assertTrue(peer.isAckOverdue(sinceNs, 100, 500, nowNs));
+            peer.onAckTimeout(nowNs);
         }
-        peer.onAckTimeout(100, nowNs + 300 * MS_NS, nowNs + 600 * MS_NS);
-        assertEquals(Integer.MAX_VALUE, peer.ackLengthLimit());
-        peer.onAckTimeout(100, nowNs + 600 * MS_NS, nowNs + 900 * MS_NS);
-        assertEquals(100, peer.ackLengthLimit());
-        receiveFrom(3, 77);
-        assertEquals(100, peer.ackLengthLimit(), "inbound packets do not prove that pushes arrive");
-        peer.onPushAck(99);
-        assertEquals(100, peer.ackLengthLimit(), "an ACK for a shorter push does not lift the limit");
-        for (int i = 3; i < 6; i++)
-        {
-            assertEquals(100, peer.ackLengthLimit());
-            peer.onAckTimeout(50, nowNs + i * 300 * MS_NS, nowNs + (i + 1) * 300 * MS_NS);
-        }
-        assertEquals(0, peer.ackLengthLimit(), "short pushes time out too");
-        peer.onPushAck(50);
-        assertEquals(100, peer.ackLengthLimit());
-        peer.onPushAck(100);
-        assertEquals(Integer.MAX_VALUE, peer.ackLengthLimit());
-        assertNotEquals(0, peer.lastSeenNs());
+
+        peer.resetAckTimeout();
+        assertTrue(peer.isAckOverdue(sinceNs, 100, 500, nowNs + 100));
     }
 
     private PeerTable newTable(final Settings settings, final long seed)
     {
-        return new PeerTable(transport, settings.conclude(), new SplittableRandom(seed), counters, handler);
+        final PeerTable result = new PeerTable(transport, settings.conclude(), new SplittableRandom(seed), counters);
+        result.handler(handler);
+        return result;
     }
 
     private Peer receiveFrom(final int address, final long id)
@@ -501,5 +475,4 @@ class PeerTableTest
             nowNs = Math.min(untilNs, nowNs + 10 * MS_NS);
         }
     }
-
 }

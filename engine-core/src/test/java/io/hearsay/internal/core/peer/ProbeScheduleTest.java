@@ -8,6 +8,8 @@ import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.testing.FakeTransport;
 import io.hearsay.internal.core.testing.TestCounters;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
@@ -18,7 +20,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /**
  * Checks that no address is starved when more probes are due than the rate limit allows.
  */
-class ProbeScheduleTest implements PeerHandler
+class ProbeScheduleTest
 {
     private static final int NONE = -1;
     private static final int DEAD_COUNT = 400;
@@ -27,8 +29,7 @@ class ProbeScheduleTest implements PeerHandler
         new FakeTransport(),
         new Settings().set(EngineOption.MAX_PEERS, 2_000).conclude(),
         new SplittableRandom(1),
-        TestCounters.create(),
-        this);
+        TestCounters.create());
     private final int[] probes = new int[2_000];
     private long nowNs = 100 * SECOND_NS;
 
@@ -103,16 +104,28 @@ class ProbeScheduleTest implements PeerHandler
         assertEquals(DEAD_COUNT, table.peerCount());
     }
 
-    @Override
-    public void onNotLive(final Peer peer)
+    @ParameterizedTest
+    @ValueSource(ints = {10, 100, 1_000})
+    void shouldDetectFailureOfAllPeersInTimeAtAnyClusterSize(final int peerCount)
     {
-        assertFalse(table.isCandidate(peer.address()));
+        final long timeoutNs = EngineOption.PEER_TIMEOUT.defaultValue();
+        addLivePeers(0, peerCount);
+
+        runUntilNs(nowNs + timeoutNs * 9 / 10);
+        assertEquals(peerCount, table.livePeerCount());
+        runUntilNs(nowNs + timeoutNs * 6 / 10);
+        assertEquals(0, table.livePeerCount());
     }
 
-    @Override
-    public void onRemoved(final Peer peer)
+    @Test
+    void shouldLimitProbesToFourPerPeerAndSecondInLargeCluster()
     {
-        assertEquals(peer, table.find(peer.id()));
+        addLivePeers(0, 1_000);
+        runUntilNs(nowNs + 3 * SECOND_NS);
+
+        runUntilNs(nowNs + SECOND_NS);
+
+        assertEquals(4_000, sum(0, 1_000));
     }
 
     private void addFailedPeers(final int from, final int to)

@@ -1,12 +1,12 @@
 package io.hearsay.internal.core.pull;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import io.hearsay.internal.core.agent.AgentFixture;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 class HotOriginsTest
 {
@@ -40,7 +40,7 @@ class HotOriginsTest
         {
             sequence++;
             fixture.node.transport.receive(
-                3, fixture.node.from(PEER, PacketFlyweight.PUSH_MESSAGE).batch(9, sequence, 2, new byte[8]).bytes());
+                3, fixture.node.from(PEER, PacketFlyweight.PUSH_MESSAGE).batch(PEER, sequence, 2, new byte[8]).bytes());
             fixture.agent.doWork();
         }
 

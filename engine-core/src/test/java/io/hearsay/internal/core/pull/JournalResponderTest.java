@@ -19,6 +19,7 @@ import io.hearsay.internal.core.wire.RangeFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
+import static io.hearsay.internal.core.testing.TimeUnits.MINUTE_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -41,11 +42,11 @@ class JournalResponderTest
     private final NodeComponents node = new NodeComponents(fixture.context(new Settings(), journal));
     private final PullResponder responder = new PullResponder(
         node.clock, node.localNode, node.store, node.peers, node.sender, node.settings, node.counters,
-        new SyncWriter(node.clock, node.store.ranges(), node.peers, node.sender, node.table, node.counters));
+        new SyncWriter(node.clock, node.localNode, node.store, node.peers, node.sender, node.table, node.counters));
 
     JournalResponderTest()
     {
-        new JournalRestore(node.localNode, node.store, node.settings, node.counters).restore();
+        new JournalRestore(node.localNode, node.store, node.counters).restore();
     }
 
     @Test
@@ -95,7 +96,7 @@ class JournalResponderTest
     }
 
     @Test
-    void shouldDiscardResultOfSupersededRequest()
+    void shouldAddLaterRequestToPendingRead()
     {
         final Peer peer = addPeer(3, 77);
         request(peer, 1, 5);
@@ -103,7 +104,7 @@ class JournalResponderTest
         request(peer, 10, 12);
         journal.supply(1, 5);
         responder.onCycle();
-        assertEquals(List.of(), responses(), "the first read was abandoned");
+        assertEquals(List.of(1L, 2L, 3L, 4L, 5L), responses());
         journal.supply(10, 3);
 
         cycles(4);
@@ -142,14 +143,14 @@ class JournalResponderTest
         responder.onCycle();
         assertEquals(List.of(100L, 101L, 102L, 103L, 104L, 105L), responses());
         final List<Long> sent = new ArrayList<>();
-        for (final long[] batch : new long[][]{{200, 1}, {1, 3}, {11, 2}})
+        for (final long[] batch : new long[][]{{1, 3}, {11, 2}, {200, 1}})
         {
             journal.supply(batch[0], (int)batch[1]);
             cycles(2);
             sent.addAll(responses());
         }
 
-        assertEquals(List.of(200L, 1L, 2L, 3L, 11L, 12L), sent);
+        assertEquals(List.of(1L, 2L, 3L, 11L, 12L, 200L), sent);
         cycles(2);
         assertEquals(4, journal.readCount);
     }
@@ -269,7 +270,7 @@ class JournalResponderTest
         request(peer, 1, 5);
         responder.onCycle();
         advance(READ_TIMEOUT_NS - 1);
-        request(peer, 1, 6); // A replacement request inherits the deadline of the previous request.
+        request(peer, 1, 6); // A further request inherits the deadline of the previous request.
         cycles(2);
         assertEquals(0, fixture.count(CounterDescriptor.JOURNAL_READS_EXPIRED));
         advance(1);
@@ -337,10 +338,16 @@ class JournalResponderTest
         }
     }
 
+    /** Adds a peer with a fast path and large windows, so that only the journal limits the responses. */
     private Peer addPeer(final int address, final long id)
     {
         node.peers.discovery().discover(address);
-        return node.peers.onPacket(address, id, 100, 0);
+        final Peer peer = node.peers.onPacket(address, id, 100, 0);
+        final int window = 1 << 20;
+        peer.path().onWindowUpdate(window, window);
+        peer.path().onSent(0, window, true, -MINUTE_NS);
+        peer.path().onAck(0, window, 0, (ignore) -> {}, -MINUTE_NS + 1);
+        return peer;
     }
 
     /** Requests ranges, given as pairs of first and last sequence. */

@@ -16,7 +16,6 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class PullResponderTest
 {
@@ -26,12 +25,12 @@ class PullResponderTest
     private final NodeComponents node = new NodeComponents(fixture.context(new Settings()));
     private final PullResponder responder = new PullResponder(
         node.clock, node.localNode, node.store, node.peers, node.sender, node.settings, node.counters,
-        new SyncWriter(node.clock, node.store.ranges(), node.peers, node.sender, node.table, node.counters));
+        new SyncWriter(node.clock, node.localNode, node.store, node.peers, node.sender, node.table, node.counters));
 
     @Test
     void shouldStartSearchAtLowestRetainedSequence()
     {
-        final Origin origin = node.store.origins().add(9, 0, 0);
+        final Origin origin = node.store.origins().add(9, 0);
         retain(origin, 200_000_000_000L);
         request(addPeer(3, 77), 9, 1, Long.MAX_VALUE);
 
@@ -41,30 +40,50 @@ class PullResponderTest
     }
 
     @Test
-    void shouldBoundSearchPerCycleAndServeOtherPeers()
+    void shouldSkipLongHoleWithoutDelayingOtherPeers()
     {
-        final Origin origin = node.store.origins().add(9, 0, 0);
-        final long last = 1L << 25;
+        final Origin origin = node.store.origins().add(9, 0);
+        final long last = 1L << 39;
         retain(origin, 1);
         retain(origin, last);
         request(addPeer(3, 77), 9, 2, last);
         request(addPeer(4, 78), 9, 1, 1);
         request(addPeer(5, 79), 9, 2, 1_000);
 
-        int cycles = 0;
-        boolean areOthersServed = false;
-        List<String> responses = List.of();
-        while (!responses.contains("3: " + last))
-        {
-            assertTrue(cycles < 1_000, "no response was sent");
-            cycles++;
-            responder.onCycle();
-            responses = responses();
-            areOthersServed |= responses.contains("4: 1");
-            assertTrue(areOthersServed || cycles <= 2, "one search delayed other peers");
-        }
+        responder.onCycle();
 
-        assertTrue(cycles >= 32, "the search used too few cycles: " + cycles);
+        assertEquals(List.of("3: " + last, "4: 1"), responses());
+    }
+
+    @Test
+    void shouldAddRequestToPendingRanges()
+    {
+        final Origin origin = node.store.origins().add(9, 0);
+        retain(origin, 1);
+        final Origin other = node.store.origins().add(10, 0);
+        retain(other, 5);
+        final Peer peer = addPeer(3, 77);
+        request(peer, 9, 1, 1);
+        request(peer, 10, 5, 5);
+
+        responder.onCycle();
+
+        assertEquals(List.of("3: 1", "3: 5"), responses());
+    }
+
+    @Test
+    void shouldWaitWhileReceiveWindowIsClosed()
+    {
+        retain(node.store.origins().add(9, 0), 1);
+        final Peer peer = addPeer(3, 77);
+        peer.path().onWindowUpdate(0, 0);
+        request(peer, 9, 1, 1);
+        responder.onCycle();
+        assertEquals(List.of(), responses());
+
+        peer.path().onWindowUpdate(1, 0);
+        responder.onCycle();
+        assertEquals(List.of("3: 1"), responses());
     }
 
     private Peer addPeer(final int address, final long id)
@@ -89,9 +108,7 @@ class PullResponderTest
         BatchFlyweight.putHeader(node.store.log().buffer(), batch, origin.id(), sequence, 0, 1, 1);
         BatchFlyweight.entryLength(node.store.log().buffer(), batch + BatchFlyweight.HEADER_LENGTH, 0);
         node.store.log().append(offset, length, RecordDescriptor.BATCH, 0, origin.index(), 0);
-        node.store.index().put(origin.index(), sequence, 1, offset);
-        origin.accept(sequence, sequence, 0);
-        origin.retained(sequence, 1);
+        node.store.onAppended(origin, offset, sequence, 1);
     }
 
     /** Returns the destination address and first sequence of each PullResponse that was sent. */

@@ -7,7 +7,11 @@ import io.hearsay.internal.core.agent.NodeComponents;
 import io.hearsay.internal.core.agent.NodeFixture;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.origin.Origin;
-import io.hearsay.internal.core.wire.RangeFlyweight;
+import io.hearsay.internal.core.origin.SendWindow;
+import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.core.wire.PacketValidator;
+import io.hearsay.internal.core.wire.StatusFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
@@ -19,132 +23,80 @@ class SyncWriterTest
 {
     private final NodeComponents node = new NodeComponents(new NodeFixture().context(new Settings()));
     private final SyncWriter writer =
-        new SyncWriter(node.clock, node.store.ranges(), node.peers, node.sender, node.table, node.counters);
-    private final UnsafeBuffer body = new UnsafeBuffer(new byte[2_048]);
-    private final Origin origin = node.store.origins().add(9, 0, 0);
+        new SyncWriter(node.clock, node.localNode, node.store, node.peers, node.sender, node.table, node.counters);
+    private final Origin origin = node.store.origins().add(9, 0);
 
     @Test
-    void shouldWriteOneRecordForContiguousRange()
+    void shouldWriteOneStatusForStreamWithHoles()
     {
-        begin(1_000);
-        assertFalse(writer.add(origin, true, true), "nothing retained");
-        retain(1, 1_000);
-        assertTrue(writer.add(origin, true, true));
-        assertEquals(List.of("1-1000"), ranges());
+        writer.begin();
+        assertFalse(writer.add(origin), "no message is known");
+        retain(origin, 3, 5);
+        retain(origin, 20, 5);
+
+        assertTrue(writer.add(origin));
+        writer.add(origin, 8);
+        writer.add(origin, 25);
+
+        assertEquals(List.of("9: 3-24, start -1", "9: 20-24, start -1", "9: 25-24, start -1"), statuses());
         assertTrue(writer.contains(origin));
         assertFalse(writer.contains(node.localNode.origin()));
     }
 
     @Test
-    void shouldAdvertiseLowestAndNewestRangesOfHotOrigin()
+    void shouldAdvertiseSentMessagesAndAssignStartUntilMemberAcknowledges()
     {
-        retainRanges(50);
-        begin(5 * RangeFlyweight.LENGTH);
-        assertTrue(writer.add(origin, true, true));
-        assertEquals(List.of("1-5", "461-465", "471-475", "481-485", "491-495"), ranges());
+        final Origin local = node.localNode.origin();
+        local.sendWindow(new SendWindow());
+        retain(local, 1, 10);
+        local.sendWindow().onSent(8, 0);
+        final Peer member = node.peers.onPacket(3, 77, 100, 0);
+        member.broadcastProgress().onLive(2, 0);
+
+        writer.begin();
+        writer.addLocalStreams(member);
+        member.broadcastProgress().onAck(5, 0, 0);
+        writer.addLocalStreams(member);
+
+        assertEquals(List.of("1000: 1-8, start 2", "1000: 1-8, start -1"), statuses());
     }
 
     @Test
-    void shouldLeaveHalfOfDatagramForOtherOrigins()
+    void shouldFillPacketWithStatusesAfterDigests()
     {
-        retainRanges(50);
-        begin(10 * RangeFlyweight.LENGTH);
-        assertTrue(writer.add(origin, true, false));
-        assertEquals(List.of("1-5", "461-465", "471-475", "481-485", "491-495"), ranges());
-        assertTrue(writer.hasCapacity());
-    }
-
-    @Test
-    void shouldRotateThroughRangesInPeriodicSyncs()
-    {
-        retainRanges(20);
-        final List<String> advertised = new ArrayList<>();
-        for (int i = 0; i < 8; i++)
+        retain(origin, 1, 1);
+        writer.begin();
+        writer.addTable();
+        int count = 0;
+        for (; writer.hasCapacity(); count++)
         {
-            begin(4 * RangeFlyweight.LENGTH);
-            assertTrue(writer.add(origin, false, true));
-            final List<String> ranges = ranges();
-            assertEquals("1-5", ranges.get(0), "the lowest comes first");
-            advertised.addAll(ranges.subList(1, ranges.size()));
-        }
-        final List<String> expected = new ArrayList<>();
-        for (int i = 1; i < 20; i++)
-        {
-            expected.add((i * 10 + 1) + "-" + (i * 10 + 5));
-        }
-        assertEquals(expected, advertised.subList(0, 19));
-        assertEquals("11-15", advertised.get(19), "the rotation wraps around");
-    }
-
-    @Test
-    void shouldNotAdvertiseGaps()
-    {
-        retain(1, 5);
-        origin.window.missingUpTo(9, 0, 1);
-        origin.close(origin.window.firstHole());
-        node.store.index().putGap(origin.index(), 6, 64);
-        retain(10, 12);
-        begin(1_000);
-        writer.add(origin, true, true);
-        assertEquals(List.of("1-1", "2-5", "10-12"), ranges());
-    }
-
-    @Test
-    void shouldSplitLowestRangeWhenAllRangesFit()
-    {
-        retainRanges(3);
-        for (final boolean isNewest : new boolean[]{true, false})
-        {
-            begin(6 * RangeFlyweight.LENGTH);
-            assertTrue(writer.add(origin, isNewest, true));
-            assertEquals(List.of("1-1", "2-5", "11-15", "21-25"), ranges());
+            writer.add(origin);
         }
 
-        begin(3 * RangeFlyweight.LENGTH);
-        assertTrue(writer.add(origin, true, true));
-        assertEquals(List.of("1-5", "11-15", "21-25"), ranges(), "an additional record does not fit");
+        final int length = StatusFlyweight.DIGEST_COUNT_LENGTH + writer.length();
+        assertEquals(count, statuses().size());
+        assertEquals(0, (node.sender.syncCapacity() - length) / StatusFlyweight.LENGTH);
+        assertTrue(length <= node.sender.syncCapacity());
     }
 
-    @Test
-    void shouldNotSplitALowestRangeOfOneMessage()
+    private void retain(final Origin stream, final long first, final int count)
     {
-        retain(1, 1);
-        retain(3, 4);
-        begin(1_000);
-        assertTrue(writer.add(origin, true, true));
-        assertEquals(List.of("1-1", "3-4"), ranges());
+        node.store.index().put(stream.index(), first, count, 8);
+        stream.accept(first, count, 0);
     }
 
-    private void retainRanges(final int count)
+    private List<String> statuses()
     {
-        for (int i = 0; i < count; i++)
-        {
-            retain(i * 10 + 1, i * 10 + 5);
-        }
-    }
-
-    private void retain(final long first, final long last)
-    {
-        final int count = (int)(last - first + 1);
-        origin.accept(first, last, 0);
-        node.store.index().put(origin.index(), first, count, 8);
-        origin.retained(first, count);
-    }
-
-    private void begin(final int capacity)
-    {
-        writer.begin(body, 16, capacity);
-    }
-
-    private List<String> ranges()
-    {
+        writer.seal();
+        final UnsafeBuffer body = new UnsafeBuffer(
+            node.sender.packet(), PacketFlyweight.BODY_OFFSET, StatusFlyweight.DIGEST_COUNT_LENGTH + writer.length());
+        assertTrue(PacketValidator.isBodyValid(PacketFlyweight.PULL_SYNC, body, 0, body.capacity()));
         final List<String> result = new ArrayList<>();
-        for (int at = 16; at < 16 + writer.length(); at += RangeFlyweight.LENGTH)
+        for (int at = StatusFlyweight.firstStatus(body, 0); at < body.capacity(); at += StatusFlyweight.LENGTH)
         {
-            assertEquals(9, RangeFlyweight.origin(body, at));
-            result.add(RangeFlyweight.first(body, at) + "-" + RangeFlyweight.last(body, at));
+            result.add(StatusFlyweight.origin(body, at) + ": " + StatusFlyweight.first(body, at) + "-" +
+                StatusFlyweight.highest(body, at) + ", start " + StatusFlyweight.start(body, at));
         }
-
         return result;
     }
 }

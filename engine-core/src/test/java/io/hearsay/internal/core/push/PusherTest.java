@@ -1,6 +1,7 @@
 package io.hearsay.internal.core.push;
 
-import java.util.LinkedHashSet;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -10,15 +11,18 @@ import io.hearsay.internal.core.agent.AgentFixture;
 import io.hearsay.internal.core.agent.NodeFixture;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.testing.FakeTransport;
 import io.hearsay.internal.core.testing.PassThroughProtection;
 import io.hearsay.internal.core.testing.TestPort;
+import io.hearsay.internal.core.wire.AckFlyweight;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.PacketValidator;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -29,47 +33,57 @@ class PusherTest
     private static final int BODY = PacketFlyweight.BODY_OFFSET;
     private static final long PEER = 77;
     private static final long ORIGIN = 9;
-    private static final int RELAYED_COUNT = 600;
-    private static final int LOCAL_COUNT = 500;
+    private static final int RELAYED_COUNT = 700;
+    private static final int LOCAL_COUNT = 1_000;
 
     private final AgentFixture fixture = new AgentFixture(new Settings().set(EngineOption.FULL_MESH_MAX_PEERS, 0), 128);
     private final TreeSet<Long> relayed = new TreeSet<>();
-    // A set is needed because unacknowledged messages are retransmitted.
-    private final LinkedHashSet<Long> local = new LinkedHashSet<>();
+    private final List<Long> local = new ArrayList<>();
+    private long largestNumber;
+    private int receivedLength;
 
     @Test
-    void shouldFinishRelayedBatchAndLocalBatchesAfterClusterShrinks()
+    void shouldAdvertiseBatchThatExceedsWindowsOfRelayTargets()
+    {
+        fixture.discover(IntStream.range(10, 210).toArray());
+        fixture.receive(11, fixture.node.from(PEER + 1, PUSH));
+        fixture.receive(10, fixture.node.from(PEER, PacketFlyweight.PULL_SYNC).status(ORIGIN, 1, 0));
+        fixture.run(SECOND_NS / 10);
+        final long syncs = fixture.count(CounterDescriptor.HOT_SYNCS_SENT);
+        final byte[][] payloads = new byte[RELAYED_COUNT][];
+        Arrays.setAll(payloads, (i) -> payload(i + 1));
+
+        fixture.receive(10, fixture.node.from(PEER, PUSH).batch(ORIGIN, 1, 2, payloads));
+
+        takePushes();
+        assertTrue(relayed.size() > 1 && relayed.size() < RELAYED_COUNT, "relayed: " + relayed.size());
+        assertEquals(relayed.size(), relayed.last());
+        assertTrue(fixture.count(CounterDescriptor.HOT_SYNCS_SENT) > syncs);
+    }
+
+    @Test
+    void shouldPushEachMessageOnceAsAcksOpenWindow()
     {
         final TestPort client = new TestPort();
         fixture.agent.attach(client);
-        fixture.discover(IntStream.range(10, 210).toArray());
-        fixture.receive(11, fixture.node.from(PEER + 1, PUSH));
-        final byte[][] payloads = new byte[RELAYED_COUNT][];
-        for (int i = 0; i < payloads.length; i++)
-        {
-            payloads[i] = payload(i + 1);
-        }
-        fixture.receive(10, fixture.node.from(PEER, PUSH).batch(ORIGIN, 1, 2, payloads));
-        takePushes();
-        assertTrue(relayed.size() > 1 && relayed.size() < RELAYED_COUNT, "initially relayed: " + relayed.size());
-
-        fixture.discover(10, 11); // In a cluster this small, messages with two hops are no longer relayed.
+        fixture.discover(10);
+        fixture.receive(10, fixture.node.from(PEER, PUSH));
         for (int i = 1; i <= LOCAL_COUNT; i++)
         {
             assertTrue(client.offer(payload(i + 1))); // Sequence 1 is the member entry.
         }
-        for (int i = 0; i < 60 && local.size() < LOCAL_COUNT; i++)
+        fixture.run(2 * MS_NS);
+        takePushes();
+        assertTrue(local.size() < LOCAL_COUNT, "the window must limit the first burst");
+
+        for (int i = 0; i < 100; i++)
         {
-            fixture.run(SECOND_NS);
+            fixture.receive(10, fixture.node.from(PEER, PacketFlyweight.PUSH_ACK).to(NodeFixture.NODE_ID)
+                .cumulativeAck(largestNumber, receivedLength, 1 << 20, local.size() + 1, AckFlyweight.NONE));
             takePushes();
-            client.drain();
         }
 
-        assertEquals(RELAYED_COUNT, relayed.size());
-        assertEquals(
-            LongStream.rangeClosed(2, LOCAL_COUNT + 1).boxed().toList(),
-            List.copyOf(local),
-            "the congestion window must not stay full");
+        assertEquals(LongStream.rangeClosed(2, LOCAL_COUNT + 1).boxed().toList(), local);
     }
 
     /** Collects the pushed messages. A packet that was sent to several peers is counted once. */
@@ -84,6 +98,8 @@ class PusherTest
             if (end > BODY && number != lastNumber)
             {
                 lastNumber = number;
+                largestNumber = number;
+                receivedLength += end - BODY;
                 assertTrue(PacketValidator.isBodyValid(PUSH, buffer, BODY, end - BODY));
                 for (int batch = BODY; batch < end; batch = PacketValidator.endOfBatch(buffer, batch, end))
                 {
@@ -95,6 +111,10 @@ class PusherTest
 
     private void takeBatch(final UnsafeBuffer buffer, final int batch)
     {
+        if (BatchFlyweight.topic(buffer, batch) == BatchFlyweight.TABLE_TOPIC)
+        {
+            return;
+        }
         int entry = batch + BatchFlyweight.HEADER_LENGTH;
         for (int i = 0; i < BatchFlyweight.count(buffer, batch); i++)
         {

@@ -67,8 +67,7 @@ public final class AgentMemory
     /** Measures the memory per tombstone of an evicted origin. */
     public static MemoryGrowth ofTombstones()
     {
-        final MeasuredNode node = new MeasuredNode(settings(SMALL_LOG_LENGTH, ORIGIN_CAPACITY)
-            .set(EngineOption.ORIGIN_LINGER, EngineOption.ORIGIN_LINGER.min()));
+        final MeasuredNode node = new MeasuredNode(settings(SMALL_LOG_LENGTH, FIRST_COUNT));
         node.addPeers(1);
         final int[] tombstones = {0};
         final long[] evicted = {0};

@@ -1,9 +1,11 @@
 package io.hearsay.internal.core.testing;
 
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
-import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import com.tngtech.archunit.ArchConfiguration;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
 
 import java.util.ArrayDeque;
 import java.util.List;
@@ -12,12 +14,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-import com.tngtech.archunit.ArchConfiguration;
-import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.domain.JavaModifier;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Checks module dependencies, dependency cycles and the public API in the bytecode of the production classes.
@@ -25,7 +25,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 public final class ArchitectureRules
 {
     private static final int MAX_CYCLE = 4;
-    private static final int MAX_API_TYPES = 30;
+    private static final int MAX_API_TYPES = 31;
     private static final String PERF = "io.hearsay.perf";
     private static final String AERON_API = "io.hearsay.aeron";
     private static final Set<String> API = Set.of("io.hearsay", AERON_API);

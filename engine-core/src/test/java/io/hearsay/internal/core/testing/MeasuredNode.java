@@ -1,7 +1,5 @@
 package io.hearsay.internal.core.testing;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -20,6 +18,8 @@ import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.BufferUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Runs a real gossip agent with scripted peers in virtual time, to measure the agent's memory. The measurement excludes
@@ -128,10 +128,15 @@ public final class MeasuredNode implements PacketTransport
         return IntStream.range(0, count).mapToObj((i) -> "n" + i + ":1").toArray(String[]::new);
     }
 
-    /** Returns an origin ID that has not been used yet. */
+    /**
+     * Returns an origin ID that has not been used yet, after the first peer has advertised the new stream.
+     */
     public long newOrigin()
     {
-        return FIRST_ORIGIN + originCount++;
+        final long origin = FIRST_ORIGIN + originCount++;
+        receive(0, PacketBuilder.of(PacketFlyweight.PULL_SYNC, FIRST_PEER, packetNumber++, START_US + nowNs / 1_000)
+            .status(origin, 1, 0));
+        return origin;
     }
 
     /**

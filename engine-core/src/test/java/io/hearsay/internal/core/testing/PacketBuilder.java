@@ -1,15 +1,16 @@
 package io.hearsay.internal.core.testing;
 
-import java.nio.ByteOrder;
-import java.util.Arrays;
-
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.wire.AckFlyweight;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.RangeFlyweight;
+import io.hearsay.internal.core.wire.StatusFlyweight;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import java.nio.ByteOrder;
+import java.util.Arrays;
 
 /**
  * Builds a packet field by field for tests. The builder performs no validation, so it can also produce malformed
@@ -62,18 +63,56 @@ public final class PacketBuilder
         return this;
     }
 
-    /** Appends an ACK record for a probe. */
+    /** Appends a packet number after {@link #to}. Without further fields, the body is the ACK of a probe. */
     public PacketBuilder ack(final long packetNumber)
     {
-        return ack(packetNumber, AckFlyweight.PROBE);
+        return to(packetNumber);
     }
 
-    /** Appends an ACK record for a push, with the number of messages that were new to the receiver. */
-    public PacketBuilder ack(final long packetNumber, final int newCount)
+    /**
+     * Appends the fields of a cumulative ACK after {@link #to}. The sequence numbers may be {@link AckFlyweight#NONE}.
+     */
+    public PacketBuilder cumulativeAck(
+        final long largest, final int received, final int window, final long broadcast, final long pointToPoint)
     {
-        buffer.checkLimit(length + AckFlyweight.LENGTH);
-        AckFlyweight.put(buffer, length, packetNumber, newCount);
-        length += AckFlyweight.LENGTH;
+        final int body = PacketFlyweight.BODY_OFFSET;
+        ack(largest);
+        AckFlyweight.putPath(buffer, body, received, 0, window, window);
+        AckFlyweight.putStream(buffer, body + AckFlyweight.BROADCAST_OFFSET, broadcast, 0);
+        AckFlyweight.putStream(buffer, body + AckFlyweight.POINT_TO_POINT_OFFSET, pointToPoint, 0);
+        length = body + AckFlyweight.LENGTH;
+        return this;
+    }
+
+    /** Sets the header flag that requests an immediate ACK. */
+    public PacketBuilder ackNow()
+    {
+        PacketFlyweight.flags(buffer, 0, (byte)(PacketFlyweight.flags(buffer, 0) | PacketFlyweight.ACK_NOW));
+        return this;
+    }
+
+    /** Appends the status of a stream that has just been created, so that a receiver starts at its first message. */
+    public PacketBuilder status(final long origin, final long first, final long highest)
+    {
+        return status(origin, first, highest, StatusFlyweight.NO_START, 0, 0);
+    }
+
+    /** Appends a stream status to a PullSync. If the body is empty, a digest count of 0 is written first. */
+    public PacketBuilder status(
+        final long origin,
+        final long first,
+        final long highest,
+        final long start,
+        final long streamAgeNs,
+        final long messageAgeNs)
+    {
+        if (length == PacketFlyweight.BODY_OFFSET)
+        {
+            raw((byte)0);
+        }
+        StatusFlyweight.put(buffer, length, origin, first, highest, start);
+        StatusFlyweight.putAges(buffer, length, streamAgeNs, messageAgeNs);
+        length += StatusFlyweight.LENGTH;
         return this;
     }
 

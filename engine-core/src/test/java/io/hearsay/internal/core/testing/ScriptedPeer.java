@@ -1,10 +1,10 @@
 package io.hearsay.internal.core.testing;
 
-import java.nio.charset.StandardCharsets;
-import java.util.function.LongSupplier;
-
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.wire.PacketFlyweight;
+
+import java.nio.charset.StandardCharsets;
+import java.util.function.LongSupplier;
 
 /**
  * A peer that a test controls packet by packet. The peer has no protocol logic and never responds, so it can send
@@ -109,6 +109,6 @@ public final class ScriptedPeer
     /** Sends a PullSync that advertises an inclusive range of an origin's messages. */
     public void advertise(final String toAddress, final long origin, final long first, final long last)
     {
-        send(toAddress, packet(PacketFlyweight.PULL_SYNC).range(origin, first, last));
+        send(toAddress, packet(PacketFlyweight.PULL_SYNC).status(origin, first, last));
     }
 }

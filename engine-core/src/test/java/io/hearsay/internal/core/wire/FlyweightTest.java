@@ -1,15 +1,16 @@
 package io.hearsay.internal.core.wire;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.HexFormat;
 import java.util.SplittableRandom;
 
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Checks the wire encoding against PROTOCOL.md. The expected bytes must never change in protocol version 1.
@@ -179,18 +180,56 @@ class FlyweightTest
     }
 
     @Test
-    void shouldWriteAnAcknowledgement()
+    void shouldWriteAProbeAck()
     {
-        AckFlyweight.put(buffer, AT, 0x0102_0304_0506_0708L, 11);
+        AckFlyweight.putHeader(buffer, AT, ORIGIN, 0x0102_0304_0506_0708L);
 
-        assertBytes("0102030405060708 000b", AckFlyweight.LENGTH);
-        assertEquals(8, AckFlyweight.TO_LENGTH);
+        assertBytes("8182838485868788 0102030405060708", AckFlyweight.PROBE_LENGTH);
+        assertEquals(ORIGIN, AckFlyweight.to(buffer, AT));
         assertEquals(0x0102_0304_0506_0708L, AckFlyweight.packetNumber(buffer, AT));
-        assertEquals(11, AckFlyweight.newCount(buffer, AT));
+    }
 
-        AckFlyweight.put(buffer, AT, 9, AckFlyweight.BACK_PRESSURE);
-        assertBytes("0000000000000009 ffff", AckFlyweight.LENGTH);
-        assertEquals(AckFlyweight.BACK_PRESSURE, AckFlyweight.newCount(buffer, AT));
+    @Test
+    void shouldWriteACumulativeAck()
+    {
+        AckFlyweight.putHeader(buffer, AT, ORIGIN, 9);
+        AckFlyweight.putPath(buffer, AT, 0xF102_0304, 500, 0x10_0000, 0x2000);
+        AckFlyweight.putStream(buffer, AT + AckFlyweight.BROADCAST_OFFSET, 7, 3);
+        AckFlyweight.putStream(buffer, AT + AckFlyweight.POINT_TO_POINT_OFFSET, AckFlyweight.NONE, 0);
+
+        assertBytes("8182838485868788 0000000000000009 f1020304 000001f4 00100000 00002000 " +
+            "0000000000000007 0000000000000003 ffffffffffffffff 0000000000000000", AckFlyweight.LENGTH);
+        assertEquals(0xF102_0304, AckFlyweight.received(buffer, AT));
+        assertEquals(500, AckFlyweight.delayUs(buffer, AT));
+        assertEquals(0x10_0000, AckFlyweight.receiveWindow(buffer, AT));
+        assertEquals(0x2000, AckFlyweight.pushWindow(buffer, AT));
+        assertEquals(7, AckFlyweight.contiguous(buffer, AT + AckFlyweight.BROADCAST_OFFSET));
+        assertEquals(3, AckFlyweight.highestSkipped(buffer, AT + AckFlyweight.BROADCAST_OFFSET));
+        assertEquals(AckFlyweight.NONE, AckFlyweight.contiguous(buffer, AT + AckFlyweight.POINT_TO_POINT_OFFSET));
+    }
+
+    @Test
+    void shouldWriteAStatusWithRoundedAndSaturatedAges()
+    {
+        StatusFlyweight.put(buffer, AT, ORIGIN, 2, 9, 4);
+        StatusFlyweight.putAges(buffer, AT, Long.MAX_VALUE, 6 * MS_NS - 1);
+
+        assertBytes("8182838485868788 0000000000000002 0000000000000009 0000000000000004 ffffffff 00000005",
+            StatusFlyweight.LENGTH);
+        assertEquals(ORIGIN, StatusFlyweight.origin(buffer, AT));
+        assertEquals(2, StatusFlyweight.first(buffer, AT));
+        assertEquals(9, StatusFlyweight.highest(buffer, AT));
+        assertEquals(4, StatusFlyweight.start(buffer, AT));
+        assertEquals(0xFFFF_FFFFL * MS_NS, StatusFlyweight.streamAgeNs(buffer, AT));
+        assertEquals(5 * MS_NS, StatusFlyweight.messageAgeNs(buffer, AT));
+    }
+
+    @Test
+    void shouldReadDigestCountAsUnsigned()
+    {
+        buffer.putByte(AT, (byte)200);
+
+        assertEquals(AT + 1 + 200 * RangeFlyweight.LENGTH, StatusFlyweight.firstStatus(buffer, AT));
     }
 
     private void assertBytes(final String expectedHex, final int length)

@@ -1,5 +1,13 @@
 package io.hearsay.internal.core.wire;
 
+import java.util.SplittableRandom;
+
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 import static io.hearsay.internal.core.wire.PacketFlyweight.PULL_REQUEST;
 import static io.hearsay.internal.core.wire.PacketFlyweight.PULL_RESPONSE;
 import static io.hearsay.internal.core.wire.PacketFlyweight.PULL_SYNC;
@@ -9,14 +17,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-
-import java.util.SplittableRandom;
-
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class PacketValidatorTest
 {
@@ -184,10 +184,7 @@ class PacketValidatorTest
     {
         RangeFlyweight.put(buffer, 8, 1, 1, 1);
         RangeFlyweight.put(buffer, 32, 1, 5, Long.MAX_VALUE);
-        assertTrue(PacketValidator.isBodyValid(PULL_SYNC, buffer, 8, 48));
         assertTrue(PacketValidator.isBodyValid(PULL_REQUEST, buffer, 0, 56));
-        assertTrue(PacketValidator.isBodyValid(PULL_SYNC, buffer, 8, 0));
-        assertFalse(PacketValidator.isBodyValid(PULL_SYNC, buffer, 8, 47));
         assertFalse(PacketValidator.isBodyValid(PULL_REQUEST, buffer, 0, 55));
         assertFalse(PacketValidator.isBodyValid(PULL_REQUEST, buffer, 0, 7));
     }
@@ -203,16 +200,36 @@ class PacketValidatorTest
     }
 
     @Test
-    void shouldAcceptAcknowledgementsThatFillTheBodyExactly()
+    void shouldAcceptOnlyProbeAndCumulativeAckLengths()
     {
-        final int length = AckFlyweight.TO_LENGTH + 2 * AckFlyweight.LENGTH;
-        assertTrue(PacketValidator.isBodyValid(PUSH_ACK, buffer, 0, length));
-        assertTrue(PacketValidator.isBodyValid(PUSH_ACK, buffer, 0, AckFlyweight.TO_LENGTH));
-        for (int cut = 1; cut < AckFlyweight.LENGTH; cut++)
+        for (int length = 0; length < 200; length++)
         {
-            assertFalse(PacketValidator.isBodyValid(PUSH_ACK, buffer, 0, length - cut));
+            assertEquals(length == 16 || length == 64, PacketValidator.isBodyValid(PUSH_ACK, buffer, 0, length));
         }
-        assertFalse(PacketValidator.isBodyValid(PUSH_ACK, buffer, 0, AckFlyweight.TO_LENGTH - 1));
+    }
+
+    @Test
+    void shouldRejectSyncWithIncompleteRecords()
+    {
+        buffer.putByte(0, (byte)1);
+        RangeFlyweight.put(buffer, 1, 1, 1, 1);
+        StatusFlyweight.put(buffer, 25, 1, 1, 1, 0);
+        for (int length = 0; length < 100; length++)
+        {
+            assertEquals(length == 25 || length == 65, PacketValidator.isBodyValid(PULL_SYNC, buffer, 0, length));
+        }
+    }
+
+    @Test
+    void shouldRejectInconsistentStatus()
+    {
+        assertTrue(isStatusValid(1, 0, StatusFlyweight.NO_START));
+        assertTrue(isStatusValid(6, 5, 5));
+        assertFalse(isStatusValid(0, 5, 0));
+        assertFalse(isStatusValid(7, 5, 0));
+        assertFalse(isStatusValid(1, 5, 6));
+        assertFalse(isStatusValid(1, 5, -2));
+        assertFalse(isStatusValid(1, -1, StatusFlyweight.NO_START));
     }
 
     @Test
@@ -237,8 +254,15 @@ class PacketValidatorTest
 
     private boolean isRangeValid(final long first, final long last)
     {
-        RangeFlyweight.put(buffer, 0, 1, first, last);
-        return PacketValidator.isBodyValid(PULL_SYNC, buffer, 0, RangeFlyweight.LENGTH);
+        RangeFlyweight.put(buffer, RangeFlyweight.TO_LENGTH, 1, first, last);
+        return PacketValidator.isBodyValid(PULL_REQUEST, buffer, 0, RangeFlyweight.TO_LENGTH + RangeFlyweight.LENGTH);
+    }
+
+    private boolean isStatusValid(final long first, final long highest, final long start)
+    {
+        buffer.putByte(0, (byte)0);
+        StatusFlyweight.put(buffer, 1, 1, first, highest, start);
+        return PacketValidator.isBodyValid(PULL_SYNC, buffer, 0, 1 + StatusFlyweight.LENGTH);
     }
 
     private void putHeader(final byte type, final int length)

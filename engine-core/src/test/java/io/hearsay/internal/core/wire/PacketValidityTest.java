@@ -21,8 +21,8 @@ class PacketValidityTest
     {
         truncate(of(PacketFlyweight.PUSH_MESSAGE).batch(1, 1, 0, new byte[40]));
         truncate(of(PacketFlyweight.PULL_RESPONSE).batch(1, 1, 0, new byte[4], new byte[40]));
-        truncate(of(PacketFlyweight.PUSH_ACK).to(5).ack(1, 65));
-        truncate(of(PacketFlyweight.PULL_SYNC).range(1, 1, 1));
+        truncate(of(PacketFlyweight.PUSH_ACK).to(5).cumulativeAck(1, 65, 100, 1, 1));
+        truncate(of(PacketFlyweight.PULL_SYNC).status(1, 1, 1));
         truncate(of(PacketFlyweight.PULL_REQUEST).to(5).range(1, 1, 1));
     }
 
@@ -77,14 +77,20 @@ class PacketValidityTest
     {
         final byte[] bytes = datagram.bytes();
         final int bodyLength = bytes.length - BODY - PassThroughProtection.TAG_LENGTH;
-        final boolean mayBeEmpty = bytes[0] == PacketFlyweight.PUSH_MESSAGE || bytes[0] == PacketFlyweight.PULL_SYNC;
+        // The only shorter valid body is a probe, a probe ACK, or a packet without records.
+        final int validLength = switch (bytes[0])
+        {
+            case PacketFlyweight.PUSH_MESSAGE -> 0;
+            case PacketFlyweight.PUSH_ACK -> AckFlyweight.PROBE_LENGTH;
+            case PacketFlyweight.PULL_SYNC -> StatusFlyweight.DIGEST_COUNT_LENGTH;
+            case PacketFlyweight.PULL_REQUEST -> RangeFlyweight.TO_LENGTH;
+            default -> -1;
+        };
         for (int length = 0; length < bodyLength; length++)
         {
             final UnsafeBuffer exact = new UnsafeBuffer(new byte[BODY + length]);
             exact.putBytes(0, bytes, 0, BODY + length);
-            final boolean isWhole = length == 0 && mayBeEmpty ||
-                length == Long.BYTES &&
-                (bytes[0] == PacketFlyweight.PUSH_ACK || bytes[0] == PacketFlyweight.PULL_REQUEST);
+            final boolean isWhole = length == validLength;
             assertEquals(isWhole, PacketValidator.isBodyValid(bytes[0], exact, BODY, length), "length " + length);
         }
     }

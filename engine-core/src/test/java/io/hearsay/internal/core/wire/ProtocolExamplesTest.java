@@ -1,5 +1,18 @@
 package io.hearsay.internal.core.wire;
 
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+
+import io.hearsay.internal.core.table.TableStore;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MINUTE_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.wire.PacketFlyweight.BODY_OFFSET;
 import static io.hearsay.internal.core.wire.PacketFlyweight.PULL_REQUEST;
 import static io.hearsay.internal.core.wire.PacketFlyweight.PULL_RESPONSE;
@@ -12,16 +25,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.HexFormat;
-
-import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
 
 /**
  * Checks that the flyweights produce the examples in PROTOCOL.md. The encrypted examples were generated with
@@ -66,24 +69,28 @@ class ProtocolExamplesTest
     }
 
     @Test
-    void shouldMatchAckExample()
+    void shouldMatchAckExamples()
     {
-        int end = BODY_OFFSET;
-        packet.putLong(end, A, BIG_ENDIAN);
-        end += AckFlyweight.TO_LENGTH;
-        AckFlyweight.put(packet, end, 5, 1);
-        end += AckFlyweight.LENGTH;
-        AckFlyweight.put(packet, end, 6, AckFlyweight.BACK_PRESSURE);
-        assertDocumented(PUSH_ACK, end + AckFlyweight.LENGTH);
+        AckFlyweight.putHeader(packet, BODY_OFFSET, A, 6);
+        assertDocumented(PUSH_ACK, BODY_OFFSET + AckFlyweight.PROBE_LENGTH);
+
+        AckFlyweight.putHeader(packet, BODY_OFFSET, A, 5);
+        AckFlyweight.putPath(packet, BODY_OFFSET, 36, 500, 1 << 20, 1 << 20);
+        AckFlyweight.putStream(packet, BODY_OFFSET + AckFlyweight.BROADCAST_OFFSET, 2, 0);
+        AckFlyweight.putStream(packet, BODY_OFFSET + AckFlyweight.POINT_TO_POINT_OFFSET, AckFlyweight.NONE, 0);
+        assertDocumented(PUSH_ACK, BODY_OFFSET + AckFlyweight.LENGTH);
     }
 
     @Test
     void shouldMatchSyncExample()
     {
-        RangeFlyweight.put(packet, BODY_OFFSET, A, 1, 10);
-        RangeFlyweight.put(packet, BODY_OFFSET + RangeFlyweight.LENGTH, A, 21, 40);
-        RangeFlyweight.put(packet, BODY_OFFSET + 2 * RangeFlyweight.LENGTH, A, 45, 50);
-        assertDocumented(PULL_SYNC, BODY_OFFSET + 3 * RangeFlyweight.LENGTH);
+        packet.putByte(BODY_OFFSET, (byte)1);
+        RangeFlyweight.put(packet, BODY_OFFSET + StatusFlyweight.DIGEST_COUNT_LENGTH, 0xffc9_0418_0fc5_1939L,
+            RangeFlyweight.FIRST_BUCKET, RangeFlyweight.FIRST_BUCKET + TableStore.BUCKET_COUNT - 1);
+        final int status = StatusFlyweight.firstStatus(packet, BODY_OFFSET);
+        StatusFlyweight.put(packet, status, A, 21, 50, 40);
+        StatusFlyweight.putAges(packet, status, MINUTE_NS, 5 * MS_NS);
+        assertDocumented(PULL_SYNC, status + StatusFlyweight.LENGTH);
     }
 
     @Test

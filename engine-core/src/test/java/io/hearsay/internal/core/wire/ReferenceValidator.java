@@ -43,11 +43,10 @@ final class ReferenceValidator
                     return areBatches(left);
 
                 case 2:
-                    left.getLong();
-                    return areAcknowledgements(left);
+                    return body.length == 16 || body.length == 64;
 
                 case 3:
-                    return areRanges(left);
+                    return areRanges(ByteBuffer.wrap(digests(left))) && areStatuses(left);
 
                 case 4:
                     left.getLong();
@@ -114,14 +113,27 @@ final class ReferenceValidator
             distance == 0 == (offset == 0);
     }
 
-    private static boolean areAcknowledgements(final ByteBuffer left)
+    private static byte[] digests(final ByteBuffer left)
+    {
+        final byte[] digests = new byte[24 * (left.get() & 0xFF)];
+        left.get(digests);
+        return digests;
+    }
+
+    private static boolean areStatuses(final ByteBuffer left)
     {
         while (left.hasRemaining())
         {
             left.getLong();
-            left.getShort();
+            final long first = left.getLong();
+            final long highest = left.getLong();
+            final long start = left.getLong();
+            left.getLong(); // Skip the two ages.
+            if (first < 1 || highest < first - 1 || start < -1 || start > highest)
+            {
+                return false;
+            }
         }
-
         return true;
     }
 

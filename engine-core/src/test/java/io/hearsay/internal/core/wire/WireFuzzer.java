@@ -82,16 +82,19 @@ class WireFuzzer
         switch (type)
         {
             case PacketFlyweight.PUSH_ACK:
-                for (at += AckFlyweight.TO_LENGTH; at < end; at += AckFlyweight.LENGTH)
-                {
-                    AckFlyweight.packetNumber(buffer, at);
-                    assertTrue(AckFlyweight.newCount(buffer, at) <= AckFlyweight.BACK_PRESSURE);
-                }
+                at += end - body == AckFlyweight.PROBE_LENGTH ? AckFlyweight.PROBE_LENGTH : AckFlyweight.LENGTH;
                 break;
 
             case PacketFlyweight.PULL_SYNC:
+                for (at = StatusFlyweight.firstStatus(buffer, body); at < end; at += StatusFlyweight.LENGTH)
+                {
+                    assertTrue(StatusFlyweight.first(buffer, at) - 1 <= StatusFlyweight.highest(buffer, at));
+                    assertTrue(StatusFlyweight.messageAgeNs(buffer, at) >= 0);
+                }
+                break;
+
             case PacketFlyweight.PULL_REQUEST:
-                at += type == PacketFlyweight.PULL_REQUEST ? RangeFlyweight.TO_LENGTH : 0;
+                at += RangeFlyweight.TO_LENGTH;
                 for (; at < end; at += RangeFlyweight.LENGTH)
                 {
                     assertTrue(RangeFlyweight.first(buffer, at) >= 1);
@@ -156,9 +159,13 @@ class WireFuzzer
         seeds.add(
             seed(0, PacketBuilder.of(PacketFlyweight.PUSH_MESSAGE, 1, 2, 3).batch(7, 1, 0, new byte[5], new byte[0])
             .batch(8, Long.MAX_VALUE, 255, new byte[3])));
-        seeds.add(seed(0, PacketBuilder.of(PacketFlyweight.PUSH_ACK, 1, 2, 3).to(9).ack(4, 9).ack(5)));
-        seeds.add(
-            seed(0, PacketBuilder.of(PacketFlyweight.PULL_SYNC, 1, 2, 3).range(7, 1, 5).range(8, 2, Long.MAX_VALUE)));
+        seeds.add(seed(0, PacketBuilder.of(PacketFlyweight.PUSH_ACK, 1, 2, 3).to(9).ack(5)));
+        seeds.add(seed(0, PacketBuilder.of(PacketFlyweight.PUSH_ACK, 1, 2, 3).to(9).cumulativeAck(4, 5, 6, 7, -1)));
+        seeds.add(seed(0, PacketBuilder.of(PacketFlyweight.PULL_SYNC, 1, 2, 3)
+            .raw((byte)1).range(7, 1, 5).status(7, 6, 5, 5, 0, 0).status(8, 2, Long.MAX_VALUE)));
+        seeds.add(seed(0, PacketBuilder.of(PacketFlyweight.PULL_SYNC, 1, 2, 3).status(7, 7, 5)));
+        seeds.add(seed(0, PacketBuilder.of(PacketFlyweight.PULL_SYNC, 1, 2, 3).status(7, 1, 5, 6, 0, 0)));
+        seeds.add(seed(0, PacketBuilder.of(PacketFlyweight.PULL_SYNC, 1, 2, 3).raw((byte)0xFF).range(7, 1, 5)));
         seeds.add(seed(0, PacketBuilder.of(PacketFlyweight.PULL_REQUEST, 1, 2, 3).to(9).range(7, 1, 5)));
         seeds.add(seed(0, PacketBuilder.of(PacketFlyweight.PULL_RESPONSE, 1, 2, 3).batch(7, 1, 3, new byte[5])));
         // These payloads are at the maximum length and one byte above it.

@@ -81,6 +81,7 @@ class SenderKeyScenarioTest
             cluster.nodes.dutyCycle(100 * MS_NS).start(3);
             cluster.nodes.run(3_599 * SECOND_NS);
             final List<Integer> before = cluster.handshakes.stream().map(Handshakes::localKeyId).toList();
+            cluster.nodes.mark(); // Member entries may have been pulled during the initial handshakes.
             for (int i = 0; i < 3_000; i++)
             {
                 cluster.nodes.node(i % 3).client().offer("message " + i);
@@ -92,8 +93,8 @@ class SenderKeyScenarioTest
             {
                 assertNotEquals(before.get(i), cluster.handshakes.get(i).localKeyId());
                 assertEquals(0, cluster.nodes.node(i).counter(CounterDescriptor.REJECTED_UNKNOWN_KEY));
-                assertEquals(0, cluster.nodes.node(i).counter(CounterDescriptor.RETRANSMITS));
             }
+            assertEquals(0, cluster.nodes.since(CounterDescriptor.RETRANSMITS));
             cluster.nodes.assertNoErrors();
         }
     }

@@ -41,21 +41,24 @@ class AlgorithmScenarioTest
                 node.client().offer("response " + i);
                 cluster.run(10 * MS_NS);
             }
-            // A late joiner has to pull all messages, which exercises the remaining packet types.
-            final SimulatedNode joiner =
-                cluster.add(TestProtection.build(theirs, TestProtection.KEY, cluster.settings(), ours));
+            // Messages that are lost in both directions have to be pulled, which exercises the remaining packet types.
+            cluster.network().partition(List.of(node.address()), List.of(peer.address()));
+            peer.client().offer("lost request");
+            node.client().offer("lost response");
+            cluster.run(10 * MS_NS);
+            cluster.network().heal();
             cluster.run(2_000 * MS_NS, MS_NS);
 
-            assertEquals(20, peer.client().texts().size());
-            assertEquals(20, node.client().texts().size());
-            assertEquals(40, joiner.client().texts().size());
+            assertEquals(21, peer.client().texts().size());
+            assertEquals(21, node.client().texts().size());
             final List<ProtectedCluster.Capture> all = cluster.takeCaptured();
             assertEquals(Set.of(ours.number()), algorithmsFrom(all, node));
             assertEquals(Set.of(theirs.number()), algorithmsFrom(all, peer));
             final Set<Byte> types = all.stream().filter((captured) -> captured.from().equals(node.address()))
                 .map(ProtectedCluster.Capture::type).collect(Collectors.toSet());
             assertTrue(types.containsAll(Set.of(
-                PacketFlyweight.PUSH_MESSAGE, PacketFlyweight.PUSH_ACK, PacketFlyweight.PULL_SYNC)), types.toString());
+                PacketFlyweight.PUSH_MESSAGE, PacketFlyweight.PUSH_ACK, PacketFlyweight.PULL_SYNC,
+                PacketFlyweight.PULL_REQUEST, PacketFlyweight.PULL_RESPONSE)), types.toString());
         }
     }
 

@@ -29,7 +29,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
  */
 class GoldenDatagramTest
 {
-    private static final int RECORDS_PER_ALGORITHM = 16;
+    private static final int RECORDS_PER_ALGORITHM = 20;
 
     @Test
     void shouldMatchReferenceImplementation()

@@ -26,9 +26,11 @@ public final class GoldenDatagrams
     public static final String CLUSTER_NAME = "golden";
     private static final String RESOURCE = "/io/hearsay/internal/crypto/golden/datagrams-1.txt";
     private static final long SENDER = 0xfedc_ba98_7654_3210L;
+    private static final long RECEIVER = 0x0123_4567_89ab_cdefL;
     private static final long SENT_AT_US = 1_700_000_000_000_000L;
     private static final long[] PACKET_NUMBERS = {0, 1, 0xffff_ffffL, 0x1_0000_0000L};
     private static final int PUSH_MESSAGE = 1;
+    private static final int PUSH_ACK = 2;
     private static final int PULL_SYNC = 3;
     private static final int FRAGMENT_HEADER_LENGTH = 12;
     private static final int FRAGMENT_LENGTH = 640;
@@ -60,6 +62,7 @@ public final class GoldenDatagrams
             {
                 append(text, algorithm, packetNumber, PUSH_MESSAGE, 0, new byte[0]);
                 append(text, algorithm, packetNumber, PUSH_MESSAGE, 0, message(0));
+                append(text, algorithm, packetNumber, PUSH_ACK, 0, cumulativeAck());
                 append(text, algorithm, packetNumber, PULL_SYNC, 0, sync());
             }
             append(text, algorithm, 2, PUSH_MESSAGE, 0, fragments());
@@ -192,12 +195,24 @@ public final class GoldenDatagrams
         return body.array();
     }
 
-    /** Returns a PullSync body with two ranges, which is exactly three AES blocks long. */
+    /** Returns the body of a cumulative ACK, which is exactly four AES blocks long. */
+    private static byte[] cumulativeAck()
+    {
+        return ByteBuffer.allocate(64)
+            .putLong(RECEIVER).putLong(9)
+            .putInt(1_407).putInt(250).putInt(131_072).putInt(65_536)
+            .putLong(40).putLong(20)
+            .putLong(3).putLong(0)
+            .array();
+    }
+
+    /** Returns a PullSync body with no table digests and two stream statuses, of which the first assigns a start. */
     private static byte[] sync()
     {
-        return ByteBuffer.allocate(48)
-            .putLong(SENDER).putLong(1).putLong(10)
-            .putLong(SENDER).putLong(21).putLong(40)
+        return ByteBuffer.allocate(81)
+            .put((byte)0)
+            .putLong(SENDER).putLong(5).putLong(10).putLong(4).putInt(60_000).putInt(15)
+            .putLong(RECEIVER).putLong(21).putLong(40).putLong(-1).putInt(90_000).putInt(2_000)
             .array();
     }
 

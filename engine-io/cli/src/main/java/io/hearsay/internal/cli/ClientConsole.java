@@ -109,10 +109,16 @@ final class ClientConsole
 
     /**
      * Waits until every live node has acknowledged the messages that the client published up to the given stream
-     * position. Returns the command's exit code.
+     * position, and prints the lowest member count of those messages. Returns the command's exit code.
      */
     int awaitConfirmed(final GossipClient client, final long position)
     {
+        if (position == 0)
+        {
+            // The input was empty, so there is no message to confirm.
+            return 0;
+        }
+
         while (!isStopped && client.isConnected() && client.unconfirmedPosition() == 0 &&
             !client.awaitConfirmed(position, CHECK_INTERVAL_NS))
         {
@@ -120,7 +126,17 @@ final class ClientConsole
         }
         if (client.confirmedPosition() >= position && client.unconfirmedPosition() == 0)
         {
+            final int memberCount = client.memberCount(1, position);
+            out.println(
+                "Confirmed by " + memberCount + (memberCount == 1 ? " member" : " members") + ", including this node.");
+            out.flush();
             return 0;
+        }
+
+        final String shortfall = explainTooFewMembers(client, client.unconfirmedPosition());
+        if (shortfall != null)
+        {
+            return fail("Delivery was not confirmed: " + shortfall);
         }
 
         return fail(client.unconfirmedPosition() > 0 ?
@@ -182,6 +198,19 @@ final class ClientConsole
     private static String lines(final long count)
     {
         return count == 1 ? "1 line was" : count + " lines were";
+    }
+
+    /** Explains why a message does not satisfy <code>minMembers</code>, or returns null if that is not the case. */
+    static String explainTooFewMembers(final GossipClient client, final long position)
+    {
+        final int memberCount = client.memberCount(position);
+        if (memberCount == 0 || memberCount >= client.minMembers())
+        {
+            return null;
+        }
+
+        return "too few members acknowledged the message (" + memberCount +
+            " including this node, but hearsay.minMembers is " + client.minMembers() + "). See 'hearsay members'.";
     }
 
     static String disconnectReason(final GossipClient client)

@@ -43,8 +43,8 @@ final class PublishCommand implements Callable<Integer>
 
     @Option(
         names = "--confirm",
-        description =
-        "Wait until every live node has acknowledged all lines, and exit with code 1 if confirmation fails.")
+        description = "Wait until every live node has acknowledged all lines, and print the number of members that " +
+        "have them. Exit with code 1 if confirmation fails.")
     private boolean isConfirmed;
 
     @Option(names = "--whole", description = "Publish the entire input unchanged as one message.")

@@ -39,7 +39,7 @@ final class RowCommand
             "rtt: recent minimum round-trip time.",
             "mtu: largest UDP payload that reaches the peer, in bytes.",
             "new: new messages received from the peer.",
-            "late: pushes that the peer did not acknowledge in time.",
+            "late: number of times that an ACK from the peer was overdue.",
             "Use --json for all counters. This command also works after a crash."})
     static final class Peers implements Callable<Integer>
     {

@@ -211,6 +211,13 @@ final class TableCommand implements Runnable
             return 0;
         }
 
+        final String shortfall = ClientConsole.explainTooFewMembers(client, result);
+        if (shortfall != null)
+        {
+            Terminal.report(spec.commandLine().getErr(), "The write was not confirmed: " + shortfall);
+            return 1;
+        }
+
         Terminal.report(spec.commandLine().getErr(), result < 0 ?
             "The write was not accepted: " + OfferResult.of(result).explanation() + "." :
             "The write was not confirmed: the table rejected it, or a member did not acknowledge it. See 'hearsay " +

@@ -188,6 +188,39 @@ class ClientConsoleTest
     }
 
     @Test
+    void shouldPrintMemberCountUnlessInputIsEmpty()
+    {
+        try (GossipEngine engine = GossipEngine.launch(context("a"));
+            GossipClient client = GossipClient.connect(engine.directory(), new ClientContext().publishOnly()))
+        {
+            for (final String input : List.of("", "one\ntwo\n"))
+            {
+                final LinePublisher publisher = publisher(client, input, false);
+                publisher.run();
+                assertEquals(
+                    0, new ClientConsole(new PrintStream(out), err).awaitConfirmed(client, publisher.position()));
+            }
+
+            assertEquals(List.of("Confirmed by 1 member, including this node."), out.toString().lines().toList());
+        }
+    }
+
+    @Test
+    void shouldReportBothNumbersWhenTooFewMembersAcknowledge()
+    {
+        try (GossipEngine engine = GossipEngine.launch(context("a").minMembers(2).errorHandler(error -> {}));
+            GossipClient client = GossipClient.connect(engine.directory(), new ClientContext().publishOnly()))
+        {
+            final LinePublisher publisher = publisher(client, "x", false);
+            publisher.run();
+
+            assertEquals(1, new ClientConsole(new PrintStream(out), err).awaitConfirmed(client, publisher.position()));
+            assertTrue(
+                errors.toString().contains("(1 including this node, but hearsay.minMembers is 2)"), errors.toString());
+        }
+    }
+
+    @Test
     void shouldNotConfirmWhenNoSeedResponds()
     {
         try (GossipEngine engine = GossipEngine.launch(context("a", "127.0.0.1:9")
@@ -389,7 +422,7 @@ class ClientConsoleTest
         assertEquals(
             """
             hearsay: Lost messages 3 to 9 from 00000000000000ab: no reachable node has a copy.
-            hearsay: Skipped message 3 from 00000000000000ab: later messages filled the log.
+            hearsay: Skipped message 3 from 00000000000000ab: they were evicted before this client attached.
             """,
             errors.toString());
     }

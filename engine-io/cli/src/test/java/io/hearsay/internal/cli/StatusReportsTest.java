@@ -78,7 +78,7 @@ class StatusReportsTest
               bytes-sent                     199,999,999,998 bytes      99,999,999,999/s
 
             push
-              retransmits                                  3 pushes                  0/s
+              retransmits                                  3 datagrams               0/s
             """,
             text(stat(NOW_MS + 2_000, before).text(ALL)));
         values.remove(CounterDescriptor.BYTES_SENT);

@@ -25,8 +25,8 @@ import org.agrona.ErrorHandler;
  * A simulated process on a simulated machine. Each of its threads is simulated by repeatedly running one iteration of
  * the thread's work loop.
  * <p>
- * The interval between iterations grows while the thread is idle. The thread wakes promptly when a datagram arrives or
- * another thread of the process has done work. The intervals are randomized, so each random seed interleaves the
+ * The interval between iterations grows while the thread is idle. The thread wakes promptly when a datagram arrives for
+ * it or another thread of the process has done work. The intervals are randomized, so each random seed interleaves the
  * threads differently.
  */
 public final class SimulatedHost implements Host
@@ -51,8 +51,13 @@ public final class SimulatedHost implements Host
     private final SplittableRandom random;
     private final SimulatedClock clock;
     private final List<DutyCycle> threads = new ArrayList<>();
+    private final Timer idleTimer = new IdleTimer();
     private final String address;
     private SimulatedTransport transport;
+    /** The thread that most recently started a duty cycle. */
+    private DutyCycle currentThread;
+    /** The thread that polls the socket, or null until it has received a datagram. */
+    private DutyCycle receiver;
     private long resumeNs;
     private boolean isDead;
 
@@ -156,7 +161,7 @@ public final class SimulatedHost implements Host
     {
         for (int i = 0; i < threads.size(); i++)
         {
-            threads.get(i).scheduleWithin(MIN_IDLE_NS);
+            threads.get(i).wake();
         }
     }
 
@@ -246,7 +251,7 @@ public final class SimulatedHost implements Host
     {
         final DutyCycle thread = new DutyCycle(cycle, abort);
         threads.add(thread);
-        thread.scheduleWithin(MIN_IDLE_NS);
+        thread.wake();
         return true;
     }
 
@@ -272,12 +277,25 @@ public final class SimulatedHost implements Host
     public Endpoint open(final String bind)
     {
         transport = network.open(address).receiveCapacity(SOCKET_DATAGRAMS);
-        transport.onArrival(this::wake);
+        transport.onArrival(this::onArrival);
+        transport.pollObserver(packet -> receiver = currentThread);
         if (properties.containsKey(EngineProperty.MULTICAST.key()))
         {
             transport.multicast(SimulatedNetwork.MAX_DATAGRAM_LENGTH);
         }
         return new Endpoint(transport, address, other -> address);
+    }
+
+    private void onArrival()
+    {
+        if (receiver == null)
+        {
+            wake();
+        }
+        else
+        {
+            receiver.wake();
+        }
     }
 
     private void onFailure(final Throwable ex)
@@ -288,26 +306,24 @@ public final class SimulatedHost implements Host
         }
     }
 
-    private final class DutyCycle implements Runnable
+    /** A simulation event that can be moved to an earlier time. */
+    private abstract class Timer implements Runnable
     {
         private static final long NOT_SCHEDULED = Long.MAX_VALUE;
 
-        private final Supplier<Integer> cycle;
-        private final Runnable abort;
-        private long idleNs = MIN_IDLE_NS;
         private long dueNs = NOT_SCHEDULED;
-        private boolean isRunning;
 
-        DutyCycle(final IntSupplier cycle, final Runnable abort)
+        abstract void onExpiry();
+
+        final boolean isScheduled()
         {
-            this.cycle = cycle::getAsInt;
-            this.abort = abort;
+            return dueNs != NOT_SCHEDULED;
         }
 
-        void scheduleWithin(final long intervalNs)
+        final void scheduleWithin(final long intervalNs)
         {
             final long startNs = Math.max(network.nowNs(), resumeNs);
-            if (!isRunning && dueNs > startNs + intervalNs)
+            if (dueNs > startNs + intervalNs)
             {
                 dueNs = startNs + random.nextLong(intervalNs / 2, intervalNs);
                 network.schedule(dueNs - network.nowNs(), this);
@@ -315,16 +331,74 @@ public final class SimulatedHost implements Host
         }
 
         @Override
-        public void run()
+        public final void run()
         {
-            // Do not run the simulated thread if its host was killed, or if the thread has been rescheduled for a
-            // different time.
-            if (isDead || network.nowNs() != dueNs)
+            // The event is obsolete if the host was killed, or if the timer has been moved to a different time.
+            if (!isDead && network.nowNs() == dueNs)
             {
-                return;
+                dueNs = NOT_SCHEDULED;
+                final Host previous = CURRENT.get();
+                CURRENT.set(SimulatedHost.this);
+                try
+                {
+                    onExpiry();
+                }
+                finally
+                {
+                    CURRENT.set(previous);
+                }
             }
+        }
+    }
 
-            dueNs = NOT_SCHEDULED;
+    /**
+     * Runs all threads that have reached the maximum idle time. Most duty cycles in a simulation are idle, so one event
+     * per host is considerably cheaper than one event per thread.
+     */
+    private final class IdleTimer extends Timer
+    {
+        @Override
+        void onExpiry()
+        {
+            if (!threads.isEmpty())
+            {
+                scheduleWithin(simulation.maxIdleNs()); // Reschedule first, because a thread may block.
+            }
+            for (int i = 0; i < threads.size(); i++)
+            {
+                final DutyCycle thread = threads.get(i);
+                if (!thread.isRunning && !thread.isScheduled())
+                {
+                    thread.onExpiry();
+                }
+            }
+        }
+    }
+
+    private final class DutyCycle extends Timer
+    {
+        private final IntSupplier cycle;
+        private final Runnable abort;
+        private long idleNs = MIN_IDLE_NS;
+        private boolean isRunning;
+
+        DutyCycle(final IntSupplier cycle, final Runnable abort)
+        {
+            this.cycle = cycle;
+            this.abort = abort;
+        }
+
+        void wake()
+        {
+            if (!isRunning)
+            {
+                scheduleWithin(MIN_IDLE_NS);
+            }
+        }
+
+        @Override
+        void onExpiry()
+        {
             final int work = isSuspended() ? 0 : doWork();
             if (work == TERMINATED)
             {
@@ -337,20 +411,21 @@ public final class SimulatedHost implements Host
                 final long maxIdleNs = simulation.maxIdleNs();
                 idleNs = work > 0 ? MIN_IDLE_NS : maxIdleNs > Simulation.DEFAULT_MAX_IDLE_NS ?
                     maxIdleNs : Math.min(maxIdleNs, BACKOFF_FACTOR * idleNs);
-                scheduleWithin(idleNs);
+                (idleNs == maxIdleNs ? idleTimer : this).scheduleWithin(idleNs);
             }
             if (work != 0)
             {
-                wake();
+                SimulatedHost.this.wake();
             }
         }
 
         private int doWork()
         {
             isRunning = true;
+            currentThread = this;
             try
             {
-                return call(cycle);
+                return cycle.getAsInt();
             }
             catch (final Throwable ex)
             {

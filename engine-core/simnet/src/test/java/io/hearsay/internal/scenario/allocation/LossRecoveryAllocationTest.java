@@ -42,7 +42,7 @@ class LossRecoveryAllocationTest
         CounterDescriptor.REJECTED_NOT_AUTHENTIC,
         CounterDescriptor.REJECTED_REPLAYED,
         CounterDescriptor.REJECTED_LOG_FULL,
-        CounterDescriptor.BACK_PRESSURE_RECEIVED,
+        CounterDescriptor.RETRANSMITS,
         CounterDescriptor.DELIVERY_BACK_PRESSURED,
         CounterDescriptor.PUBLISH_BACK_PRESSURED);
 

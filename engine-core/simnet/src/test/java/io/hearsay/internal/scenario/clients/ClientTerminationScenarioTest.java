@@ -75,7 +75,7 @@ class ClientTerminationScenarioTest
         cluster.discoverAll();
         cluster.run(50 * MS_NS);
         int offered = 0;
-        while (node.counter(CounterDescriptor.BACK_PRESSURE_RECEIVED) < 5 ||
+        while (node.counter(CounterDescriptor.PUBLISH_BACK_PRESSURED) < 5 ||
             leaving.publication().size() < MIN_BUFFER_LENGTH - 512)
         {
             assertTrue(offered < 5_000, "The publication ring never filled up");

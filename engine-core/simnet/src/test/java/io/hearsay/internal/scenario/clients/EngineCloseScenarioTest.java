@@ -67,7 +67,7 @@ class EngineCloseScenarioTest
         cluster.assertNoErrors();
 
         assertTrue(cluster.restart(0).isRunning(), "The closed node should have released its address");
-        cluster.runUntil(cluster::isComplete, 5 * SECOND_NS);
+        cluster.settle(5 * SECOND_NS);
     }
 
     @ParameterizedTest

@@ -1,17 +1,14 @@
 package io.hearsay.internal.scenario.clients;
 
 import java.util.List;
-import java.util.TreeSet;
 import java.util.stream.LongStream;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.scenario.support.QuiescenceCheck;
 import io.hearsay.internal.scenario.support.Traffic;
 import io.hearsay.internal.simnet.SimulatedLink;
-import io.hearsay.internal.simnet.cluster.ReceivedGap;
 import io.hearsay.internal.simnet.cluster.ReceivedMessage;
 import io.hearsay.internal.simnet.cluster.SimulatedClient;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
@@ -26,8 +23,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Tests ordered delivery when the log is full. Messages that wait for a predecessor must leave space for that
- * predecessor. An ordered client may see gaps only under packet loss, and unordered clients must lose no reliable
- * message.
+ * predecessor. No client may see a gap, even under packet loss.
  * <p>
  * Motivated by Hyperledger Fabric, whose reordering buffer could fill with later blocks and then reject the missing
  * block.
@@ -40,7 +36,7 @@ class OrderedBackPressureScenarioTest
 
     @ParameterizedTest
     @CsvSource({"1, 0", "2, 0", "3, 0", "4, 0", "5, 0", "6, 0", "11, 0.05", "12, 0.05", "13, 0.05", "14, 0.05"})
-    void shouldDeliverInOrderOrReportGapsWhileLogsAreFull(final long seed, final double loss)
+    void shouldDeliverInOrderWhileLogsAreFull(final long seed, final double loss)
     {
         final SimulatedCluster cluster = startCluster(seed);
         cluster.link(SimulatedLink.LAN.withLoss(loss).withReordering(4 * loss, 2 * MS_NS));
@@ -51,25 +47,15 @@ class OrderedBackPressureScenarioTest
             20 * SECOND_NS);
         cluster.runIdle(2 * SECOND_NS);
 
-        assertTrue(cluster.sum(CounterDescriptor.REJECTED_LOG_FULL) > 0, "No log was ever full");
-        long skipped = 0;
+        assertTrue(cluster.sum(CounterDescriptor.DELIVERY_BACK_PRESSURED) > 0, "No client was ever slow");
         for (final SimulatedNode node : cluster.nodes())
         {
             final long origin = cluster.node(1 - node.index()).nodeId();
             final SimulatedClient ordered = node.clients().get(0);
-            final TreeSet<Long> accountedFor = new TreeSet<>(sequences(ordered, origin));
-            assertEquals(accountedFor.size(), ordered.messages().size());
-            for (final ReceivedGap gap : ordered.gaps())
-            {
-                assertEquals(DeliveryDescriptor.GAP_CAUSE_ORDER, gap.cause());
-                LongStream.rangeClosed(gap.first(), gap.last()).forEach((lost) -> assertTrue(accountedFor.add(lost)));
-                skipped += gap.last() - gap.first() + 1;
-            }
-            assertEquals(LongStream.rangeClosed(2, MESSAGES + 1).boxed().toList(), List.copyOf(accountedFor));
+            assertEquals(LongStream.rangeClosed(2, MESSAGES + 1).boxed().toList(), sequences(ordered, origin));
+            assertEquals(List.of(), ordered.gaps());
             assertEquals(List.of(), node.clients().get(1).gaps(), "The unordered client should see no gaps");
         }
-        assertTrue(loss > 0 || skipped == 0, skipped + " skipped though the network lost nothing");
-        assertEquals(skipped, cluster.sum(CounterDescriptor.GAPS_ORDER));
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
         assertEquals(0, cluster.sum(CounterDescriptor.SLOW_CLIENTS_DISCONNECTED));
         cluster.link(SimulatedLink.LAN);
@@ -141,6 +127,8 @@ class OrderedBackPressureScenarioTest
         cluster.nodes().forEach((node) -> assertTrue(node.client().offer("the first")));
         cluster.runIdle(2 * SECOND_NS);
         assertTrue(cluster.isComplete());
+        // Setting the rate again discards the polling budget that the idle clients have accumulated.
+        cluster.nodes().forEach((node) -> node.clients().forEach((client) -> client.rate(SLOW_RATE)));
         return cluster;
     }
 

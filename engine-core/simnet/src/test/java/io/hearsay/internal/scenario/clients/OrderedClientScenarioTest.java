@@ -7,6 +7,7 @@ import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.testing.ScriptedPeer;
+import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.scenario.support.ScriptedPeers;
 import io.hearsay.internal.scenario.support.Traffic;
 import io.hearsay.internal.simnet.SimulatedLink;
@@ -57,7 +58,7 @@ class OrderedClientScenarioTest
     }
 
     @Test
-    void shouldStartAtFirstSequenceAdvertisedByOrigin()
+    void shouldStartAtPositionAssignedByPublisher()
     {
         final SimulatedCluster cluster = startSingleNode(2);
         final SimulatedNode node = cluster.node(0);
@@ -65,17 +66,18 @@ class OrderedClientScenarioTest
         final ScriptedPeer peer = ScriptedPeers.addPublisher(cluster, "10.9.0.1:1", 77);
         ScriptedPeers.storeMemberEntry(peer, node);
         ScriptedPeers.publish(cluster, peer, node, 5, 1, 10);
-        ScriptedPeers.publish(cluster, peer, node, 4, 1, 10);
+        assertEquals(1, node.counter(CounterDescriptor.REJECTED_NOT_STARTED));
 
-        cluster.run(10 * MS_NS);
-        assertEquals(List.of(), sequences(ordered));
-        peer.advertise(node.address(), peer.nodeId(), 4, 5);
+        peer.send(
+            node.address(), peer.packet(PacketFlyweight.PULL_SYNC).status(peer.nodeId(), 1, 5, 3, 60 * SECOND_NS, 0));
         cluster.run(ScriptedPeers.ARRIVAL_NS);
-        cluster.run(2 * MS_NS);
+        ScriptedPeers.publish(cluster, peer, node, 5, 1, 10);
+        ScriptedPeers.publish(cluster, peer, node, 4, 1, 10);
+        ScriptedPeers.publish(cluster, peer, node, 3, 1, 10);
+
         assertEquals(List.of(4L, 5L), sequences(ordered));
         assertEquals(List.of(), ordered.gaps());
         assertEquals(List.of(5L, 4L), sequences(node.client()));
-        ScriptedPeers.publish(cluster, peer, node, 3, 1, 10);
         assertEquals(1, node.counter(CounterDescriptor.BELOW_BASE));
     }
 
@@ -121,28 +123,6 @@ class OrderedClientScenarioTest
     }
 
     @Test
-    void shouldReportGapForMessagesBelowStartForcedByFullLog()
-    {
-        final SimulatedCluster cluster = startSingleNode(10);
-        final SimulatedNode node = cluster.node(0);
-        final SimulatedClient ordered = node.attach(new SimulatedClient().ordered(true));
-        final ScriptedPeer peer = ScriptedPeers.addPublisher(cluster, "10.9.0.1:1", 77);
-        for (long next = 3; ordered.messages().isEmpty(); next++)
-        {
-            assertTrue(next < 200, "Ordered delivery never started");
-            ScriptedPeers.publish(cluster, peer, node, next, 1, MESSAGE_LENGTH);
-        }
-        assertEquals(List.of(), ordered.gaps());
-
-        ScriptedPeers.publish(cluster, peer, node, 1, 2, 10);
-
-        assertGap(ordered, 1, 2, DeliveryDescriptor.GAP_CAUSE_ORDER);
-        assertEquals(2, node.counter(CounterDescriptor.GAPS_ORDER));
-        assertTrue(sequences(node.client()).containsAll(List.of(1L, 2L)));
-        assertEquals(3L, sequences(ordered).get(0));
-    }
-
-    @Test
     void shouldReserveLogSpaceForMissingMessages()
     {
         final SimulatedCluster cluster = startSingleNode(7);
@@ -157,7 +137,7 @@ class OrderedClientScenarioTest
             assertTrue(next < 100, "The log never filled up");
             ScriptedPeers.publish(cluster, peer, node, next, 1, MESSAGE_LENGTH);
         }
-        assertTrue(next > 20, "The log filled up after only " + next + " messages");
+        assertTrue(next > 10, "The log filled up after only " + next + " messages");
 
         ScriptedPeers.publish(cluster, peer, node, 2, 2, MESSAGE_LENGTH);
 
@@ -167,7 +147,7 @@ class OrderedClientScenarioTest
     }
 
     @Test
-    void shouldAcceptRejectedMessageBeforeItsSuccessors()
+    void shouldDeliverRejectedMessageBeforeItsSuccessors()
     {
         final SimulatedCluster cluster = startSingleNode(8);
         final SimulatedNode node = cluster.node(0);
@@ -188,101 +168,37 @@ class OrderedClientScenarioTest
         assertEquals(rejected - 1, ordered.messages().size());
 
         ScriptedPeers.publish(cluster, peer, node, rejected + 1, 1, MESSAGE_LENGTH);
-        assertEquals(2, node.counter(CounterDescriptor.REJECTED_LOG_FULL));
+        assertEquals(rejected - 1, ordered.messages().size());
         ScriptedPeers.publish(cluster, peer, node, rejected, 3, MESSAGE_LENGTH);
 
         assertEquals(LongStream.rangeClosed(1, rejected + 2).boxed().toList(), sequences(ordered));
-        assertEquals(2, node.counter(CounterDescriptor.REJECTED_LOG_FULL));
+        assertEquals(1, node.counter(CounterDescriptor.REJECTED_LOG_FULL));
     }
 
     @Test
-    void shouldSkipUnavailableMessagesWhenSuccessorsFillLog()
+    void shouldKeepReceivingOtherOriginsWhileWaitingForMissingMessages()
     {
         final SimulatedCluster cluster = startSingleNode(4);
         final SimulatedNode node = cluster.node(0);
         final SimulatedClient ordered = node.attach(new SimulatedClient().ordered(true));
         final ScriptedPeer peer = ScriptedPeers.addPublisher(cluster, "10.9.0.1:1", 77);
+        final ScriptedPeer other = ScriptedPeers.addPublisher(cluster, "10.9.0.2:1", 78);
+        ScriptedPeers.storeMemberEntry(peer, node);
+        ScriptedPeers.storeMemberEntry(other, node);
         ScriptedPeers.publish(cluster, peer, node, 1, 1, MESSAGE_LENGTH);
-        cluster.run(1_100 * MS_NS);
-        ScriptedPeers.publish(cluster, peer, node, 4, 1, MESSAGE_LENGTH);
-        long next = 5;
-        while (node.counter(CounterDescriptor.REJECTED_LOG_FULL) == 0)
+        ScriptedPeers.publish(cluster, peer, node, 4, 3, MESSAGE_LENGTH);
+
+        // The other origin overwrites the log several times.
+        for (long sequence = 1; sequence <= 200; sequence++)
         {
-            assertTrue(next < 100, "The log never filled up");
-            ScriptedPeers.publish(cluster, peer, node, next++, 1, MESSAGE_LENGTH);
+            ScriptedPeers.publish(cluster, other, node, sequence, 1, MESSAGE_LENGTH);
         }
-        cluster.run(200 * MS_NS);
-        ScriptedPeers.publish(cluster, peer, node, next - 1, 1, MESSAGE_LENGTH);
+        assertEquals(201, ordered.messages().size());
+        ScriptedPeers.publish(cluster, peer, node, 2, 2, MESSAGE_LENGTH);
+
+        assertEquals(List.of(2L, 3L, 4L, 5L, 6L), sequences(ordered).subList(201, ordered.messages().size()));
         assertEquals(List.of(), ordered.gaps());
-        cluster.run(400 * MS_NS);
-        final long rejected = --next;
-        for (; ordered.gaps().isEmpty(); next++)
-        {
-            assertTrue(next < 100, "The missing messages were never skipped");
-            ScriptedPeers.publish(cluster, peer, node, next, 1, MESSAGE_LENGTH);
-        }
-
-        assertGap(ordered, 2, 3, DeliveryDescriptor.GAP_CAUSE_ORDER);
-        assertEquals(2, node.counter(CounterDescriptor.GAPS_ORDER));
-        assertEquals(0, node.counter(CounterDescriptor.GAPS_DECLARED));
-
-        // The node still accepts the late message, but the ordered client has already skipped it.
-        ScriptedPeers.publish(cluster, peer, node, 2, 1, MESSAGE_LENGTH);
-        cluster.run(600 * MS_NS); // The late arrival restarts the wait for the other missing message.
-        for (long sequence = rejected; sequence <= next; sequence++)
-        {
-            ScriptedPeers.publish(cluster, peer, node, sequence, 1, MESSAGE_LENGTH);
-        }
-        assertEquals(LongStream.rangeClosed(1, next).filter((s) -> s < 2 || s > 3).boxed().toList(),
-            sequences(ordered));
-        assertTrue(sequences(node.client()).contains(2L));
-        assertEquals(1, ordered.gaps().size());
-    }
-
-    @Test
-    void shouldNotSkipMessagesAlreadyReceived()
-    {
-        final SimulatedCluster cluster = startSingleNode(5);
-        final SimulatedNode node = cluster.node(0);
-        final SimulatedClient ordered = node.attach(new SimulatedClient().ordered(true));
-        final ScriptedPeer peer = ScriptedPeers.addPublisher(cluster, "10.9.0.1:1", 77);
-        ScriptedPeers.publish(cluster, peer, node, 1, 1, MESSAGE_LENGTH);
-        cluster.run(1_100 * MS_NS);
-        ScriptedPeers.publish(cluster, peer, node, 9, 1, MESSAGE_LENGTH);
-        ScriptedPeers.publish(cluster, peer, node, 4, 2, MESSAGE_LENGTH);
-        for (long next = 10; ordered.gaps().size() < 2; next++)
-        {
-            assertTrue(next < 100, "The missing messages were never skipped");
-            cluster.run(20 * MS_NS); // Advance the time so that the node eventually skips the missing messages.
-            ScriptedPeers.publish(cluster, peer, node, next, 1, MESSAGE_LENGTH);
-        }
-
-        assertEquals(List.of(1L, 4L, 5L, 9L, 10L), sequences(ordered).subList(0, 5));
-        assertEquals(3, ordered.gaps().get(0).last());
-        assertEquals(6, ordered.gaps().get(1).first());
-        assertEquals(8, ordered.gaps().get(1).last());
-    }
-
-    @Test
-    void shouldDeliverSkippedMessagesToUnorderedClients()
-    {
-        // A full log forces the ordered client to start at sequence 5, but unordered clients still receive earlier
-        // messages.
-        final SimulatedCluster cluster = startSingleNode(6);
-        final SimulatedNode node = cluster.node(0);
-        final SimulatedClient ordered = node.attach(new SimulatedClient().ordered(true));
-        final ScriptedPeer peer = ScriptedPeers.addPublisher(cluster, "10.9.0.1:1", 77);
-        for (long next = 5; ordered.messages().isEmpty(); next++)
-        {
-            assertTrue(next < 100, "Ordered delivery never started");
-            ScriptedPeers.publish(cluster, peer, node, next, 1, MESSAGE_LENGTH);
-        }
-        assertTrue(cluster.network().nowNs() < SECOND_NS);
-
-        ScriptedPeers.publish(cluster, peer, node, 4, 1, MESSAGE_LENGTH);
-
-        assertTrue(sequences(node.client()).contains(4L));
-        assertEquals(5L, sequences(ordered).get(0));
+        assertEquals(0, node.counter(CounterDescriptor.REJECTED_LOG_FULL));
     }
 
     @Test

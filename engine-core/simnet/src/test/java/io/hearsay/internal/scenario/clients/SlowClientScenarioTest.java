@@ -31,7 +31,7 @@ class SlowClientScenarioTest
         final SimulatedClient stalled = node.client().rate(0);
         final SimulatedClient healthy = node.attach(new SimulatedClient().rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH));
         final Traffic traffic = new Traffic(cluster).lengths(100, 300).from(cluster.node(0).client(), 3_000);
-        cluster.runUntil(() -> node.counter(CounterDescriptor.REJECTED_LOG_FULL) > 0, SECOND_NS);
+        cluster.runUntil(() -> node.receiveSpace() == 0, SECOND_NS);
         assertFalse(stalled.isClosed());
 
         final long stalledNs = cluster.runUntil(stalled::isClosed, 10 * SECOND_NS);
@@ -75,7 +75,7 @@ class SlowClientScenarioTest
         assertFalse(slow.isClosed());
         assertEquals(1_500, slow.messages().size());
         assertTrue(
-            cluster.node(1).counter(CounterDescriptor.REJECTED_LOG_FULL) > 0,
+            cluster.node(0).peerCounter(cluster.node(1), CounterDescriptor.PEER_LIMITING_TIME) > SECOND_NS,
             "The slow client never caused back pressure");
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
     }

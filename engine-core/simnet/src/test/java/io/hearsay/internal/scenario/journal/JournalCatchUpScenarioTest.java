@@ -1,11 +1,10 @@
 package io.hearsay.internal.scenario.journal;
 
-import java.util.List;
-
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.scenario.support.Traffic;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.cluster.SimulatedClient;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
@@ -16,6 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import java.util.List;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
@@ -83,12 +84,11 @@ class JournalCatchUpScenarioTest
         cluster.settle(20 * SECOND_NS);
     }
 
-    /** The backlog is much larger than the receive window, but newly published messages must still be accepted. */
+    /** The backlog is much larger than the log, but newly published messages must still be accepted. */
     @Test
-    void shouldCatchUpOnBacklogLargerThanReceiveWindow()
+    void shouldCatchUpOnBacklogLargerThanLog()
     {
-        final SimulatedCluster cluster = new SimulatedCluster(7).set(EngineOption.RECEIVE_WINDOW, 1_024)
-            .set(EngineOption.GAP_TIMEOUT, SECOND_NS / 2);
+        final SimulatedCluster cluster = new SimulatedCluster(7).set(EngineOption.GAP_TIMEOUT, SECOND_NS / 2);
         start(cluster, 3, 0.01);
         publish(cluster, 0, 100);
         cluster.runUntil(cluster::isComplete, 10 * SECOND_NS);
@@ -98,7 +98,8 @@ class JournalCatchUpScenarioTest
         cluster.journal(1).readDelay(5 * MS_NS);
         final SimulatedNode restarted = cluster.restart(2);
 
-        publish(cluster, 0, 2 * MESSAGES_PER_LOG);
+        cluster.runUntil(() -> restarted.client().receivedCount() > 0, SECOND_NS);
+        publish(cluster, 0, 20);
 
         assertFalse(cluster.isComplete(), "The catch-up finished too quickly to exercise this case");
         assertEquals(
@@ -125,9 +126,10 @@ class JournalCatchUpScenarioTest
         cluster.journal(1).readDelay(30 * MS_NS);
         final SimulatedNode restarted = cluster.restart(2);
 
-        publish(cluster, 0, 4 * MESSAGES_PER_LOG);
+        new Traffic(cluster).lengths(LENGTH, LENGTH).from(cluster.node(0).client(), 4 * MESSAGES_PER_LOG);
 
-        final long elapsedNs = cluster.runUntil(cluster::isComplete, 60 * SECOND_NS);
+        final long elapsedNs = cluster.runUntil(
+            () -> restarted.client().receivedCount() == 34 * MESSAGES_PER_LOG, 60 * SECOND_NS);
         assertTrue(elapsedNs > SECOND_NS, "The catch-up finished too quickly to exercise this case (ns): " + elapsedNs);
         assertEquals(List.of(), restarted.client().gaps());
         cluster.settle(20 * SECOND_NS);
@@ -181,31 +183,23 @@ class JournalCatchUpScenarioTest
     }
 
     /** The node crashed after journaling later messages of an origin but before receiving the earlier messages. */
-    @ParameterizedTest
-    @CsvSource({"262144, 40, 0", "15, 25, 15", "5, 20, 20", "0, 20, 20"})
-    void shouldRequestMessagesPrecedingFirstJournaledMessage(
-        final int joinHistory, final int received, final int skipped)
+    @Test
+    void shouldRequestMessagesPrecedingFirstJournaledMessage()
     {
-        final SimulatedCluster cluster = new SimulatedCluster(10).set(EngineOption.JOIN_HISTORY, joinHistory);
-        start(cluster, 2, 0).start(1);
-        cluster.crash(2); // Crash the node before it journals the publisher's member entry.
+        final SimulatedCluster cluster = start(new SimulatedCluster(10), 2, 0).start(1);
+        cluster.crash(2); // Crash the node before it journals a start position.
         cluster.run(SECOND_NS);
         publish(cluster, 0, 50);
         appendBatch(cluster.journal(2), cluster.node(0).nodeId(), 22, 10);
         cluster.nodes().forEach((node) -> cluster.network().block(node.address(), cluster.node(2).address()));
+
         final SimulatedNode restarted = cluster.restart(2);
         cluster.runIdle(30 * SECOND_NS);
-        assertEquals(
-            skipped, restarted.messages(CounterDescriptor.HISTORY_SKIPPED),
-            "Only messages beyond the history limit should be skipped");
         cluster.network().heal();
+        cluster.runIdle(15 * SECOND_NS);
 
-        cluster.runUntil(() -> restarted.client().receivedCount() == received, 20 * SECOND_NS);
-        cluster.runIdle(5 * SECOND_NS);
-
-        assertEquals(received, restarted.client().receivedCount());
+        assertEquals(40, restarted.client().receivedCount());
         assertEquals(List.of(), restarted.client().gaps());
-        assertEquals(skipped, restarted.messages(CounterDescriptor.HISTORY_SKIPPED));
     }
 
     /** The publisher crashes while it is partitioned, so its journal holds the only copy of its last messages. */
@@ -356,12 +350,14 @@ class JournalCatchUpScenarioTest
         cluster.journal(0).full(true);
         cluster.journal(1).full(true);
         publish(cluster, 0, 6 * MESSAGES_PER_LOG);
+        cluster.runUntil(() -> cluster.sum(CounterDescriptor.JOURNAL_TIMEOUTS) == 2, 10 * SECOND_NS);
         cluster.journal(0).full(false);
         cluster.journal(1).full(false);
         publish(cluster, 0, 6 * MESSAGES_PER_LOG);
         cluster.run(SECOND_NS);
         final SimulatedNode restarted = cluster.restart(2);
 
+        cluster.run(3 * SECOND_NS);
         cluster.settle(60 * SECOND_NS);
 
         final long lost = lostCount(restarted);
@@ -370,7 +366,33 @@ class JournalCatchUpScenarioTest
         assertEquals(
             0, cluster.sum(CounterDescriptor.JOURNAL_READ_MISSES),
             "A node advertised messages that are not in its journal");
-        assertEquals(0, cluster.sum(CounterDescriptor.REQUESTS_EXPIRED));
+    }
+
+    @Test
+    void shouldDeliverToHealthyMemberWhileAnotherMemberCatchesUp()
+    {
+        final SimulatedCluster cluster = cluster(66, 3, 0);
+        publish(cluster, 0, 10);
+        cluster.runUntil(cluster::isComplete, 10 * SECOND_NS);
+        cluster.crash(2);
+        publish(cluster, 0, 10 * MESSAGES_PER_LOG);
+        cluster.runIdle(2 * EngineOption.PEER_TIMEOUT.defaultValue());
+        for (int i = 0; i < 2; i++)
+        {
+            cluster.journal(i).readDelay(250 * MS_NS);
+            cluster.journal(i).maxPendingReads(1);
+        }
+        final SimulatedNode restarted = cluster.restart(2);
+        cluster.runUntil(() -> restarted.client().receivedCount() > 0, 2 * SECOND_NS);
+
+        final int count = MESSAGES_PER_LOG / 8;
+        publish(cluster, 0, count);
+        cluster.run(100 * MS_NS);
+
+        assertEquals(10 + 10 * MESSAGES_PER_LOG + count, cluster.node(1).client().receivedCount());
+        assertTrue(restarted.client().receivedCount() < 5 * MESSAGES_PER_LOG, "The catch-up was too fast");
+        cluster.runUntil(cluster::isComplete, 120 * SECOND_NS);
+        assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
     }
 
     /** The journals respond more slowly than the request timeout and accept only one read at a time. */
@@ -391,7 +413,8 @@ class JournalCatchUpScenarioTest
         final SimulatedNode restarted = cluster.restart(2);
         final long copies = restarted.counter(CounterDescriptor.PAYLOAD_COPIES);
 
-        cluster.runUntil(cluster::isComplete, 60 * SECOND_NS);
+        // At most half of the small log is requested at a time, so the slowest journal needs many reads.
+        cluster.runUntil(cluster::isComplete, 120 * SECOND_NS);
 
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
         final long copied = restarted.counter(CounterDescriptor.PAYLOAD_COPIES) - copies;
@@ -472,28 +495,31 @@ class JournalCatchUpScenarioTest
         cluster.runIdle(6 * SECOND_NS);
 
         cluster.settle(20 * SECOND_NS);
-        assertEquals(10 * MESSAGES_PER_LOG + 1, restarted.client().receivedCount() + lostCount(restarted));
+        assertEquals(
+            10 * MESSAGES_PER_LOG + 1, restarted.client().receivedCount() + lostCount(restarted),
+            restarted.client().gaps()::toString);
         assertTrue(lostCount(restarted) > MESSAGES_PER_LOG, "Too few messages were lost: " + lostCount(restarted));
         assertTrue(restarted.client().receivedCount() > 2 * MESSAGES_PER_LOG);
         assertEquals(0, cluster.node(0).counter(CounterDescriptor.GAPS_DECLARED));
     }
 
-    /** A node without a journal can fetch history from the journals of its peers. */
+    /** A member without a journal catches up from the journals of its peers after a partition. */
     @Test
     void shouldServeNodesWithoutAJournal()
     {
         final SimulatedCluster cluster = new SimulatedCluster(91).set(EngineOption.LOG_LENGTH, LOG_LENGTH)
-            .rings(1 << 16, 1 << 18).discardMessages().journals().start(2).withoutJournals().start(1);
-        cluster.run(300 * MS_NS);
+            .rings(1 << 16, 1 << 18).discardMessages().journals().start(2).withoutJournals().start(1).awaitMembers();
+        final SimulatedNode member = cluster.node(2);
+        cluster.network().partition(
+            List.of(member.address()), List.of(cluster.node(0).address(), cluster.node(1).address()));
         publish(cluster, 0, 4 * MESSAGES_PER_LOG);
+        cluster.runIdle(10 * SECOND_NS);
+
+        cluster.network().heal();
         cluster.runUntil(cluster::isComplete, 10 * SECOND_NS);
-        final SimulatedNode joiner = cluster.add();
-        joiner.attach(new SimulatedClient());
-        cluster.discoverAll();
 
-        cluster.runUntil(() -> joiner.client().receivedCount() == 4 * MESSAGES_PER_LOG, 10 * SECOND_NS);
-
-        assertEquals(0, cluster.node(2).messages(CounterDescriptor.JOURNAL_APPENDED));
+        assertTrue(cluster.sum(CounterDescriptor.JOURNAL_MESSAGES_SENT) > 2 * MESSAGES_PER_LOG);
+        assertEquals(0, member.messages(CounterDescriptor.JOURNAL_APPENDED));
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
         cluster.settle(20 * SECOND_NS);
     }

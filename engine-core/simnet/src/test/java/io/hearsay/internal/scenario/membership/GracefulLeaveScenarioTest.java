@@ -1,5 +1,6 @@
 package io.hearsay.internal.scenario.membership;
 
+import java.util.List;
 import java.util.SplittableRandom;
 
 import io.hearsay.internal.core.config.EngineOption;
@@ -130,20 +131,21 @@ class GracefulLeaveScenarioTest
         cluster.stop(0);
 
         assertEquals(10, node.counter(CounterDescriptor.CLOSE_ABANDONED));
-        assertEquals(1, node.errors().size());
+        assertEquals(2, node.errors().size(), "The missing ACKs and the abandoned messages should be reported");
     }
 
     @Test
-    void shouldNotCountMessagesPulledByRestartedPeerAsAbandoned()
+    void shouldNotCountMessagesPulledByReturningPeerAsAbandoned()
     {
         final SimulatedCluster cluster = new SimulatedCluster(1).start(2);
         final SimulatedNode node = cluster.node(0);
         cluster.run(300 * MS_NS);
-        cluster.crash(1);
+        cluster.network().partition(List.of(node.address()), List.of(cluster.node(1).address()));
         cluster.runIdle(6 * SECOND_NS);
         offer(node, 10);
-        cluster.restart(1);
-        cluster.run(SECOND_NS);
+        cluster.run(MS_NS);
+        cluster.network().heal();
+        cluster.run(2 * SECOND_NS);
         assertEquals(10, received(cluster, 1, node));
 
         cluster.stop(0);
@@ -175,7 +177,7 @@ class GracefulLeaveScenarioTest
         cluster.stop(0);
 
         assertEquals(offered, node.counter(CounterDescriptor.CLOSE_ABANDONED));
-        assertEquals(1, node.errors().size());
+        assertEquals(2, node.errors().size(), "The missing ACKs and the abandoned messages should be reported");
     }
 
     @Test

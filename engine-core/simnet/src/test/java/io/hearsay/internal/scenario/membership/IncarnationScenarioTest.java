@@ -1,9 +1,5 @@
 package io.hearsay.internal.scenario.membership;
 
-import java.nio.ByteOrder;
-import java.util.ArrayList;
-import java.util.List;
-
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.scenario.support.QuiescenceCheck;
@@ -19,6 +15,11 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.LongSummaryStatistics;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
@@ -70,7 +71,7 @@ class IncarnationScenarioTest
         assertTrue(retransmits < MESSAGES / 4, "Too many retransmissions after the restart: " + retransmits);
         for (final SimulatedNode node : cluster.nodes())
         {
-            assertPrefix(node.client(), cluster.node(1 - node.index()).nodeId());
+            assertSuffix(node.client(), cluster.node(1 - node.index()));
             assertEquals(1, node.counter(CounterDescriptor.PEERS_LIVE));
         }
         cluster.assertNoErrors();
@@ -107,8 +108,10 @@ class IncarnationScenarioTest
             cluster.run(MS_NS / 5);
         }
         cluster.runUntil(next::isComplete, 3 * SECOND_NS);
+        cluster.run(10 * MS_NS);
 
-        assertEquals(MESSAGES, cluster.ledger().receivedCount(listener.client(), old.nodeId()));
+        assertEquals(last(listener.client(), old.nodeId(), MESSAGES), receivedCount(listener.client(), old));
+        assertTrue(receivedCount(listener.client(), old) > early, "The delayed packets should have been accepted");
         assertEquals(MESSAGES, cluster.ledger().receivedCount(listener.client(), restarted.nodeId()));
         assertEquals(MESSAGES, cluster.ledger().receivedCount(restarted.client(), listener.nodeId()));
         assertEquals(List.of(), listener.client().gaps());
@@ -119,8 +122,7 @@ class IncarnationScenarioTest
         assertTrue(listener.client().offer("to the living"));
         cluster.runUntil(cluster::isComplete, MS_NS);
         assertEquals(1, tap.pushes().size());
-        cluster.runUntil(
-            () -> cluster.ledger().receivedCount(restarted.client(), old.nodeId()) == MESSAGES, 3 * SECOND_NS);
+        cluster.runIdle(7 * SECOND_NS); // The new incarnation may pull the messages that arrived after it started.
         cluster.assertNoErrors();
         QuiescenceCheck.assertQuiescent(cluster, 3);
     }
@@ -135,8 +137,6 @@ class IncarnationScenarioTest
         final SimulatedNode dead = cluster.node(1);
         cluster.crash(1);
         final SimulatedNode restarted = cluster.restart(1);
-        // Let the node discover its peer, so that it retains new messages until they are acknowledged.
-        cluster.run(MS_NS);
         final long[] misaddressedByType = new long[PacketFlyweight.PULL_RESPONSE + 1];
         cluster.network().observer((nowNs, event, from, to, packet) ->
         {
@@ -145,6 +145,8 @@ class IncarnationScenarioTest
                 misaddressedByType[WireTap.type(packet)]++;
             }
         });
+        // Let the node discover its peer, so that it retains new messages until they are acknowledged.
+        cluster.run(MS_NS);
         cluster.link(link.withLoss(0));
         new Traffic(cluster).lengths(50, 300).fromAll(MESSAGES);
 
@@ -160,7 +162,7 @@ class IncarnationScenarioTest
         assertEquals(MESSAGES, cluster.ledger().receivedCount(cluster.node(0).client(), restarted.nodeId()));
         assertEquals(MESSAGES, restarted.messages(CounterDescriptor.MESSAGES_CONFIRMED));
         assertEquals(0, restarted.counter(CounterDescriptor.ACKS_UNSOLICITED));
-        assertPrefix(restarted.client(), cluster.node(0).nodeId());
+        assertSuffix(restarted.client(), cluster.node(0));
         cluster.assertNoErrors();
     }
 
@@ -230,10 +232,30 @@ class IncarnationScenarioTest
         }
     }
 
+    /** Returns true if both nodes have received the other's last message and all messages are confirmed. */
     private static boolean isOfferedAndComplete(final SimulatedCluster cluster)
     {
-        return cluster.nodes().stream().allMatch((node) -> node.client().offeredCount() >= MESSAGES) &&
-            cluster.isComplete();
+        return cluster.nodes().stream().allMatch((node) ->
+            node.client().offeredCount() >= MESSAGES && node.client().isConfirmed() &&
+            last(cluster.node(1 - node.index()).client(), node.nodeId(), Long.MAX_VALUE) >=
+            node.client().offeredCount());
+    }
+
+    private static long receivedCount(final SimulatedClient client, final SimulatedNode origin)
+    {
+        return client.messages().stream().filter((message) -> message.origin() == origin.nodeId()).count();
+    }
+
+    /** Asserts that the client has received consecutive messages of the origin, including the latest messages. */
+    private static void assertSuffix(final SimulatedClient client, final SimulatedNode origin)
+    {
+        final LongSummaryStatistics sequences = client.messages().stream()
+            .filter((message) -> message.origin() == origin.nodeId())
+            .mapToLong(ReceivedMessage::sequence).summaryStatistics();
+        final long tableUpdates =
+            origin.counter(CounterDescriptor.MESSAGES_PUBLISHED) - 1 - origin.client().offeredCount();
+        assertTrue(sequences.getMax() - sequences.getMin() + 1 - sequences.getCount() <= tableUpdates, "" + sequences);
+        assertTrue(sequences.getCount() >= MESSAGES, "Too few messages were received: " + sequences);
     }
 
     private static long last(final SimulatedClient client, final long origin, final long limit)

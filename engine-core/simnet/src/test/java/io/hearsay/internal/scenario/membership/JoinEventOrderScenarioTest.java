@@ -13,7 +13,6 @@ import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_FAILED;
@@ -23,6 +22,7 @@ import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_UPDATED;
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 /** A member's join event precedes its first message, for ordered and unordered clients. */
 @ParameterizedClass
@@ -124,8 +124,10 @@ class JoinEventOrderScenarioTest
         final SimulatedNode publisher = startPublisher();
         cluster.run(20 * MS_NS);
         publisher.client().offer("first");
-        cluster.runUntil(publisher.client()::isConfirmed, SECOND_NS);
+        cluster.run(100 * MS_NS);
+        assertFalse(publisher.client().isConfirmed(), "A cumulative ACK cannot pass the missing entry");
         cluster.network().filter(null);
+        cluster.runUntil(publisher.client()::isConfirmed, SECOND_NS);
         cluster.stop(2);
 
         assertJoinedFirst(publisher.nodeId(), "node-2");
@@ -154,9 +156,8 @@ class JoinEventOrderScenarioTest
         assertJoinedFirst(publisher.agent().nodeId(), "node-2");
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void shouldReportJoinBeforeRetainedMessagesOfAReplacedMember(final boolean isOnNewNode)
+    @Test
+    void shouldReportJoinBeforeRetainedMessagesOfAReplacedMember()
     {
         final SimulatedNode publisher = startPublisher();
         publisher.client().offer("first");
@@ -165,9 +166,7 @@ class JoinEventOrderScenarioTest
         cluster.restart(2);
         cluster.run(10 * SECOND_NS);
 
-        final SimulatedNode node = isOnNewNode ? cluster.add() : cluster.node(0);
-        client = node.attach(new SimulatedClient().ordered(isOrdered).retained(true));
-        cluster.discoverAll();
+        client = cluster.node(0).attach(new SimulatedClient().ordered(isOrdered).retained(true));
 
         assertJoinedFirst(publisher.nodeId(), "node-2");
         awaitEvents(publisher.nodeId(), MEMBER_JOINED, MEMBER_FAILED);

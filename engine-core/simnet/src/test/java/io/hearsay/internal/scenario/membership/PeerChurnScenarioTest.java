@@ -10,6 +10,7 @@ import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.scenario.support.ScriptedPeers;
 import io.hearsay.internal.scenario.support.WireTap;
 import io.hearsay.internal.simnet.NetworkEvent;
+import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.cluster.SimulatedClient;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
@@ -43,8 +44,6 @@ class PeerChurnScenarioTest
         }
         cluster.run(100 * MS_NS);
         final long hotSyncs = cluster.sum(CounterDescriptor.HOT_SYNCS_SENT);
-        final long missed = cluster.node(0).counter(CounterDescriptor.PUSHES_WITHOUT_MAJORITY);
-        assertEquals(3, missed);
 
         for (int i = 0; i < 50; i++)
         {
@@ -54,7 +53,7 @@ class PeerChurnScenarioTest
             cluster.run(MS_NS);
         }
 
-        assertEquals(missed, cluster.node(0).counter(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
+        assertEquals(0, cluster.node(0).counter(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
         assertEquals(hotSyncs, cluster.sum(CounterDescriptor.HOT_SYNCS_SENT));
     }
 
@@ -95,6 +94,7 @@ class PeerChurnScenarioTest
         assertEquals(1, cluster.node(0).counter(CounterDescriptor.PEERS_LIVE));
         assertEquals(1, cluster.node(1).counter(CounterDescriptor.PEERS_LIVE));
 
+        cluster.runIdle(5 * SECOND_NS); // A recently failed peer is probed more often for one peerTimeout.
         final WireTap tap = WireTap.on(cluster);
         cluster.runIdle(10 * SECOND_NS);
         final String dead = cluster.node(2).address();
@@ -155,7 +155,8 @@ class PeerChurnScenarioTest
     @Test
     void shouldLimitEffectOfDelayedAcksOnRtt()
     {
-        final SimulatedCluster cluster = new SimulatedCluster(14).start(4);
+        final SimulatedCluster cluster = new SimulatedCluster(14).dutyCycle(MS_NS)
+            .link(SimulatedLink.LAN.withDelay(2 * MS_NS, 2 * MS_NS)).start(4);
         cluster.run(SECOND_NS);
         final long before = cluster.node(0).counter(CounterDescriptor.RTT);
         // Pause twice to check that the limit on RTT samples still applies after the first pause.
@@ -167,7 +168,6 @@ class PeerChurnScenarioTest
 
         assertEquals(3, cluster.node(0).counter(CounterDescriptor.PEERS_LIVE));
         final long after = cluster.node(0).counter(CounterDescriptor.RTT);
-        // An RTT sample has a weight of one eighth and is capped at eight times the current estimate.
         assertTrue(after < 2 * before, after + " ns, and " + before + " before");
     }
 

@@ -1,5 +1,6 @@
 package io.hearsay.internal.scenario.mtu;
 
+import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.scenario.support.Traffic;
@@ -27,10 +28,13 @@ class BelowMinimumMtuScenarioTest
     private static final int EACH = 200;
     private static final long INTERVAL_NS = 50 * MS_NS;
 
+    /** A message that goes missing while the gap timeout is running is covered by the next timeout. */
+    private static final long MAX_GAP_DELAY_NS = 2 * EngineOption.GAP_TIMEOUT.defaultValue() + SECOND_NS;
+
     private final SimulatedCluster cluster = new SimulatedCluster(18).link(LINK).start(HEALTHY + 1);
     private final SimulatedNode lowMtuNode = cluster.node(HEALTHY);
     private final SimulatedClient ordered = lowMtuNode.attach(new SimulatedClient().ordered(true));
-    private long slowestNs;
+    private int delayedCount;
 
     @Test
     void shouldNotSlowDownHealthyNodes()
@@ -40,7 +44,7 @@ class BelowMinimumMtuScenarioTest
         publish(EACH, LONG, LONG);
 
         assertEquals(HEALTHY * EACH, cluster.messages(CounterDescriptor.MESSAGES_PUBLISHED));
-        assertTrue(slowestNs < MS_NS, "The slowest delivery between healthy nodes took " + slowestNs + " ns");
+        assertHealthyNodesNotDelayed();
         cluster.assertNoErrors();
     }
 
@@ -52,9 +56,9 @@ class BelowMinimumMtuScenarioTest
         publish(EACH, LONG, SHORT);
 
         assertEquals(HEALTHY * EACH, cluster.messages(CounterDescriptor.MESSAGES_PUBLISHED));
-        assertTrue(slowestNs < MS_NS, "The slowest delivery between healthy nodes took " + slowestNs + " ns");
+        assertHealthyNodesNotDelayed();
         assertEquals(HEALTHY * EACH / 2, lowMtuNode.client().receivedCount());
-        cluster.runIdle(12 * SECOND_NS);
+        cluster.runIdle(MAX_GAP_DELAY_NS);
         assertEquals(HEALTHY * EACH / 2, lost(lowMtuNode.client()));
         assertEquals(HEALTHY * EACH / 2, lost(ordered));
         cluster.assertNoErrors();
@@ -67,7 +71,7 @@ class BelowMinimumMtuScenarioTest
         publish(EACH, LONG, LONG);
         final long endNs = cluster.network().nowNs();
 
-        cluster.runUntil(() -> lost(lowMtuNode.client()) == HEALTHY * EACH, 12 * SECOND_NS);
+        cluster.runUntil(() -> lost(lowMtuNode.client()) == HEALTHY * EACH, MAX_GAP_DELAY_NS);
 
         cluster.run(MS_NS);
         assertEquals(HEALTHY * EACH, lost(ordered));
@@ -79,7 +83,7 @@ class BelowMinimumMtuScenarioTest
         publish(10, LONG, LONG);
         assertEquals(HEALTHY * 10, lowMtuNode.client().receivedCount());
         assertEquals(HEALTHY * 10, ordered.receivedCount());
-        assertTrue(slowestNs < MS_NS, "The slowest delivery between healthy nodes took " + slowestNs + " ns");
+        assertHealthyNodesNotDelayed();
         cluster.assertNoErrors();
     }
 
@@ -91,6 +95,12 @@ class BelowMinimumMtuScenarioTest
         setLinksToLowMtuNode(LINK.withDelay(100 * MS_NS, 102 * MS_NS));
         cluster.run(SECOND_NS);
         setLinksToLowMtuNode(LINK.withMaxLength(972));
+    }
+
+    /** Until the first loss is detected, the path is merely slow, so its congestion window may delay publishing. */
+    private void assertHealthyNodesNotDelayed()
+    {
+        assertTrue(delayedCount <= 2, "Delayed deliveries between healthy nodes: " + delayedCount);
     }
 
     private void setLinksToLowMtuNode(final SimulatedLink link)
@@ -114,8 +124,8 @@ class BelowMinimumMtuScenarioTest
                     Traffic.payload(client, i, i % 2 == 0 ? evenLength : oddLength)));
             }
             final long elapsedNs = cluster.runUntil(() -> received() == expected, SECOND_NS);
-            slowestNs = Math.max(slowestNs, elapsedNs);
-            cluster.run(INTERVAL_NS - elapsedNs);
+            delayedCount += elapsedNs < MS_NS ? 0 : 1;
+            cluster.run(Math.max(0, INTERVAL_NS - elapsedNs));
         }
     }
 

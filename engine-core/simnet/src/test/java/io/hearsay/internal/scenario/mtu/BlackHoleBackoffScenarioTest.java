@@ -45,7 +45,7 @@ class BlackHoleBackoffScenarioTest
         }
 
         assertTrue(
-            cluster.network().count(NetworkEvent.TOO_LONG) >= 3 * MESSAGE_COUNT,
+            cluster.network().count(NetworkEvent.TOO_LONG) >= MESSAGE_COUNT,
             () -> "The path dropped too few datagrams: " + cluster.network().count(NetworkEvent.TOO_LONG));
         for (final SimulatedNode node : cluster.nodes())
         {

@@ -22,8 +22,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Tests anti-entropy: repair through periodic syncs, the traffic of an idle cluster, and progress after the receive
- * window or the message log has been exceeded.
+ * Tests anti-entropy: repair through periodic syncs, the traffic of an idle cluster, and progress after the message
+ * log has been exceeded.
  */
 class AntiEntropyScenarioTest
 {
@@ -82,8 +82,7 @@ class AntiEntropyScenarioTest
     @Test
     void shouldReportGapsAndResumeAfterLongPartition()
     {
-        final SimulatedCluster cluster = new SimulatedCluster(3).set(EngineOption.RECEIVE_WINDOW, 1_024)
-            .set(EngineOption.GAP_TIMEOUT, 2 * SECOND_NS)
+        final SimulatedCluster cluster = new SimulatedCluster(3).set(EngineOption.GAP_TIMEOUT, 2 * SECOND_NS)
             .set(EngineOption.LOG_LENGTH, 65_536).start(3);
         cluster.run(300 * MS_NS);
         cluster.node(0).client().offer("before");

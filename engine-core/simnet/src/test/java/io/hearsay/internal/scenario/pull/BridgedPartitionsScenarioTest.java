@@ -8,6 +8,7 @@ import io.hearsay.internal.scenario.support.QuiescenceCheck;
 import io.hearsay.internal.simnet.cluster.SimulatedClient;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -18,7 +19,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Tests three network partitions (islands) that are connected only through one bridge node. Each island must keep
- * working while the bridge is down, and all islands must catch up after it restarts.
+ * working while the bridge is down, and all islands must catch up after it resumes from its journal.
  * <p>
  * Motivated by Hyperledger Fabric, where organizations did not resynchronize after the node that connected them
  * returned.
@@ -34,7 +35,7 @@ class BridgedPartitionsScenarioTest
     @CsvSource({"1, 2", "2, 2", "3, 15", "4, 15"})
     void shouldConvergeAfterBridgeNodeRestarts(final long seed, final int absenceSeconds)
     {
-        final SimulatedCluster cluster = new SimulatedCluster(seed).start(BRIDGE + 1);
+        final SimulatedCluster cluster = new SimulatedCluster(seed).start(BRIDGE).journals().start(1);
         partition(cluster);
         cluster.run(SECOND_NS);
         offerAll(cluster, "before");
@@ -73,6 +74,35 @@ class BridgedPartitionsScenarioTest
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
         cluster.assertNoErrors();
         QuiescenceCheck.assertQuiescent(cluster, 3);
+    }
+
+    /** Without a journal, the bridge skips the messages that were confirmed meanwhile and cannot forward them. */
+    @Test
+    void shouldReportGapsForMessagesThatPrecedeStartOfNewBridgeNode()
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(5).start(BRIDGE + 1);
+        partition(cluster);
+        cluster.run(SECOND_NS);
+        offerAll(cluster, "before");
+        cluster.runUntil(cluster::isComplete, 20 * SECOND_NS);
+        cluster.crash(BRIDGE);
+        offerAll(cluster, "alone");
+        cluster.runIdle(15 * SECOND_NS);
+
+        cluster.restart(BRIDGE);
+        partition(cluster);
+        cluster.runIdle(2 * SECOND_NS);
+        offerAll(cluster, "after");
+        cluster.runIdle(20 * SECOND_NS);
+
+        final SimulatedClient client = cluster.node(0).client();
+        for (final SimulatedNode origin : cluster.nodes().subList(NODES_PER_ISLAND, BRIDGE))
+        {
+            final long lost = client.gaps().stream().filter((gap) -> gap.origin() == origin.nodeId())
+                .mapToLong((gap) -> gap.last() - gap.first() + 1).sum();
+            assertEquals(2 * ROUNDS, cluster.ledger().receivedCount(client, origin.nodeId()));
+            assertTrue(lost >= ROUNDS, client.gaps()::toString);
+        }
     }
 
     /** Blocks all traffic between islands, and limits each node's discovery result to its island and the bridge. */

@@ -1,7 +1,5 @@
 package io.hearsay.internal.scenario.pull;
 
-import java.util.List;
-
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
@@ -18,6 +16,8 @@ import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.junit.jupiter.api.Test;
 
+import java.util.List;
+
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -30,6 +30,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class GapDeclarationScenarioTest
 {
     private static final long FAKE_ORIGIN = 0x6057L;
+    /** The number of member table updates that a node publishes when a member fails. */
+    private static final int FAILURE_UPDATES = 1;
 
     @Test
     void shouldDeclareGapForMessagesLostWithCrashedOrigin()
@@ -43,7 +45,7 @@ class GapDeclarationScenarioTest
         cluster.network().filter((from, to, packet) -> !from.equals(cluster.node(0).address()));
         offerUnbatched(cluster, "lost");
         offerUnbatched(cluster, "lost too");
-        cluster.network().filter((from, to, packet) -> WireTap.type(packet) != PacketFlyweight.PULL_SYNC);
+        cluster.network().filter((from, to, packet) -> WireTap.type(packet) == PacketFlyweight.PUSH_MESSAGE);
         offerUnbatched(cluster, "last");
         cluster.run(200_000);
         cluster.crash(0);
@@ -85,7 +87,7 @@ class GapDeclarationScenarioTest
         cluster.run(5 * SECOND_NS);
 
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
-        assertEquals(0, cluster.messages(CounterDescriptor.HISTORY_SKIPPED));
+        assertTrue(cluster.isComplete());
     }
 
     /** The origin retains messages until they have had time to spread, which throttles a publisher with a small log. */
@@ -105,43 +107,19 @@ class GapDeclarationScenarioTest
         cluster.run(5 * SECOND_NS);
 
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
-        assertEquals(0, cluster.messages(CounterDescriptor.HISTORY_SKIPPED));
         assertTrue(cluster.isComplete());
-    }
-
-    @Test
-    void shouldDeclareGapBeforeTimeoutWhenNoPeerHasMessage()
-    {
-        final SimulatedCluster cluster = new SimulatedCluster(9).start(4);
-        cluster.run(300 * MS_NS);
-        offerUnbatched(cluster, "first");
-        offerUnbatched(cluster, "second");
-        cluster.run(10 * MS_NS);
-        cluster.network().filter((from, to, packet) -> !from.equals(cluster.node(0).address()));
-        offerUnbatched(cluster, "lost");
-        cluster.network().filter((from, to, packet) -> WireTap.type(packet) != PacketFlyweight.PULL_SYNC);
-        offerUnbatched(cluster, "last");
-        cluster.run(200_000);
-        cluster.crash(0);
-        cluster.network().filter(null);
-
-        // Once the origin is marked as down, the periodic syncs of the remaining peers show that no peer has the
-        // message.
-        cluster.runUntil(
-            () -> cluster.nodes().subList(1, 4).stream().anyMatch((node) -> node.client().gaps().size() == 1),
-            8 * SECOND_NS);
     }
 
     @Test
     void shouldDeclareGapImmediatelyWhenOriginNoLongerHasMessages()
     {
-        final SimulatedCluster cluster = new SimulatedCluster(2).set(EngineOption.LOG_LENGTH, 65_536)
-            .set(EngineOption.DELIVERY_TIMEOUT, 100 * MS_NS).start(2);
+        final SimulatedCluster cluster = new SimulatedCluster(2).set(EngineOption.LOG_LENGTH, 65_536).start(2);
         cluster.run(300 * MS_NS);
         cluster.node(0).client().offer("known");
         cluster.runUntil(cluster::isComplete, SECOND_NS);
         cluster.run(2 * SECOND_NS);
-        cluster.network().block(cluster.node(0).address(), cluster.node(1).address());
+        cluster.network().partition(List.of(cluster.node(0).address()), List.of(cluster.node(1).address()));
+        cluster.runIdle(6 * SECOND_NS); // The origin does not retain messages for a failed member.
         final byte[] payload = new byte[1_000];
         for (int i = 0; i < 100; i++)
         {
@@ -157,15 +135,14 @@ class GapDeclarationScenarioTest
         assertEquals(1, client.gaps().size(), client.gaps().toString());
         final ReceivedGap gap = client.gaps().get(0);
         assertEquals(3, gap.first());
-        assertEquals(101, client.messages().size() + gap.last() - gap.first() + 1);
-        assertTrue(gap.atNs() - healedNs < SECOND_NS, "Elapsed time: " + (gap.atNs() - healedNs) + " ns");
+        assertEquals(101 + FAILURE_UPDATES, client.messages().size() + gap.last() - gap.first() + 1);
+        assertTrue(gap.atNs() - healedNs < 2 * SECOND_NS, "Elapsed time: " + (gap.atNs() - healedNs) + " ns");
     }
 
     @Test
     void shouldReportTailLossOfIdleOriginEvictedFromAllLogs()
     {
-        final SimulatedCluster cluster = new SimulatedCluster(7).set(EngineOption.LOG_LENGTH, 65_536)
-            .set(EngineOption.DELIVERY_TIMEOUT, 100 * MS_NS).start(3);
+        final SimulatedCluster cluster = new SimulatedCluster(7).set(EngineOption.LOG_LENGTH, 65_536).start(3);
         cluster.run(300 * MS_NS);
         final SimulatedClient publisher = cluster.node(0).client();
         assertTrue(publisher.offer("known"));
@@ -173,6 +150,7 @@ class GapDeclarationScenarioTest
         cluster.run(2 * SECOND_NS);
         cluster.network().partition(
             List.of(cluster.node(0).address(), cluster.node(1).address()), List.of(cluster.node(2).address()));
+        cluster.runIdle(6 * SECOND_NS);
         for (final String text : List.of("missed", "missed too", "the last"))
         {
             assertTrue(publisher.offer(text));
@@ -193,9 +171,9 @@ class GapDeclarationScenarioTest
         final List<Long> received = client.messages().stream().filter((m) -> m.origin() == origin)
             .map(ReceivedMessage::sequence).toList();
         final List<ReceivedGap> gaps = client.gaps().stream().filter((g) -> g.origin() == origin).toList();
-        assertEquals(List.of(2L, 5L), received);
+        assertEquals(List.of(2L), received);
         assertEquals(1, gaps.size(), gaps.toString());
-        assertGap(gaps.get(0), origin, 3, 4);
+        assertGap(gaps.get(0), origin, 3, 5 + FAILURE_UPDATES);
         final long requests = cluster.sum(CounterDescriptor.REQUESTS_SENT);
         cluster.run(3 * SECOND_NS);
         assertEquals(requests, cluster.sum(CounterDescriptor.REQUESTS_SENT));
@@ -211,7 +189,10 @@ class GapDeclarationScenarioTest
         {
             cluster.ledger().onOfferedElsewhere(FAKE_ORIGIN, "ghost");
         }
+        advertiseFromFakeOrigin(cluster, 1, 0, 1, 0);
+        cluster.run(MS_NS);
         pushFromFakeOrigin(cluster, 1, 5, 1);
+
         // A peer keeps advertising the missing messages but never sends them, so only the timeout can declare the gap.
         cluster.network().filter((from, to, packet) -> WireTap.type(packet) != PacketFlyweight.PULL_RESPONSE &&
             (WireTap.type(packet) != PacketFlyweight.PULL_SYNC || from.startsWith("10.8")));
@@ -271,7 +252,6 @@ class GapDeclarationScenarioTest
         cluster.runIdle(5 * SECOND_NS);
 
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
-        assertTrue(cluster.node(1).counter(CounterDescriptor.ADVERTISED_RANGES_DROPPED) > 0);
     }
 
     @Test
@@ -295,7 +275,6 @@ class GapDeclarationScenarioTest
         sendUnfiltered(cluster, () -> peer.advertise(victim.address(), FAKE_ORIGIN, 1, 3));
         cluster.runIdle(5 * SECOND_NS);
 
-        assertEquals(1, victim.counter(CounterDescriptor.ADVERTISED_RANGES_DROPPED));
         assertEquals(
             0, victim.counter(CounterDescriptor.GAPS_DECLARED),
             "No gap should be declared, because the peer's latest sync advertised the message");

@@ -1,6 +1,5 @@
 package io.hearsay.internal.scenario.pull;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -14,7 +13,6 @@ import io.hearsay.internal.scenario.support.ScriptedPeers;
 import io.hearsay.internal.scenario.support.Traffic;
 import io.hearsay.internal.scenario.support.WireTap;
 import io.hearsay.internal.simnet.NetworkEvent;
-import io.hearsay.internal.simnet.cluster.SimulatedClient;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.junit.jupiter.api.Test;
@@ -38,7 +36,7 @@ class PullFairnessScenarioTest
     private long requestDurationNs;
 
     @Test
-    void shouldServeLateJoinerWhileUnlistedPeersRequestContinuously()
+    void shouldServeReturningMemberWhileUnlistedPeersRequestContinuously()
     {
         final long baselineNs = measureCatchUpNs(0);
         final long contendedNs = measureCatchUpNs(GREEDY_COUNT);
@@ -51,23 +49,29 @@ class PullFairnessScenarioTest
     }
 
     /**
-     * Publishes messages to a second node and then crashes that node. New nodes can get the acknowledged messages only
-     * by pull.
+     * Publishes messages to node 1 while the given number of further members are partitioned, and then crashes node 1.
+     * The partitioned members, which this method returns, can get the messages only by pull.
      */
-    private static void publish(final SimulatedCluster cluster, final int count, final int length)
+    private static List<SimulatedNode> publishDuringPartition(
+        final SimulatedCluster cluster, final int memberCount, final int count, final int length)
     {
-        cluster.start(2).run(50 * MS_NS);
-        final Traffic traffic = new Traffic(cluster).lengths(length, length).from(cluster.node(0).client(), count);
-        cluster.runUntil(traffic::isComplete, 10 * SECOND_NS);
+        cluster.discardMessages().start(2 + memberCount).awaitMembers();
+        final List<String> addresses = cluster.nodes().stream().map(SimulatedNode::address).toList();
+        cluster.network().partition(addresses.subList(0, 2), addresses.subList(2, addresses.size()));
+        cluster.runIdle(6 * SECOND_NS);
+        new Traffic(cluster).lengths(length, length).from(cluster.node(0).client(), count);
+        cluster.runUntil(() -> cluster.node(1).client().receivedCount() == count, 10 * SECOND_NS);
         cluster.run(50 * MS_NS);
         cluster.crash(1);
+
+        return cluster.nodes().subList(2, addresses.size());
     }
 
     private long measureCatchUpNs(final int greedyCount)
     {
         final SimulatedCluster cluster =
             new SimulatedCluster(1).set(EngineOption.SYNC_INTERVAL, MS_NS);
-        publish(cluster, MESSAGE_COUNT, 100);
+        final SimulatedNode late = publishDuringPartition(cluster, 1, MESSAGE_COUNT, 100).get(0);
         final List<ScriptedPeer> greedy = IntStream.range(0, greedyCount)
             .mapToObj((i) -> ScriptedPeers.add(cluster, "10.9.9." + i + ":1", 0xBAD00 + i)).toList();
         verifyAddresses(cluster, greedy);
@@ -79,11 +83,9 @@ class PullFairnessScenarioTest
         requestContinuously(cluster, greedy);
         cluster.run(20 * MS_NS);
 
-        final SimulatedNode late = cluster.add();
-        late.attach(new SimulatedClient());
-        cluster.discoverAll();
+        cluster.network().heal();
 
-        cluster.runUntil(() -> late.client().receivedCount() > 0, SECOND_NS / 2);
+        cluster.runUntil(() -> late.client().receivedCount() > 0, 2 * SECOND_NS);
         final long elapsedNs = cluster.runUntil(() -> late.client().receivedCount() == MESSAGE_COUNT, SECOND_NS / 2);
         requestDurationNs = cluster.network().nowNs() - startNs;
         return elapsedNs;
@@ -121,19 +123,13 @@ class PullFairnessScenarioTest
     @Test
     void shouldServeMoreNodesThanResponseSlots()
     {
-        final int joinerCount = 100;
+        final int memberCount = 70;
         final int messageCount = 300;
-        final SimulatedCluster cluster = new SimulatedCluster(2).set(EngineOption.SYNC_INTERVAL, 10 * MS_NS)
+        final SimulatedCluster cluster = new SimulatedCluster(2).dutyCycle(5 * MS_NS)
             .set(EngineOption.LOG_LENGTH, 1 << 21).statusRows(0);
-        publish(cluster, messageCount, 1_000);
+        final List<SimulatedNode> late = publishDuringPartition(cluster, memberCount, messageCount, 1_000);
 
-        final List<SimulatedNode> late = new ArrayList<>();
-        for (int i = 0; i < joinerCount; i++)
-        {
-            late.add(cluster.add());
-            late.get(i).attach(new SimulatedClient().keepsMessages(false));
-        }
-        cluster.discoverAll();
+        cluster.network().heal();
 
         cluster.runUntil(
             () -> late.stream().allMatch((node) -> node.client().receivedCount() == messageCount), 5 * SECOND_NS);

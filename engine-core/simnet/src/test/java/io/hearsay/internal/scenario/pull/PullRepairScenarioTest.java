@@ -98,26 +98,6 @@ class PullRepairScenarioTest
     }
 
     @Test
-    void shouldDropAdvertisedRangeAfterThreeFailedRequestsUntilReadvertised()
-    {
-        final SimulatedCluster cluster = new SimulatedCluster(14).start(2);
-        cluster.awaitMembers().mark();
-        final ScriptedPeer attacker = ScriptedPeers.impersonate(cluster, cluster.node(0));
-        final SimulatedNode victim = cluster.node(1);
-        final long fakeOrigin = 0x6057L;
-
-        attacker.advertise(victim.address(), fakeOrigin, 1, 5);
-        cluster.run(3 * SECOND_NS);
-        assertEquals(3, victim.since(CounterDescriptor.REQUESTS_SENT));
-        assertEquals(1, victim.counter(CounterDescriptor.ADVERTISED_RANGES_DROPPED));
-
-        attacker.advertise(victim.address(), fakeOrigin, 1, 5);
-        cluster.run(3 * SECOND_NS);
-        assertEquals(6, victim.since(CounterDescriptor.REQUESTS_SENT));
-        assertEquals(0, victim.client().gaps().size(), "A range that was only advertised should not cause a gap");
-    }
-
-    @Test
     void shouldNotBeStalledByFalseAdvertisements()
     {
         final SimulatedCluster cluster = new SimulatedCluster(15).link(SimulatedLink.LAN.withLoss(0.2)).start(5);

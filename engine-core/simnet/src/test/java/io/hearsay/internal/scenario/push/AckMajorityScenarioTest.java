@@ -50,6 +50,7 @@ class AckMajorityScenarioTest
         cluster.runUntil(cluster::isComplete, 100 * MS_NS);
 
         final long id = cluster.node(0).nodeId();
+        cluster.run(10 * MS_NS);
         assertEquals(1, cluster.node(0).since(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
         assertEquals(11, cluster.messages(CounterDescriptor.MESSAGES_BY_PULL));
         final long missedNs = tap.pushes().get(0).atNs();
@@ -77,7 +78,7 @@ class AckMajorityScenarioTest
     }
 
     @Test
-    void shouldWaitForAllAcksInFullMesh()
+    void shouldRepairMemberOutsideMajorityInFullMesh()
     {
         final SimulatedCluster cluster = new SimulatedCluster(4).start(5);
         cluster.awaitMembers().mark();
@@ -88,12 +89,11 @@ class AckMajorityScenarioTest
                 WireTap.type(packet) != PacketFlyweight.PUSH_MESSAGE);
         cluster.node(0).client().offer("three of four");
 
-        cluster.run(2 * MS_NS);
-        assertEquals(0, cluster.node(0).since(CounterDescriptor.PUSHES_ACKNOWLEDGED));
-        assertEquals(0, cluster.node(0).since(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
+        cluster.runUntil(() -> cluster.node(0).since(CounterDescriptor.PUSHES_ACKNOWLEDGED) == 1, 2 * MS_NS);
+        assertEquals(0, cluster.node(0).client().confirmedPosition(), "A majority should not confirm the message");
 
-        cluster.runUntil(cluster::isComplete, 50 * MS_NS);
-        assertEquals(1, cluster.node(0).since(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
+        cluster.runUntil(cluster.node(0).client()::isConfirmed, 50 * MS_NS);
+        assertEquals(0, cluster.node(0).since(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
         assertEquals(1, cluster.node(4).messages(CounterDescriptor.MESSAGES_BY_PULL));
     }
 

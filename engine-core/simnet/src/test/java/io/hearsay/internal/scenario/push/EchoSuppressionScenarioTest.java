@@ -8,7 +8,6 @@ import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.scenario.support.QuiescenceCheck;
 import io.hearsay.internal.scenario.support.ScriptedPeers;
 import io.hearsay.internal.scenario.support.WireTap;
-import io.hearsay.internal.simnet.cluster.ReceivedMessage;
 import io.hearsay.internal.simnet.cluster.SimulatedClient;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
@@ -76,7 +75,7 @@ class EchoSuppressionScenarioTest
 
     @ParameterizedTest
     @ValueSource(longs = {11, 12, 13})
-    void shouldDeliverMessagesOfPreviousIncarnation(final long seed)
+    void shouldNotDeliverMessagesOfPreviousIncarnation(final long seed)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed).start(3);
         cluster.run(300 * MS_NS);
@@ -94,13 +93,12 @@ class EchoSuppressionScenarioTest
             assertTrue(restarted.client().offer("after " + i));
         }
 
-        cluster.runUntil(() -> restarted.client().messages().size() == MESSAGES, 3 * SECOND_NS);
         cluster.runUntil(cluster::isComplete, 3 * SECOND_NS);
         cluster.run(SECOND_NS);
 
-        assertEquals(MESSAGES, restarted.client().messages().size());
-        assertTrue(restarted.client().messages().stream().map(ReceivedMessage::origin)
-            .allMatch((origin) -> origin == old.nodeId()));
+        assertEquals(List.of(), restarted.client().messages());
+        assertEquals(List.of(), restarted.client().gaps());
+        assertEquals(2 * MESSAGES, cluster.node(1).client().messages().size());
         QuiescenceCheck.assertQuiescent(cluster, 2);
     }
 }

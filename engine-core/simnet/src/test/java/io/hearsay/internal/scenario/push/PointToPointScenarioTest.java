@@ -102,7 +102,7 @@ class PointToPointScenarioTest
         cluster.runUntil(() -> IntStream.of(0, 1).allMatch(
             (i) -> cluster.node(i).client().receivedCount() == 1_000), 10 * SECOND_NS);
 
-        assertTrue(cluster.sum(CounterDescriptor.REJECTED_LOG_FULL) > 0, "No log was ever full");
+        assertTrue(cluster.sum(CounterDescriptor.DELIVERY_BACK_PRESSURED) > 0, "No client was ever slow");
         assertEquals(0, cluster.messages(CounterDescriptor.MESSAGES_UNDELIVERABLE));
         assertEquals(0, cluster.node(2).client().receivedCount());
         cluster.settle(SECOND_NS);

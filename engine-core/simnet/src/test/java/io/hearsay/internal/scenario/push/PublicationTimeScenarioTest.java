@@ -4,11 +4,11 @@ import java.util.List;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.scenario.support.WireTap;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.cluster.ReceivedMessage;
-import io.hearsay.internal.simnet.cluster.SimulatedClient;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
-import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.junit.jupiter.api.Test;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
@@ -32,13 +32,12 @@ class PublicationTimeScenarioTest
         final SimulatedCluster cluster = new SimulatedCluster(31)
             .link(SimulatedLink.LAN.withLoss(0.1)).set(EngineOption.FULL_MESH_MAX_PEERS, 0).start(12);
         cluster.run(500 * MS_NS);
+        final String pullOnly = cluster.node(11).address();
+        cluster.network().filter((from, to, packet) ->
+            !to.equals(pullOnly) || WireTap.isProbe(packet) || WireTap.type(packet) != PacketFlyweight.PUSH_MESSAGE);
         publish(cluster, 5 * MS_NS);
 
         cluster.runUntil(cluster::isComplete, 2 * SECOND_NS);
-        final SimulatedNode joiner = cluster.add();
-        joiner.attach(new SimulatedClient());
-        cluster.discoverAll();
-        cluster.runUntil(() -> joiner.client().messages().size() == COUNT, 5 * SECOND_NS);
 
         assertTrue(cluster.messages(CounterDescriptor.MESSAGES_BY_PULL) > COUNT);
         for (int i = 1; i < cluster.nodes().size(); i++)

@@ -1,7 +1,6 @@
 package io.hearsay.internal.scenario.push;
 
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 
 import io.hearsay.internal.core.config.EngineOption;
@@ -19,7 +18,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
@@ -126,31 +124,6 @@ class PushScenarioTest
 
         assertEquals(2, tap.pushes().size());
         tap.pushes().forEach((push) -> assertEquals(20, push.messageCount()));
-    }
-
-    @Test
-    void shouldPackSeveralOriginsIntoOneDatagram()
-    {
-        final SimulatedCluster cluster = new SimulatedCluster(5).set(EngineOption.FULL_MESH_MAX_PEERS, 0)
-            .set(EngineOption.EAGER_HOPS, 255).set(EngineOption.FANOUT, 1)
-            .busyCycle(5 * MS_NS).dutyCycle(5 * MS_NS).start(6);
-        cluster.run(1_000 * MS_NS);
-        final WireTap tap = WireTap.on(cluster);
-        for (int i = 0; i < 4; i++)
-        {
-            for (final SimulatedNode node : cluster.nodes())
-            {
-                assertTrue(node.client().offer(i + " of " + node.index()));
-            }
-            cluster.run(5 * MS_NS);
-        }
-
-        cluster.runUntil(cluster::isComplete, 2_000 * MS_NS);
-
-        final List<WireTap.Packet> shared = tap.select((packet) -> packet.type() == PacketFlyweight.PUSH_MESSAGE &&
-            packet.ranges().stream().map(WireTap.Range::origin).distinct().count() > 1);
-        assertFalse(shared.isEmpty(), "No datagram carried messages of two origins");
-        cluster.assertNoErrors();
     }
 
     @Test

@@ -40,7 +40,7 @@ class CongestionControlScenarioTest
     }
 
     @Test
-    void shouldRejectMessagesWhileLogIsFullAndDeliverThemLater()
+    void shouldSlowPublisherInsteadOfOverrunningSlowConsumer()
     {
         final SimulatedCluster cluster = startCluster(1, 2, MIN_BUFFER_LENGTH, SimulatedLink.LAN, 2_000);
         final SimulatedClient slow = cluster.node(1).client();
@@ -48,10 +48,49 @@ class CongestionControlScenarioTest
 
         cluster.runUntil(traffic::isComplete, 30 * SECOND_NS);
 
-        assertTrue(cluster.node(1).counter(CounterDescriptor.REJECTED_LOG_FULL) > 0);
-        assertTrue(cluster.node(0).counter(CounterDescriptor.BACK_PRESSURE_RECEIVED) > 0);
+        assertEquals(0, cluster.node(1).counter(CounterDescriptor.REJECTED_LOG_FULL));
+        assertTrue(cluster.node(0).counter(CounterDescriptor.PUBLISH_BACK_PRESSURED) > 0);
         assertEquals(2_000, slow.messages().size());
         assertLossless(cluster);
+    }
+
+    @Test
+    void shouldNameSlowMemberInLogAndLimitingTime()
+    {
+        final SimulatedCluster cluster =
+            startCluster(8, 4, 4 * MIN_BUFFER_LENGTH, SimulatedLink.LAN, SimulatedClient.UNLIMITED);
+        final SimulatedNode publisher = cluster.node(0);
+        final SimulatedNode slow = cluster.node(2);
+        slow.client().rate(500);
+        new Traffic(cluster).lengths(500, 500).from(publisher.client(), Integer.MAX_VALUE);
+
+        cluster.runIdle(5 * SECOND_NS);
+
+        assertEquals(1, publisher.errors().size(), publisher.errors().toString());
+        final String message = publisher.errors().get(0).getMessage();
+        assertTrue(message.startsWith("Publishing is slowed down by member node-2 at " + slow.address()), message);
+        for (final SimulatedNode member : cluster.nodes().subList(1, 4))
+        {
+            final long limitingNs = publisher.peerCounter(member, CounterDescriptor.PEER_LIMITING_TIME);
+            assertTrue(
+                member == slow ? limitingNs > 3 * SECOND_NS : limitingNs < SECOND_NS / 4,
+                member.address() + " limited the publisher for " + limitingNs + " ns");
+            assertEquals(List.of(), member.errors());
+        }
+    }
+
+    @Test
+    void shouldNotReportSlowMemberWhenLinkIsSaturated()
+    {
+        final SimulatedLink link = SimulatedLink.LAN.withDelay(5 * MS_NS, 5 * MS_NS).withBandwidth(10_000_000, 50_000);
+        final SimulatedCluster cluster = startCluster(9, 2, 1 << 20, link, SimulatedClient.UNLIMITED);
+        final SimulatedNode publisher = cluster.node(0);
+        new Traffic(cluster).lengths(500, 500).from(publisher.client(), Integer.MAX_VALUE);
+
+        cluster.runIdle(4 * SECOND_NS);
+
+        assertEquals(List.of(), publisher.errors());
+        assertTrue(publisher.peerCounter(cluster.node(1), CounterDescriptor.PEER_LIMITING_TIME) > 2 * SECOND_NS);
     }
 
     @Test
@@ -105,17 +144,13 @@ class CongestionControlScenarioTest
             maxWindow[0] >= 2 * initial, "The congestion window did not double from " + initial + ": " + maxWindow[0]);
         assertTrue(maxWindow[0] <= 1 << 19, "The congestion window exceeded half of the log: " + maxWindow[0]);
 
-        // The receiving client stops polling. Back pressure then shrinks the congestion window, but not below eight
-        // datagrams.
-        cluster.node(1).client().rate(0);
+        cluster.link(SimulatedLink.LAN.withBandwidth(10_000_000, 20_000));
         new Traffic(cluster).lengths(1_000, 1_200).from(sender.client(), 6_000);
-        cluster.runUntil(() -> sender.counter(CounterDescriptor.BACK_PRESSURE_RECEIVED) > 20, 5 * SECOND_NS);
-        cluster.run(5 * MS_NS);
+        cluster.run(2 * SECOND_NS);
 
-        assertTrue(
-            sender.counter(CounterDescriptor.CONGESTION_WINDOW) < maxWindow[0],
-            "The congestion window did not shrink under back pressure");
-        assertTrue(sender.counter(CounterDescriptor.CONGESTION_WINDOW) >= 8 * 1_408);
+        final long window = sender.counter(CounterDescriptor.CONGESTION_WINDOW);
+        assertTrue(window < maxWindow[0] / 2, "The congestion window did not shrink on a slower link: " + window);
+        assertTrue(window >= 2 * 1_200, "The congestion window is below two datagrams: " + window);
     }
 
     @Test

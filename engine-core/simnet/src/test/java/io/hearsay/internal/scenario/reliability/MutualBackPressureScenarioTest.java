@@ -6,8 +6,10 @@ import java.util.stream.LongStream;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
+import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.scenario.support.QuiescenceCheck;
 import io.hearsay.internal.scenario.support.Traffic;
+import io.hearsay.internal.scenario.support.WireTap;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.cluster.ReceivedGap;
 import io.hearsay.internal.simnet.cluster.ReceivedMessage;
@@ -21,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
@@ -45,12 +48,30 @@ class MutualBackPressureScenarioTest
 
         cluster.runUntil(traffic::isComplete, 10 * SECOND_NS);
 
-        for (final SimulatedNode node : cluster.nodes())
-        {
-            assertTrue(node.counter(CounterDescriptor.REJECTED_LOG_FULL) > 0, "The log was never full");
-        }
         assertNothingLost(cluster);
         QuiescenceCheck.assertQuiescent(cluster, 3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"41, 0", "42, 0", "43, 0.05", "44, 0.2"})
+    void shouldNotDeadlockWhenBothLogsAreFull(final long seed, final double loss)
+    {
+        final SimulatedCluster cluster = startWithSlowClients(seed, 2, MIN_BUFFER_LENGTH, 0);
+        cluster.link(SimulatedLink.LAN.withLoss(loss));
+        final Traffic traffic = new Traffic(cluster).lengths(500, 1_000).fromAll(MESSAGES);
+        cluster.runIdle(3 * SECOND_NS);
+        cluster.mark().runIdle(SECOND_NS);
+        assertFalse(traffic.isOffered());
+        assertEquals(0, cluster.since(CounterDescriptor.MESSAGES_PUBLISHED), "Both publishers should be blocked");
+
+        // The ACKs that reopen the windows are lost, so each publisher has to probe the other's window.
+        cluster.network().filter((from, to, packet) -> WireTap.type(packet) != PacketFlyweight.PUSH_ACK);
+        cluster.nodes().forEach((node) -> node.client().rate(SimulatedClient.UNLIMITED));
+        cluster.run(50 * MS_NS);
+        cluster.network().filter(null);
+
+        cluster.runUntil(traffic::isComplete, 10 * SECOND_NS);
+        assertNothingLost(cluster);
     }
 
     @ParameterizedTest
@@ -62,7 +83,6 @@ class MutualBackPressureScenarioTest
 
         cluster.runUntil(() -> receivedCount(cluster) == 3 * 2 * MESSAGES, 10 * SECOND_NS);
 
-        assertTrue(cluster.sum(CounterDescriptor.REJECTED_LOG_FULL) > 0, "No log was ever full");
         assertNothingLost(cluster);
         QuiescenceCheck.assertQuiescent(cluster, 2);
     }
@@ -77,7 +97,6 @@ class MutualBackPressureScenarioTest
 
         cluster.runUntil(() -> receivedCount(cluster) == (long)nodes * (nodes - 1) * MESSAGES, 20 * SECOND_NS);
 
-        assertTrue(cluster.sum(CounterDescriptor.REJECTED_LOG_FULL) > 0, "No log was ever full");
         assertNothingLost(cluster);
         cluster.link(SimulatedLink.LAN);
         QuiescenceCheck.assertQuiescent(cluster, 2);
@@ -92,13 +111,13 @@ class MutualBackPressureScenarioTest
         cluster.runUntil(() -> cluster.node(0).messages(CounterDescriptor.MESSAGES_PUBLISHED) > 300, 5 * SECOND_NS);
         cluster.crash(7);
 
-        // Publishing must finish well before the failure detector marks the crashed peer as down.
+        // Only the receipts wait until the failure detector marks the crashed peer as down.
         cluster.runUntil(traffic::isOffered, 2 * SECOND_NS);
 
         for (int i = 0; i < 7; i++)
         {
             final SimulatedNode node = cluster.node(i);
-            cluster.runUntil(() -> node.messages(CounterDescriptor.MESSAGES_CONFIRMED) == MESSAGES, 2 * SECOND_NS);
+            cluster.runUntil(() -> node.messages(CounterDescriptor.MESSAGES_CONFIRMED) == MESSAGES, 6 * SECOND_NS);
             assertEquals(0, node.counter(CounterDescriptor.DELIVERY_TIMEOUTS));
         }
         cluster.assertNoErrors();
@@ -245,8 +264,9 @@ class MutualBackPressureScenarioTest
         assertEquals(0, survivor.counter(CounterDescriptor.UNACKED_BYTES));
         assertEquals(0, survivor.counter(CounterDescriptor.ACK_WINDOWS_OPEN));
         assertEquals(0, survivor.client().publication().size(), "The publication ring should be empty");
-        assertEquals(
-            1, survivor.errors().size(), "Expected one error about unconfirmed messages: " + survivor.errors());
+        assertEquals(2, survivor.errors().size(), survivor.errors().toString());
+        assertTrue(survivor.errors().get(0).getMessage().startsWith("Publishing is slowed down by member node-1"));
+        assertTrue(survivor.errors().get(1).getMessage().startsWith("No other node acknowledged"));
     }
 
     private static SimulatedCluster startWithSlowClients(

@@ -1,5 +1,6 @@
 package io.hearsay.internal.scenario.reliability;
 
+import java.util.List;
 import java.util.SplittableRandom;
 
 import io.hearsay.internal.core.config.EngineOption;
@@ -55,6 +56,29 @@ class ReceiptScenarioTest
 
         cluster.runUntil(client::isConfirmed, 3 * SECOND_NS);
         assertEquals("wait for it", cluster.node(3).client().texts().get(0));
+    }
+
+    /** About 400 messages are pending at any time, which is more than the engine tracks separately for a client. */
+    @Test
+    void shouldConfirmInSmallStepsWhenManyMessagesArePending()
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(7).start(2)
+            .link(SimulatedLink.LAN.withDelay(200 * MS_NS, 200 * MS_NS));
+        cluster.run(5 * SECOND_NS);
+        final SimulatedClient client = cluster.node(0).client();
+        final int count = 10_000;
+        long largestStep = 0;
+        for (int i = 0; i < count; i++)
+        {
+            final long before = client.confirmedPosition();
+            assertTrue(client.offer("pending"));
+            cluster.run(MS_NS);
+            largestStep = i < count / 2 ? 0 : Math.max(largestStep, client.confirmedPosition() - before);
+        }
+        cluster.runUntil(client::isConfirmed, 2 * SECOND_NS);
+
+        final long messages = largestStep * count / client.publication().producerPosition();
+        assertTrue(messages > 0 && messages <= 100, "Messages confirmed in one step: " + messages);
     }
 
     @Test
@@ -138,24 +162,53 @@ class ReceiptScenarioTest
     }
 
     @Test
-    void shouldConfirmOnMajorityOfPushTargetsInLargeCluster()
+    void shouldWaitForAllMembersWhenMessagesAreRelayed()
     {
         final SimulatedCluster cluster = new SimulatedCluster(7).set(EngineOption.FULL_MESH_MAX_PEERS, 8).start(12);
         cluster.run(300 * MS_NS);
-        final WireTap tap = WireTap.on(cluster);
-        final String origin = cluster.node(0).address();
-        // Only the first of the three push targets receives the message, and all pull traffic is dropped.
-        cluster.network().filter((from, to, packet) -> WireTap.type(packet) == PacketFlyweight.PUSH_ACK ||
-            WireTap.type(packet) == PacketFlyweight.PUSH_MESSAGE && from.equals(origin) &&
-            tap.pushes().stream().filter((push) -> push.from().equals(origin)).findFirst().orElseThrow()
-                .to().equals(to));
+        final String unreachable = cluster.node(11).address();
+        cluster.network().filter((from, to, packet) -> !to.equals(unreachable));
         final SimulatedClient client = cluster.node(0).client();
-        client.offer("for a majority");
-        cluster.run(100 * MS_NS);
+        client.offer("for all members");
+        cluster.run(SECOND_NS);
+        assertEquals(10, cluster.sum(CounterDescriptor.MESSAGES_DELIVERED));
         assertFalse(client.isConfirmed());
 
         cluster.network().filter(null);
         cluster.runUntil(client::isConfirmed, SECOND_NS);
+        assertEquals(12, client.memberCount());
+    }
+
+    @Test
+    void shouldReportMemberCountOfEachPartition()
+    {
+        final SimulatedCluster cluster = start(8, 5);
+        assertEquals(5, confirmedMemberCount(cluster, 0));
+
+        splitThreeAndTwo(cluster);
+        assertEquals(3, confirmedMemberCount(cluster, 0));
+        assertEquals(2, confirmedMemberCount(cluster, 4));
+
+        cluster.network().heal();
+        cluster.runIdle(3 * SECOND_NS);
+        assertEquals(5, confirmedMemberCount(cluster, 4));
+    }
+
+    @Test
+    void shouldNotConfirmWithFewerThanMinMembers()
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(9).set(EngineOption.MIN_MEMBERS, 3).start(5);
+        cluster.awaitMembers();
+        splitThreeAndTwo(cluster);
+        final SimulatedClient minority = cluster.node(4).client();
+        minority.offer("in the minority");
+
+        cluster.runUntil(() -> minority.unconfirmedPosition() > 0, SECOND_NS);
+
+        assertEquals(0, minority.confirmedPosition());
+        assertEquals(2, minority.memberCount());
+        assertEquals(1, cluster.node(4).counter(CounterDescriptor.MESSAGES_BELOW_MIN_MEMBERS));
+        assertEquals(3, confirmedMemberCount(cluster, 0));
     }
 
     @ParameterizedTest
@@ -168,6 +221,7 @@ class ReceiptScenarioTest
             .start(5);
         final SplittableRandom random = new SplittableRandom(seed);
         cluster.node(0).attach(new SimulatedClient());
+        long gapCount = 0;
         for (int i = 0; i < 1_000; i++)
         {
             final SimulatedNode node = cluster.node(random.nextInt(2));
@@ -176,6 +230,7 @@ class ReceiptScenarioTest
             final int other = 2 + random.nextInt(3);
             if (i % 100 == 0 && cluster.node(other).isRunning())
             {
+                gapCount += cluster.node(other).counter(CounterDescriptor.GAPS_DECLARED);
                 cluster.crash(other);
                 cluster.run(random.nextInt((int)SECOND_NS));
                 cluster.restart(other);
@@ -187,15 +242,33 @@ class ReceiptScenarioTest
         }
         cluster.settle(20 * SECOND_NS);
 
+        // If packet loss delays the first contact, a restarted node may start late. It then reports a gap.
+        gapCount += cluster.sum(CounterDescriptor.GAPS_DECLARED);
         for (final SimulatedNode node : cluster.nodes().subList(0, 2))
         {
             for (final SimulatedClient client : node.clients())
             {
                 cluster.runUntil(
                     () -> client.confirmedPosition() == client.publication().producerPosition(), 11 * SECOND_NS);
-                assertEquals(0, client.unconfirmedPosition());
+                assertTrue(client.unconfirmedPosition() == 0 || gapCount > 0, "Unconfirmed although nothing was lost");
             }
         }
+    }
+
+    private static long confirmedMemberCount(final SimulatedCluster cluster, final int index)
+    {
+        final SimulatedClient client = cluster.node(index).client();
+        assertTrue(client.offer("count the members"));
+        cluster.runUntil(client::isConfirmed, SECOND_NS);
+        return client.memberCount();
+    }
+
+    /** Partitions five nodes, and waits until each side considers the other side failed. */
+    private static void splitThreeAndTwo(final SimulatedCluster cluster)
+    {
+        final List<String> addresses = cluster.nodes().stream().map(SimulatedNode::address).toList();
+        cluster.network().partition(addresses.subList(0, 3), addresses.subList(3, 5));
+        cluster.runIdle(2 * EngineOption.PEER_TIMEOUT.defaultValue());
     }
 
     private static SimulatedCluster start(final long seed, final int nodes)

@@ -20,13 +20,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Tests the behavior at capacity limits: the pool of missing ranges (holes), the origin table, the socket send buffer
+ * Tests the behavior at capacity limits: the space for out-of-order messages, the origin table, the socket send buffer
  * and the probe rate.
  */
 class ResourceExhaustionScenarioTest
 {
     @Test
-    void shouldRecoverAfterHolePoolIsExhausted()
+    void shouldRecoverAfterEverySecondPushIsLost()
     {
         final SimulatedCluster cluster = new SimulatedCluster(1).set(EngineOption.MAX_ORIGINS, 16).start(3);
         cluster.run(300 * MS_NS);
@@ -40,9 +40,7 @@ class ResourceExhaustionScenarioTest
             assertTrue(cluster.node(0).client().offer("message " + i));
             cluster.run(20_000);
         }
-        assertTrue(
-            cluster.node(2).counter(CounterDescriptor.REJECTED_HOLES_FULL) > 0,
-            "The pool of missing ranges was never exhausted");
+        assertTrue(cluster.node(2).client().receivedCount() < 1_300, "Too few messages are missing");
 
         cluster.network().filter(null);
 
@@ -89,6 +87,8 @@ class ResourceExhaustionScenarioTest
             .set(EngineOption.CLIENT_LIVENESS_TIMEOUT, SECOND_NS));
         assertTrue(fixture.agent.attach(new TestPort()), "Failed to attach the client that never polls");
         fixture.discover(3);
+        fixture.receive(3, fixture.node.from(77, PacketFlyweight.PULL_SYNC)
+            .status(100, 1, 1).status(101, 1, 1).status(102, 1, 1));
         for (int i = 0; i < 84; i++)
         {
             fixture.receive(3, fixture.node.from(77, PacketFlyweight.PUSH_MESSAGE)
@@ -99,6 +99,7 @@ class ResourceExhaustionScenarioTest
 
         for (int i = 0; i < 12 && fixture.count(CounterDescriptor.MESSAGES_BY_PUSH) == 84; i++)
         {
+            fixture.receive(3, fixture.node.from(77, PacketFlyweight.PULL_SYNC).status(200, 1, 1));
             fixture.receive(3, fixture.node.from(77, PacketFlyweight.PUSH_MESSAGE).batch(200, 1, 1, new byte[10]));
             fixture.run(100 * MS_NS);
         }

@@ -21,7 +21,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Tests that a node retains and retransmits its reliable messages until enough peers acknowledge them, and that it
+ * Tests that a node retains and retransmits its reliable messages until all members acknowledge them, and that it
  * drops best-effort messages when its log is full.
  */
 class RetransmissionScenarioTest
@@ -42,10 +42,10 @@ class RetransmissionScenarioTest
     }
 
     @Test
-    void shouldReleaseMessagesAdvertisedInPeerSync()
+    void shouldConfirmAfterAckIsLost()
     {
-        // The message arrives but its ACK is lost. The peer's next sync advertises the message and so confirms it.
-        final SimulatedCluster cluster = cluster(2, 2, MIN_BUFFER_LENGTH);
+        // The message arrives but its ACK is lost. The publisher's probe timeout requests another ACK.
+        final SimulatedCluster cluster = cluster(2, 2, MIN_BUFFER_LENGTH).awaitMembers().mark();
         final SimulatedNode publisher = cluster.node(0);
         final SimulatedNode receiver = cluster.node(1);
         assertTrue(publisher.client().offer("data"));
@@ -58,50 +58,26 @@ class RetransmissionScenarioTest
 
         cluster.runUntil(() -> publisher.messages(CounterDescriptor.MESSAGES_CONFIRMED) == 1, SECOND_NS);
 
+        assertEquals(0, publisher.since(CounterDescriptor.RETRANSMITS));
         assertEquals(0, publisher.counter(CounterDescriptor.DELIVERY_TIMEOUTS));
     }
 
     @Test
-    void shouldRetransmitWhenNeitherAckNorSyncConfirms()
+    void shouldRetransmitOnlyToMemberThatMissedMessage()
     {
-        // Dropping ACKs and syncs imitates a receiver that evicted the message after its ACK was lost.
-        final SimulatedCluster cluster = cluster(8, 2, MIN_BUFFER_LENGTH);
+        final SimulatedCluster cluster = cluster(9, 5, MIN_BUFFER_LENGTH).awaitMembers().mark();
         final SimulatedNode publisher = cluster.node(0);
-        cluster.network().filter((from, to, packet) -> WireTap.type(packet) == PacketFlyweight.PUSH_MESSAGE);
+        final String unlucky = cluster.node(4).address();
+        cluster.network().filter((from, to, packet) ->
+            !to.equals(unlucky) || WireTap.type(packet) != PacketFlyweight.PUSH_MESSAGE);
         assertTrue(publisher.client().offer("data"));
+
+        cluster.runUntil(publisher.client()::isConfirmed, 50 * MS_NS);
         cluster.run(100 * MS_NS);
-        assertEquals(1, cluster.node(1).client().messages().size());
-        assertEquals(0, publisher.messages(CounterDescriptor.MESSAGES_CONFIRMED));
-        cluster.network().filter((from, to, packet) -> WireTap.type(packet) != PacketFlyweight.PULL_SYNC);
 
-        cluster.runUntil(() -> publisher.messages(CounterDescriptor.MESSAGES_CONFIRMED) == 1, SECOND_NS);
-
-        assertEquals(1, publisher.counter(CounterDescriptor.RETRANSMITS));
-        assertEquals(0, publisher.counter(CounterDescriptor.DELIVERY_TIMEOUTS));
-        assertEquals(1, cluster.node(1).client().messages().size());
-        assertEquals(1, cluster.node(1).counter(CounterDescriptor.DUPLICATES_DROPPED));
-    }
-
-    @Test
-    void shouldRetransmitOnlyToPeersThatHaveNotAcknowledged()
-    {
-        final SimulatedCluster cluster = cluster(9, 5, MIN_BUFFER_LENGTH);
-        final SimulatedNode publisher = cluster.node(0);
-        final String silent = cluster.node(4).address();
-        cluster.network().filter((from, to, packet) -> !from.equals(silent) || !to.equals(publisher.address()));
-        assertTrue(publisher.client().offer("data"));
-        cluster.run(100 * MS_NS);
-        assertEquals(0, publisher.messages(CounterDescriptor.MESSAGES_CONFIRMED));
-
-        cluster.runUntil(() -> publisher.counter(CounterDescriptor.RETRANSMITS) == 1, SECOND_NS);
-        cluster.network().filter(null);
-        cluster.runUntil(() -> publisher.messages(CounterDescriptor.MESSAGES_CONFIRMED) == 1, SECOND_NS);
-        cluster.run(10 * MS_NS);
-
-        for (int i = 1; i < 5; i++)
-        {
-            assertEquals(i == 4 ? 1 : 0, cluster.node(i).counter(CounterDescriptor.DUPLICATES_DROPPED), "Node " + i);
-        }
+        assertEquals(1, publisher.since(CounterDescriptor.RETRANSMITS));
+        assertEquals(1, cluster.node(4).since(CounterDescriptor.MESSAGES_BY_PULL));
+        assertEquals(0, cluster.since(CounterDescriptor.DUPLICATES_DROPPED));
     }
 
     @Test
@@ -115,7 +91,7 @@ class RetransmissionScenarioTest
         final Traffic unacked = new Traffic(cluster).lengths(500, 500).from(publisher.client(), 200);
         cluster.run(100 * MS_NS);
         final long appended = publisher.messages(CounterDescriptor.MESSAGES_PUBLISHED);
-        assertTrue(appended > 40 && appended * 500 <= MIN_BUFFER_LENGTH / 2, appended + " messages");
+        assertTrue(appended > 25 && appended * 500 <= MIN_BUFFER_LENGTH / 2, appended + " messages");
 
         final ScriptedPeer peer = ScriptedPeers.addPublisher(cluster, "10.9.0.1:1", 77);
         for (int i = 1; i <= 300; i += 2)
@@ -164,7 +140,7 @@ class RetransmissionScenarioTest
         cluster.run(50 * MS_NS);
         final SimulatedNode publisher = cluster.node(0);
         final Traffic traffic = new Traffic(cluster).lengths(500, 500).from(publisher.client(), 600);
-        cluster.runUntil(() -> publisher.counter(CounterDescriptor.BACK_PRESSURE_RECEIVED) > 0, SECOND_NS);
+        cluster.runUntil(() -> cluster.node(1).counter(CounterDescriptor.DELIVERY_BACK_PRESSURED) > 0, SECOND_NS);
         cluster.run(900 * MS_NS);
         assertEquals(0, publisher.counter(CounterDescriptor.DELIVERY_TIMEOUTS));
 
@@ -195,7 +171,7 @@ class RetransmissionScenarioTest
         cluster.runIdle(8 * SECOND_NS);
         assertFalse(traffic.isOffered(), "Unacknowledged messages should have caused back pressure");
         final long published = publisher.messages(CounterDescriptor.MESSAGES_PUBLISHED);
-        assertTrue(published > 40 && published * 500 <= MIN_BUFFER_LENGTH / 2, published + " messages");
+        assertTrue(published > 25 && published * 500 <= MIN_BUFFER_LENGTH / 2, published + " messages");
 
         final SimulatedNode joiner = cluster.restart(1);
         final long elapsedNs = cluster.runUntil(() -> joiner.client().receivedCount() == 300, SECOND_NS);

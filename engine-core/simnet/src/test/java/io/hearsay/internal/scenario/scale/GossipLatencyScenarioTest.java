@@ -9,7 +9,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
@@ -25,8 +24,7 @@ class GossipLatencyScenarioTest
     @CsvSource({"1, 10", "2, 16", "3, 32", "4, 48", "5, 64"})
     void shouldBoundMedianAndTailLatency(final long seed, final int nodeCount)
     {
-        final SimulatedCluster cluster = startCluster(seed, nodeCount, 0);
-        final long copies = cluster.sum(CounterDescriptor.PAYLOAD_COPIES);
+        final SimulatedCluster cluster = startCluster(seed, nodeCount, 0).mark();
 
         final long[] latenciesNs = stream(cluster, MESSAGES);
 
@@ -35,9 +33,11 @@ class GossipLatencyScenarioTest
         assertTrue(
             quantile(latenciesNs, 0.999) <= 30 * LATENCY_NS,
             "99.9th percentile latency: " + quantile(latenciesNs, 0.999) + " ns");
-        final double copied = cluster.sum(CounterDescriptor.PAYLOAD_COPIES) - copies;
+        final double copied = cluster.since(CounterDescriptor.PAYLOAD_COPIES);
         assertTrue(copied <= 1.5 * latenciesNs.length, "Copies per node and message: " + copied / latenciesNs.length);
-        assertEquals(0, cluster.sum(CounterDescriptor.REQUESTS_EXPIRED));
+        // A request can expire without packet loss if it goes to a random peer that does not have the message yet.
+        final long expired = cluster.since(CounterDescriptor.REQUESTS_EXPIRED);
+        assertTrue(expired <= cluster.since(CounterDescriptor.REQUESTS_SENT) / 100, "Expired requests: " + expired);
         cluster.assertNoErrors();
     }
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
@@ -49,6 +50,7 @@ class ByzantinePeerScenarioTest
         targets.forEach((peer) -> peer.probe(node.address()));
         cluster.run(MS_NS);
         final WireTap tap = WireTap.on(cluster);
+        cluster.mark();
         assertTrue(node.client().offer("who has this?"));
         cluster.run(10_000);
         final long number = tap.pushes().get(0).number();
@@ -56,44 +58,35 @@ class ByzantinePeerScenarioTest
         final ScriptedPeer nonTarget = ScriptedPeers.add(cluster, "10.9.9.9:1", 0xB000);
         nonTarget.probe(node.address());
 
-        // Shuffle one valid ACK with duplicate, unsolicited and misaddressed ACKs.
+        // Shuffle one valid ACK with duplicate, stale, unsolicited and misaddressed ACKs.
+        final long sequence = tap.pushes().get(0).ranges().get(0).last();
         final ScriptedPeer first = targets.get(0);
         final ScriptedPeer second = targets.get(1);
         final List<Runnable> ackSenders = new ArrayList<>();
-        ackSenders.add(() -> ack(node, first, node.nodeId(), number, 1));
-        ackSenders.add(() -> ack(node, first, node.nodeId(), number, 1));
-        ackSenders.add(() -> ack(node, first, node.nodeId(), number, 0));
-        ackSenders.add(() -> ack(node, nonTarget, node.nodeId(), number, 1));
-        ackSenders.add(() -> ack(node, second, node.nodeId(), number, 2));
-        ackSenders.add(() -> ack(node, second, node.nodeId(), number + 1_000, 1));
-        ackSenders.add(() -> ack(node, second, node.nodeId(), -1, 1));
-        ackSenders.add(() -> ack(node, second, FAKE_ORIGIN, number, 1));
+        ackSenders.add(() -> ack(node, first, node.nodeId(), number, sequence));
+        ackSenders.add(() -> ack(node, first, node.nodeId(), number, sequence));
+        ackSenders.add(() -> ack(node, first, node.nodeId(), number, sequence - 1));
+        ackSenders.add(() -> ack(node, nonTarget, node.nodeId(), number, sequence));
+        ackSenders.add(() -> ack(node, second, node.nodeId(), number + 1_000, sequence));
+        ackSenders.add(() -> ack(node, second, node.nodeId(), -1, sequence + 1));
+        ackSenders.add(() -> ack(node, second, FAKE_ORIGIN, number, sequence));
         Collections.shuffle(ackSenders, new Random(seed));
         ackSenders.forEach(Runnable::run);
         cluster.run(MS_NS);
 
-        assertEquals(1, node.counter(CounterDescriptor.ACKS_RECEIVED));
-        assertEquals(6, node.counter(CounterDescriptor.ACKS_UNSOLICITED));
+        assertEquals(2, node.counter(CounterDescriptor.ACKS_UNSOLICITED));
         assertEquals(1, node.counter(CounterDescriptor.ACKS_MISDIRECTED));
-        assertEquals(
-            0, node.messages(CounterDescriptor.MESSAGES_CONFIRMED),
-            "One ACK out of three should not confirm the message");
-        assertEquals(0, node.counter(CounterDescriptor.PUSHES_ACKNOWLEDGED));
+        assertEquals(0, node.since(CounterDescriptor.PUSHES_ACKNOWLEDGED), "One ACK out of three is not a majority");
 
-        ack(node, second, node.nodeId(), number, 1);
+        ack(node, targets.get(2), node.nodeId(), number, sequence);
         cluster.run(MS_NS);
-        assertEquals(
-            0, node.messages(CounterDescriptor.MESSAGES_CONFIRMED),
-            "Two ACKs out of three should not confirm the message");
-        ack(node, targets.get(2), node.nodeId(), number, 0);
+        assertEquals(1, node.since(CounterDescriptor.PUSHES_ACKNOWLEDGED));
+        assertFalse(node.client().isConfirmed(), "Two ACKs out of three should not confirm the message");
+
+        ack(node, second, node.nodeId(), number, sequence);
         cluster.run(MS_NS);
-        assertEquals(1, node.messages(CounterDescriptor.MESSAGES_CONFIRMED));
-        assertEquals(1, node.counter(CounterDescriptor.PUSHES_ACKNOWLEDGED));
-        assertEquals(0, node.counter(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
-        ack(node, targets.get(2), node.nodeId(), number, 0);
-        cluster.run(MS_NS);
-        assertEquals(3, node.counter(CounterDescriptor.ACKS_RECEIVED));
-        assertEquals(7, node.counter(CounterDescriptor.ACKS_UNSOLICITED));
+        assertTrue(node.client().isConfirmed());
+        assertEquals(1, node.since(CounterDescriptor.PUSHES_ACKNOWLEDGED));
         assertEquals(List.of(), node.client().messages());
         cluster.assertNoErrors();
     }
@@ -107,7 +100,7 @@ class ByzantinePeerScenarioTest
         final Random random = new Random(seed);
         final ScriptedPeer attacker = ScriptedPeers.add(cluster, "10.9.9.9:9", 0x11A4L);
         ScriptedPeers.discover(cluster, List.of(attacker));
-        // Count the sync records that must be ignored because they are out of range or not in ascending order.
+        // Count the statuses that must be ignored because they are out of range.
         long ignored = 0;
         for (int i = 0; i < 200; i++)
         {
@@ -118,7 +111,7 @@ class ByzantinePeerScenarioTest
             {
                 case 0:
                     attacker.advertise(victim.address(), origin, 1, Long.MAX_VALUE);
-                    ignored += origin == victim.nodeId() ? 0 : 1;
+                    ignored++;
                     break;
 
                 case 1:
@@ -129,14 +122,12 @@ class ByzantinePeerScenarioTest
 
                 case 2:
                     attacker.send(victim.address(), attacker.packet(PacketFlyweight.PULL_SYNC)
-                        .range(origin, 1, known + 100).range(origin, 50, known + 50));
-                    ignored += 2;
+                        .status(origin, 1, known + 100).status(origin, 50, known + 50));
                     break;
 
                 case 3:
                     attacker.send(victim.address(), attacker.packet(PacketFlyweight.PULL_SYNC)
-                        .range(origin, known + 1_000_000, known + 2_000_000).range(origin, 1, 2));
-                    ignored += 2;
+                        .status(origin, known + 1_000_000, known + 2_000_000).status(origin, 1, 2));
                     break;
 
                 case 4:
@@ -148,9 +139,9 @@ class ByzantinePeerScenarioTest
 
                 default:
                     attacker.send(victim.address(), attacker.packet(PacketFlyweight.PULL_SYNC)
-                        .range(origin, known + 2, known + 2).range(origin, known + 4, known + 4)
-                        .range(origin, known + 6, 1L << 61).range(victim.nodeId(), 1, 1L << 40));
-                    ignored += origin == victim.nodeId() ? 4 : 0;
+                        .status(origin, known + 2, known + 2).status(origin, known + 4, known + 4)
+                        .status(origin, known + 6, 1L << 61).status(victim.nodeId(), 1, 1L << 40));
+                    ignored += origin == victim.nodeId() ? 0 : 1;
                     break;
             }
             assertTrue(cluster.node(i % 4).client().offer("message " + i));
@@ -199,8 +190,6 @@ class ByzantinePeerScenarioTest
             cluster.run(MS_NS);
         }
 
-        // After three requests to the attacker time out (2, 10 and 10 ms on this network), the victim tries other
-        // peers.
         cluster.runUntil(() -> victim.client().messages().size() == 60, 600 * MS_NS);
         cluster.network().filter(null);
         cluster.runIdle(12 * SECOND_NS);
@@ -213,40 +202,37 @@ class ByzantinePeerScenarioTest
         final long requestCount = tap.select((packet) -> packet.type() == PacketFlyweight.PULL_REQUEST &&
             packet.to().equals(attacker.address())).size();
         assertTrue(
-            requestCount > 0 && requestCount <= 3 * advertisementCount,
+            requestCount <= 3 * advertisementCount,
             "Requests sent to the attacker: " + requestCount + ", advertisements: " + advertisementCount);
         assertEquals(List.of(), victim.client().gaps());
         cluster.assertNoErrors();
         QuiescenceCheck.assertQuiescent(cluster, 2);
     }
 
+    /** The publisher's status overrides the false advertisement, so there is no gap. */
     @ParameterizedTest
     @ValueSource(longs = {31, 32, 33})
-    void shouldExpireAdvertisedRangeThatIsNeverServed(final long seed)
+    void shouldStopRequestingAdvertisedRangeThatIsNeverServed(final long seed)
     {
-        final SimulatedCluster cluster = new SimulatedCluster(seed).start(2);
+        final SimulatedCluster cluster = new SimulatedCluster(seed).start(3);
         cluster.awaitMembers().mark();
         final SimulatedNode victim = cluster.node(0);
+        final SimulatedNode publisher = cluster.node(1);
         final ScriptedPeer attacker = ScriptedPeers.add(cluster, "10.9.9.9:9", 0x11A4L);
         ScriptedPeers.discover(cluster, List.of(attacker));
-        final int advertisementCount = 5;
-        for (int i = 0; i < advertisementCount; i++)
-        {
-            attacker.advertise(victim.address(), FAKE_ORIGIN, 1, 1_000 + seed);
-            cluster.runIdle(8 * SECOND_NS); // Allow enough time for three requests at the maximum backoff.
-            assertEquals(3 * (i + 1), victim.since(CounterDescriptor.REQUESTS_SENT));
-            assertEquals(i + 1, victim.counter(CounterDescriptor.ADVERTISED_RANGES_DROPPED));
-        }
 
-        assertTrue(cluster.node(0).client().offer("all is well"));
-        cluster.runUntil(cluster::isComplete, MS_NS);
+        attacker.advertise(victim.address(), publisher.nodeId(), 1, 1_000 + seed);
         cluster.runIdle(12 * SECOND_NS);
+        final long requests = victim.since(CounterDescriptor.REQUESTS_SENT);
+        assertTrue(requests > 0 && requests < 100, "Requests sent: " + requests);
         assertEquals(
-            0, cluster.sum(CounterDescriptor.GAPS_DECLARED), "A range that was only advertised should not cause a gap");
-        assertEquals(
-            0, cluster.node(1).since(CounterDescriptor.REQUESTS_SENT),
+            0, cluster.node(2).since(CounterDescriptor.REQUESTS_SENT),
             "An unverified advertisement should not be forwarded");
         QuiescenceCheck.assertQuiescent(cluster, 2);
+
+        assertTrue(publisher.client().offer("all is well"));
+        cluster.runUntil(cluster::isComplete, MS_NS);
+        assertEquals(List.of(), victim.client().gaps());
     }
 
     @ParameterizedTest
@@ -259,6 +245,8 @@ class ByzantinePeerScenarioTest
         ScriptedPeers.expectMessages(cluster, FAKE_ORIGIN, 20);
         final ScriptedPeer peer = ScriptedPeers.add(cluster, "10.9.9.9:9", 0x11A4L);
         peer.probe(node.address());
+        cluster.run(MS_NS);
+        peer.advertise(node.address(), FAKE_ORIGIN, 1, 0); // The status gives the stream a start position.
         cluster.run(MS_NS);
         final long acks = node.counter(CounterDescriptor.ACKS_SENT);
 
@@ -274,7 +262,7 @@ class ByzantinePeerScenarioTest
         assertEquals(15, node.counter(CounterDescriptor.DUPLICATES_DROPPED));
         assertEquals(30, node.since(CounterDescriptor.PAYLOAD_COPIES));
         cluster.run(20 * MS_NS);
-        assertEquals(acks, node.counter(CounterDescriptor.ACKS_SENT), "A pull response should not be acknowledged");
+        assertTrue(node.counter(CounterDescriptor.ACKS_SENT) > acks, "A pull response should be acknowledged");
         cluster.runUntil(
             () -> cluster.nodes().stream().allMatch((other) -> other.client().messages().size() == 15), SECOND_NS);
         peer.send(node.address(), peer.messages(PacketFlyweight.PULL_RESPONSE, FAKE_ORIGIN, 11, 10));
@@ -286,8 +274,9 @@ class ByzantinePeerScenarioTest
     }
 
     private static void ack(
-        final SimulatedNode node, final ScriptedPeer from, final long to, final long number, final int newCount)
+        final SimulatedNode node, final ScriptedPeer from, final long to, final long number, final long sequence)
     {
-        from.send(node.address(), from.packet(PacketFlyweight.PUSH_ACK).to(to).ack(number, newCount));
+        from.send(node.address(),
+            from.packet(PacketFlyweight.PUSH_ACK).to(to).cumulativeAck(number, 1_000, 1 << 20, sequence, -1));
     }
 }

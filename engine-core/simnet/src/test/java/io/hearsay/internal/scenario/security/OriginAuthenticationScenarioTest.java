@@ -113,7 +113,7 @@ class OriginAuthenticationScenarioTest
         final SimulatedNode last = cluster.node(2);
         cluster.network().filter(null);
         cluster.network().block(cluster.node(0).address(), last.address());
-        cluster.runUntil(() -> last.counter(CounterDescriptor.HISTORY_SKIPPED) == 1, 2 * SECOND_NS);
+        cluster.run(SECOND_NS);
         cluster.node(0).client().offer("genuine");
         cluster.run(SECOND_NS);
         assertEquals(List.of(), last.client().messages());
@@ -121,7 +121,6 @@ class OriginAuthenticationScenarioTest
         cluster.network().unblock(cluster.node(0).address(), last.address());
         cluster.run(SECOND_NS);
         assertEquals(1, last.client().messages().size());
-        assertEquals(0, last.counter(CounterDescriptor.HISTORY_SKIPPED));
         cluster.assertNoErrors();
     }
 
@@ -143,13 +142,16 @@ class OriginAuthenticationScenarioTest
         return cluster;
     }
 
-    @Test
-    void shouldSkipMessagesPublishedBeforeNodeBecameMember()
+    /** Unconfirmed messages follow the start position but cannot be verified. They must not delay later messages. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldSkipMessagesPublishedBeforeNodeBecameMember(final boolean isConfirmed)
     {
         final SimulatedCluster cluster = new SimulatedCluster(4).originAuthentication(2).journals()
             .set(EngineOption.LOG_LENGTH, 1 << 17).start(2);
         cluster.run(SECOND_NS);
         offer(cluster, 2_000);
+        cluster.run(isConfirmed ? 10 * MS_NS : 0);
 
         final WireTap tap = WireTap.on(cluster);
         final SimulatedNode joiner = cluster.add().attach(new SimulatedClient().ordered(true)).node();
@@ -159,44 +161,12 @@ class OriginAuthenticationScenarioTest
         cluster.run(5 * SECOND_NS);
 
         assertEquals(100, joiner.client().messages().size());
-        assertEquals(List.of(), joiner.client().gaps());
-        assertEquals(2_000, joiner.messages(CounterDescriptor.HISTORY_SKIPPED));
+        assertTrue(!isConfirmed || joiner.client().gaps().isEmpty(), joiner.client().gaps()::toString);
         final long requests = tap.ofType(PacketFlyweight.PULL_REQUEST).stream()
             .filter((request) -> request.containsOrigin(cluster.node(0).nodeId())).count();
         assertTrue(requests < 20, "The node kept requesting messages that it cannot authenticate");
         cluster.mark().run(3 * SECOND_NS);
         assertEquals(0, joiner.since(CounterDescriptor.REQUESTS_SENT));
-        cluster.assertNoErrors();
-    }
-
-    @Test
-    void shouldRetainWholeBatchWhenHistoryStartsMidBatch()
-    {
-        final SimulatedCluster cluster =
-            new SimulatedCluster(5).originAuthentication(4).set(EngineOption.JOIN_HISTORY, 10).start(2);
-        cluster.run(SECOND_NS);
-        for (int i = 0; i < 100; i++)
-        {
-            // The messages are offered without a delay, so they form a few large batches.
-            cluster.node(0).client().offer("message " + i);
-        }
-        cluster.run(SECOND_NS);
-
-        final SimulatedNode joiner = cluster.add().attach(new SimulatedClient().retained(true)).node();
-        cluster.discoverAll();
-        cluster.run(2 * SECOND_NS);
-        final int count = joiner.client().messages().size();
-        assertTrue(count >= 10 && count < 60, () -> "Messages received: " + count);
-
-        cluster.crash(0);
-        cluster.crash(1);
-        final SimulatedNode last = cluster.add().attach(new SimulatedClient().retained(true)).node();
-        cluster.discoverAll();
-        cluster.run(5 * SECOND_NS);
-        assertEquals(
-            count, last.client().messages().size(),
-            "The late joiner should be able to serve every message that it received");
-        assertEquals(0, cluster.sum(CounterDescriptor.REJECTED_ORIGIN_MAC));
         cluster.assertNoErrors();
     }
 

@@ -8,6 +8,7 @@ import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.PacketValidator;
 import io.hearsay.internal.core.wire.RangeFlyweight;
+import io.hearsay.internal.core.wire.StatusFlyweight;
 import io.hearsay.internal.simnet.NetworkEvent;
 import io.hearsay.internal.simnet.NetworkObserver;
 import io.hearsay.internal.simnet.cluster.ClearProtection;
@@ -22,7 +23,7 @@ public final class WireTap implements NetworkObserver
 {
     private final List<Packet> packets = new ArrayList<>();
 
-    /** The sequence range of a message batch, or a range listed in a sync or a pull request. */
+    /** The sequence range of a message batch, a stream status in a sync, or a range in a pull request. */
     public record Range(long origin, long first, long last, int hops)
     {
     }
@@ -120,10 +121,20 @@ public final class WireTap implements NetworkObserver
                 at = PacketValidator.endOfBatch(buffer, at, end);
             }
         }
-        else if (type == PacketFlyweight.PULL_SYNC || type == PacketFlyweight.PULL_REQUEST)
+        else if (type == PacketFlyweight.PULL_SYNC)
         {
-            at += type == PacketFlyweight.PULL_REQUEST ? RangeFlyweight.TO_LENGTH : 0;
-            for (; at < end; at += RangeFlyweight.LENGTH)
+            for (at = StatusFlyweight.firstStatus(buffer, at); at < end; at += StatusFlyweight.LENGTH)
+            {
+                ranges.add(new Range(
+                    StatusFlyweight.origin(buffer, at),
+                    StatusFlyweight.first(buffer, at),
+                    StatusFlyweight.highest(buffer, at),
+                    0));
+            }
+        }
+        else if (type == PacketFlyweight.PULL_REQUEST)
+        {
+            for (at += RangeFlyweight.TO_LENGTH; at < end; at += RangeFlyweight.LENGTH)
             {
                 ranges.add(new Range(
                     RangeFlyweight.origin(buffer, at),

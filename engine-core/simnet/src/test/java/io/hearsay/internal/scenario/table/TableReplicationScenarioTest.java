@@ -230,15 +230,17 @@ class TableReplicationScenarioTest
     /** Publishes enough messages to evict the table updates from every message log. */
     private static void evictUpdatesFromLogs(final SimulatedCluster cluster)
     {
+        cluster.runIdle(6 * SECOND_NS); // Updates are retained for an unreachable member until it has failed.
         for (final SimulatedNode node : cluster.nodes())
         {
             for (int i = 0; i < 100; i++)
             {
-                assertTrue(node.client().offer(0, PublicationDescriptor.BEST_EFFORT, new byte[1_000]));
+                cluster.runUntil(
+                    () -> node.client().offer(0, PublicationDescriptor.RELIABLE, new byte[1_000]), 10 * SECOND_NS);
                 cluster.run(MS_NS);
             }
         }
-        cluster.run(12 * SECOND_NS); // Wait for the delivery timeout so that the updates are no longer retransmitted.
+        cluster.runIdle(6 * SECOND_NS);
     }
 
     private static void write(

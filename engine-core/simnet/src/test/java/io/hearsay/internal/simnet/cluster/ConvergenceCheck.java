@@ -3,6 +3,7 @@ package io.hearsay.internal.simnet.cluster;
 import java.util.List;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.simnet.SimulatedNetwork;
 
@@ -11,9 +12,9 @@ import io.hearsay.internal.simnet.SimulatedNetwork;
  * counters agree with the deliveries.
  * <p>
  * For each running origin, a client must receive every message from a start sequence onward, or a gap notification in
- * its place. The start sequence is the lowest of the origin's newest message, the first message that was delivered or
- * reported as lost, and, if no partition or pause occurred, the first message published after both nodes had joined.
- * Messages that precede the node's receive window are not required, but the node must count them as skipped history.
+ * its place. A node that is at least as old as the origin starts at the first message. Any other node starts no later
+ * than the first message that was delivered or reported as lost. If no partition or pause occurred, it also receives
+ * the messages that were published after both nodes had joined and the origin had assigned the start position.
  */
 final class ConvergenceCheck
 {
@@ -166,12 +167,17 @@ final class ConvergenceCheck
     {
         final SimulatedNode node = client.node();
         final long published = origin.counter(CounterDescriptor.MESSAGES_PUBLISHED);
-        long first = cluster.ledger().lowest(client, origin.nodeId(), published);
-        if (!isDisturbed)
+        long first = cluster.ledger().lowest(client, origin.nodeId(), published + 1);
+        if (node.predates(origin) && node.counter(CounterDescriptor.ORIGINS_EVICTED) == 0)
+        {
+            first = 1;
+        }
+        else if (!isDisturbed)
         {
             final long joinedNs = Math.max(Math.max(node.startNs(), origin.startNs()), client.attachedNs()) + JOIN_NS;
-            final long windowStart = node.windowStart(origin.nodeId(), published);
-            first = Math.min(first, Math.max(windowStart, origin.publishedBefore(joinedNs) + 1));
+            final Peer member = origin.agent().state().peers.find(node.agent().nodeId());
+            final long assigned = member == null ? 0 : member.broadcastProgress().start();
+            first = Math.min(first, Math.max(assigned, origin.publishedBefore(joinedNs)) + 1);
         }
 
         return client.attachedNs() == node.startNs() ?
@@ -197,30 +203,11 @@ final class ConvergenceCheck
                     client.id() + " received " + client.receivedCount() + " messages and gap notifications for " +
                     reported;
             }
-            if (receivesAll && unaccountedCount(client) > node.counter(CounterDescriptor.HISTORY_SKIPPED))
-            {
-                return node.address() + " counts " + node.counter(CounterDescriptor.HISTORY_SKIPPED) +
-                    " messages as skipped history, but client " + client.id() +
-                    " has neither a message nor a gap for " +
-                    unaccountedCount(client);
-            }
         }
 
         final long delivered = node.counter(CounterDescriptor.MESSAGES_DELIVERED);
         return received != delivered && !hasCrashedClient(node) ?
             node.address() + " delivered " + delivered + " messages, but its clients received " + received : null;
-    }
-
-    /**
-     * Returns the number of messages from running nodes that were neither delivered to a client nor reported as lost.
-     */
-    private long unaccountedCount(final SimulatedClient client)
-    {
-        final DeliveryLedger ledger = cluster.ledger();
-        return cluster.nodes().stream()
-            .filter((origin) -> origin.isRunning() && origin != client.node() && !ledger.hasForgeries(origin.nodeId()))
-            .mapToLong((origin) -> ledger.unaccountedCount(client, origin.nodeId(), publishedFor(client, origin)))
-            .sum() - missedCount(client);
     }
 
     /**

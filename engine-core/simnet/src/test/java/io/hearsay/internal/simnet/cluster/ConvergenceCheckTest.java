@@ -44,7 +44,7 @@ class ConvergenceCheckTest
 
         cluster.settle(60 * SECOND_NS);
 
-        assertEquals(hasLargeLog, cluster.sum(CounterDescriptor.GAPS_DECLARED) == 0);
+        assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
         cluster.assertNoErrors();
     }
 

@@ -83,15 +83,6 @@ public final class DeliveryLedger
         return account == null ? 0 : account.received.total() + account.gaps.total() + account.restored.total();
     }
 
-    /** Returns the number of published application messages that a client neither received nor has a gap for. */
-    long unaccountedCount(final SimulatedClient client, final long origin, final long published)
-    {
-        final Account account = account(client, origin);
-        final SequenceSet table = offersOf(origin).table;
-        return published == 0 ? 0 : published - table.total() - account.received.total() -
-            account.gaps.totalWithout(table) - account.restored.totalWithout(table);
-    }
-
     /** Records that a node used a sequence for a table or member entry. */
     void onTableMessage(final long id, final long sequence)
     {

@@ -1,26 +1,30 @@
 package io.hearsay.internal.simnet.cluster;
 
-import java.util.ArrayDeque;
-import java.util.Arrays;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Set;
-
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.PacketValidator;
-import io.hearsay.internal.core.wire.RangeFlyweight;
+import io.hearsay.internal.core.wire.StatusFlyweight;
 import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import java.util.ArrayDeque;
+import java.util.Arrays;
+
 /**
- * Checks that a node declares messages lost only when the gap rules in ENGINE.md allow it. The oracle reconstructs the
- * evidence from the received datagrams and the node's clock, independently of the engine's tables. In doubtful cases it
- * accepts the gap, because it keeps only recent PullSync packets and cannot know which packets the node rejected.
+ * Checks that a node reports messages as lost only if they are known to exist and one of these rules applies:
+ * <ul>
+ * <li>The messages precede the start position of a stream that is older than the node.</li>
+ * <li>The publisher no longer has them, the grace period has passed, and no live peer advertises them.</li>
+ * <li>They have been missing for the gap timeout.</li>
+ * </ul>
+ * The oracle reconstructs the evidence from the received datagrams and the node's clock. In doubtful cases it accepts
+ * the gap, because it keeps only recent PullSync packets and cannot know which packets the node rejected.
  */
 final class GapOracle
 {
@@ -28,24 +32,21 @@ final class GapOracle
     private static final long LONG_AGO = Long.MIN_VALUE / 2;
     private static final int MAX_DECLARATIONS = 256;
     private static final int MAX_SAMPLES = 33;
-    /** Messages that go missing within 1/16 of the gap timeout may be declared lost together. */
-    private static final int GAP_STEPS = 16;
 
     private final SimulatedNode node;
     private final long gapTimeoutNs;
-    private final long ackTimeoutNs;
-    private final long peerTimeoutNs;
+    private final long graceNs;
     private final int maxSyncs;
     private final long granularityNs;
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
     private final ArrayDeque<Sync> syncs = new ArrayDeque<>(1);
     private final Long2ObjectHashMap<SequenceHistory> histories = new Long2ObjectHashMap<>();
+    private final Long2ObjectHashMap<SequenceHistory> denials = new Long2ObjectHashMap<>();
+    private final Long2LongHashMap firstLost = new Long2LongHashMap(Long.MAX_VALUE);
     private final Long2LongHashMap respondedNs = new Long2LongHashMap(NEVER);
-    private final LongHashSet departed = new LongHashSet();
     private long[] declarationTimesNs;
     private int declarationCount;
     private long declaredCount;
-    private long lastEvictedSyncNs = NEVER;
     private long liveCount = Long.MAX_VALUE;
     private long liveBefore = Long.MAX_VALUE;
 
@@ -57,8 +58,7 @@ final class GapOracle
     {
         this.node = node;
         gapTimeoutNs = node.settings().get(EngineOption.GAP_TIMEOUT);
-        ackTimeoutNs = node.settings().get(EngineOption.ACK_TIMEOUT);
-        peerTimeoutNs = node.settings().get(EngineOption.PEER_TIMEOUT);
+        graceNs = Math.min(gapTimeoutNs, node.settings().get(EngineOption.PROBE_INTERVAL));
         maxSyncs = Math.max(16, 65_536 / nodeCount);
         granularityNs = nodeCount <= 64 ? 1_000_000 : 250_000_000;
     }
@@ -67,11 +67,6 @@ final class GapOracle
     void onPacket(final byte[] packet)
     {
         view.wrap(packet);
-        if (packet.length >= PacketFlyweight.BODY_OFFSET && PacketFlyweight.isLeaving(view, 0) &&
-            ClearProtection.isIntact(packet))
-        {
-            departed.add(PacketFlyweight.sender(view, 0));
-        }
         if (ClearProtection.endOfBody(packet) <= PacketFlyweight.BODY_OFFSET)
         {
             return;
@@ -79,11 +74,11 @@ final class GapOracle
 
         final byte type = PacketFlyweight.type(view, 0);
         final long sender = PacketFlyweight.sender(view, 0);
-        if (type == PacketFlyweight.PULL_SYNC)
+        if (type == PacketFlyweight.PULL_SYNC && ClearProtection.isIntact(packet))
         {
             if (syncs.size() >= maxSyncs)
             {
-                lastEvictedSyncNs = syncs.remove().atNs;
+                syncs.remove();
             }
             syncs.add(new Sync(node.clock().nanoTime(), sender, packet));
             onAdvertised(sender, packet);
@@ -101,8 +96,7 @@ final class GapOracle
     /** Records a message that the node restored from its journal. */
     void onRestored(final long origin, final long sequence)
     {
-        histories.computeIfAbsent(origin, (key) -> new SequenceHistory())
-            .onArrived(sequence, node.clock().nanoTime(), granularityNs, gapTimeoutNs);
+        record(histories, origin, sequence);
     }
 
     /**
@@ -138,6 +132,7 @@ final class GapOracle
             return; // The gap may belong to a loss declaration that this oracle no longer stores.
         }
 
+        firstLost.put(gap.origin(), Math.min(firstLost.get(gap.origin()), gap.first()));
         final long length = gap.last() - gap.first() + 1;
         final long step = Math.max(1, length / (MAX_SAMPLES - 1));
         for (long sequence = gap.first(); sequence <= gap.last(); sequence += step)
@@ -165,48 +160,53 @@ final class GapOracle
 
     private String violation(final long origin, final long sequence, final long atNs)
     {
-        final SequenceHistory history = histories.get(origin);
-        final long missingNs = history == null ? NEVER : history.firstNsAbove(sequence);
+        final long missingNs = firstNs(histories, origin, sequence);
         if (missingNs == LONG_AGO)
         {
             return null; // The message has been missing for longer than the gap timeout.
         }
         if (missingNs == NEVER || missingNs > atNs)
         {
-            return "no later message was received, and the origin did not advertise this message";
+            return "no later message was received, and no peer advertised this message";
         }
-        if (atNs - missingNs >= gapTimeoutNs - gapTimeoutNs / GAP_STEPS ||
-            lastEvictedSyncNs != NEVER && lastEvictedSyncNs >= missingNs)
+        // A publisher also denies a message, in effect, if its MAC predates the node's admission.
+        if (atNs - missingNs >= gapTimeoutNs || precedesStart(origin, sequence) ||
+            node.counter(CounterDescriptor.REJECTED_ORIGIN_MAC) > 0)
         {
             return null;
         }
 
-        final LongHashSet peersWithoutMessage = new LongHashSet();
-        final LongHashSet advertisers = new LongHashSet();
-        collectAdvertisements(origin, sequence, atNs, peersWithoutMessage, advertisers);
-        final int rounds = (int)Math.ceil(Math.log(liveCount + 1)) + 3;
-        final long needed = Math.max(1, Math.min(liveCount, rounds));
-        if (peersWithoutMessage.size() < needed)
+        final long deniedNs = firstNs(denials, origin, sequence);
+        if (deniedNs == NEVER || deniedNs != LONG_AGO && deniedNs > atNs)
         {
-            return peersWithoutMessage.size() + " of " + needed + " live peers reported the message as unavailable";
+            return "the publisher did not report the message as unavailable";
         }
-        if (!advertisers.isEmpty() && hasKeptAllAdvertisements())
+        // One grace period covers all holes of a repair.
+        final long graceStartNs = firstNs(denials, origin, firstLost.get(origin));
+        if (liveCount > 1 && graceStartNs != LONG_AGO && atNs - graceStartNs < graceNs)
         {
-            return advertisers.size() + " live peers still advertise the message";
-        }
-        if (!peersWithoutMessage.contains(origin) && atNs - missingNs < ackTimeoutNs)
-        {
-            return "the message was missing for only " + (atNs - missingNs) + " ns";
+            return "other peers had only " + (atNs - graceStartNs) + " ns to advertise the message";
         }
 
-        return null;
+        final int advertisers = hasAcceptedAllSyncs() ? advertiserCount(origin, sequence, atNs) : 0;
+        return advertisers > 0 ? advertisers + " live peers still advertise the message" : null;
     }
 
-    /** Returns true if the node's counters show that it has not discarded any range that a peer advertised. */
-    private boolean hasKeptAllAdvertisements()
+    private boolean precedesStart(final long id, final long sequence)
     {
-        return node.counter(CounterDescriptor.ADVERTISED_RANGES_DROPPED) == 0 &&
-            node.counter(CounterDescriptor.SYNC_RECORDS_IGNORED) == 0 &&
+        final Origin origin = node.agent().state().store.origins().find(id);
+        if (node.counter(CounterDescriptor.ORIGINS_EVICTED) > 0)
+        {
+            return origin == null || sequence <= origin.window.base();
+        }
+        return origin != null && sequence <= origin.window.base() &&
+            node.others().stream().noneMatch((other) -> other.ids().contains(id) && node.joinedBefore(other));
+    }
+
+    /** Returns true if the node's counters show that it has not discarded any PullSync. */
+    private boolean hasAcceptedAllSyncs()
+    {
+        return node.counter(CounterDescriptor.SYNC_RECORDS_IGNORED) == 0 &&
             node.counter(CounterDescriptor.PEERS_CONTESTED) == 0 &&
             node.counter(CounterDescriptor.PEERS_EVICTED) == 0 &&
             node.counter(CounterDescriptor.PEERS_MOVED) == 0 &&
@@ -216,78 +216,63 @@ final class GapOracle
     }
 
     /**
-     * Collects the peers that ever reported a sequence as unavailable, and the peers whose latest PullSync advertises
-     * it. An advertisement is ignored once it is old, or once the peer has sent a pull response or left.
+     * Counts the live peers whose latest status advertises a sequence. An advertisement is ignored if it precedes the
+     * grace period, or if the peer has since sent a pull response.
      */
-    private void collectAdvertisements(
-        final long origin,
-        final long sequence,
-        final long atNs,
-        final LongHashSet peersWithoutMessage,
-        final LongHashSet advertisers)
+    private int advertiserCount(final long origin, final long sequence, final long atNs)
     {
-        final Set<List<Long>> seen = new HashSet<>();
+        final LongHashSet advertisers = new LongHashSet();
+        final LongHashSet deniers = new LongHashSet();
         for (final Sync sync : syncs)
         {
             view.wrap(sync.packet);
-            final boolean isAccepted = sync.atNs <= atNs && ClearProtection.isIntact(sync.packet) &&
-                seen.add(List.of(sync.sender, PacketFlyweight.packetNumber(view, 0)));
-            final int availability = !isAccepted ? 0 : availability(sync.packet, origin, sequence);
-            if (availability < 0)
+            final int end = sync.atNs <= atNs ? ClearProtection.endOfBody(sync.packet) : 0;
+            for (int at = firstStatus(); at + StatusFlyweight.LENGTH <= end; at += StatusFlyweight.LENGTH)
             {
-                peersWithoutMessage.add(sync.sender);
-                advertisers.remove(sync.sender);
-            }
-            else if (availability > 0 && atNs - sync.atNs < peerTimeoutNs / 2 &&
-                respondedNs.get(sync.sender) < sync.atNs &&
-                !departed.contains(sync.sender))
-            {
-                advertisers.add(sync.sender);
+                if (StatusFlyweight.origin(view, at) != origin || sync.sender == origin)
+                {
+                    continue;
+                }
+                if (sequence < StatusFlyweight.first(view, at))
+                {
+                    deniers.add(sync.sender);
+                }
+                else if (sequence <= StatusFlyweight.highest(view, at) && atNs - sync.atNs < graceNs &&
+                    respondedNs.get(sync.sender) < sync.atNs && isAvailableAt(sync.sender, origin, sequence))
+                {
+                    advertisers.add(sync.sender);
+                }
             }
         }
+        advertisers.removeAll(deniers);
+        return advertisers.size();
     }
 
-    /** Returns 1 if a PullSync advertises a sequence, -1 if it shows the sequence as unavailable, and 0 otherwise. */
-    private int availability(final byte[] packet, final long origin, final long sequence)
+    /** Returns true if a peer is live and has not evicted a message since advertising it. */
+    private boolean isAvailableAt(final long id, final long origin, final long sequence)
     {
-        view.wrap(packet);
-        final int end = ClearProtection.endOfBody(packet);
-        int records = 0;
-        long before = 0;
-        for (int at = PacketFlyweight.BODY_OFFSET; at + RangeFlyweight.LENGTH <= end; at += RangeFlyweight.LENGTH)
-        {
-            if (RangeFlyweight.origin(view, at) != origin)
-            {
-                continue;
-            }
-
-            final long first = RangeFlyweight.first(view, at);
-            final long last = RangeFlyweight.last(view, at);
-            if (sequence >= first && sequence <= last)
-            {
-                return 1;
-            }
-            if (sequence < first && sequence > before)
-            {
-                // A PullSync may omit ranges between its first and second range for an origin.
-                return records == 1 ? 0 : -1;
-            }
-            records++;
-            before = last;
-        }
-
-        return 0;
+        final Peer peer = node.agent().state().peers.find(id);
+        return peer != null && node.agent().state().peers.isLive(peer) && node.others().stream()
+            .filter((other) -> other.agent().nodeId() == id).map((other) -> other.agent().state().store)
+            .allMatch((store) -> store.origins().find(origin) == null ||
+                store.index().get(store.origins().find(origin).index(), sequence) >= 0);
     }
 
-    /** Records the sequences that an origin advertises for itself, because those messages certainly exist. */
+    private int firstStatus()
+    {
+        return StatusFlyweight.firstStatus(view, PacketFlyweight.BODY_OFFSET);
+    }
+
     private void onAdvertised(final long sender, final byte[] packet)
     {
-        final int end = packet.length - ClearProtection.CHECKSUM_LENGTH;
-        for (int at = PacketFlyweight.BODY_OFFSET; at + RangeFlyweight.LENGTH <= end; at += RangeFlyweight.LENGTH)
+        final int end = ClearProtection.endOfBody(packet);
+        for (int at = firstStatus(); at + StatusFlyweight.LENGTH <= end; at += StatusFlyweight.LENGTH)
         {
-            if (RangeFlyweight.origin(view, at) == sender && ClearProtection.isIntact(packet))
+            final long origin = StatusFlyweight.origin(view, at);
+            record(histories, origin, StatusFlyweight.highest(view, at) + 1);
+            if (origin == sender)
             {
-                onHighest(sender, RangeFlyweight.last(view, at) + 1);
+                record(denials, origin, StatusFlyweight.first(view, at));
             }
         }
     }
@@ -303,25 +288,29 @@ final class GapOracle
         int at = body;
         while (at < end)
         {
-            onHighest(
+            record(
+                histories,
                 BatchFlyweight.origin(view, at),
-                BatchFlyweight.firstSequence(view, at) + BatchFlyweight.count(view, at) - 1);
+                BatchFlyweight.firstSequence(view, at) + BatchFlyweight.count(view, at));
             at = PacketValidator.endOfBatch(view, at, end);
         }
     }
 
-    private void onHighest(final long origin, final long sequence)
+    /** Records that the sequences below {@code limit} now belong to a history. */
+    private void record(final Long2ObjectHashMap<SequenceHistory> byOrigin, final long origin, final long limit)
     {
-        SequenceHistory history = histories.get(origin);
-        if (history == null)
-        {
-            history = new SequenceHistory();
-            histories.put(origin, history);
-        }
-        history.onArrived(sequence, node.clock().nanoTime(), granularityNs, gapTimeoutNs);
+        byOrigin.computeIfAbsent(origin, (key) -> new SequenceHistory())
+            .onArrived(limit, node.clock().nanoTime(), granularityNs, gapTimeoutNs);
     }
 
-    /** The history of the highest sequence received from one origin. Timestamps may be rounded down. */
+    private static long firstNs(
+        final Long2ObjectHashMap<SequenceHistory> byOrigin, final long origin, final long sequence)
+    {
+        final SequenceHistory history = byOrigin.get(origin);
+        return history == null ? NEVER : history.firstNsAbove(sequence);
+    }
+
+    /** The history of an increasing sequence limit of one origin. Timestamps may be rounded down. */
     private static final class SequenceHistory
     {
         private long[] timesNs = new long[1];

@@ -22,7 +22,7 @@ final class NodeInvariants
         CounterDescriptor.REJECTED_LOG_FULL,
         CounterDescriptor.REJECTED_BEYOND_WINDOW,
         CounterDescriptor.REJECTED_ORIGINS_FULL,
-        CounterDescriptor.REJECTED_HOLES_FULL,
+        CounterDescriptor.REJECTED_NOT_STARTED,
         CounterDescriptor.REJECTED_LOCAL_ORIGIN,
         CounterDescriptor.REJECTED_ORIGIN_MAC,
     };

@@ -1,14 +1,7 @@
 package io.hearsay.internal.simnet.cluster;
 
-import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
-import java.util.Arrays;
-import java.util.HashMap;
-import java.util.IdentityHashMap;
-import java.util.List;
-import java.util.Map;
-
 import io.hearsay.internal.core.agent.NodeComponents;
+import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.peer.Peer;
@@ -17,10 +10,18 @@ import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.FragmentFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+
 /**
  * Checks the delivery receipts of one node's clients: a confirmed message must be on every peer that has been live
  * since the message was published. The oracle reads the message log and the peer table, but not the engine's receipt
- * state. It checks only messages that are published in a full mesh.
+ * state.
  */
 final class ReceiptOracle
 {
@@ -29,12 +30,10 @@ final class ReceiptOracle
     private final Map<PublishingClient, ArrayDeque<Published>> published = new IdentityHashMap<>();
     /** Maps each live peer to the number of the peer table scan since which it has been continuously live. */
     private Map<Peer, Long> live = new IdentityHashMap<>();
-    private long liveBits;
     private long peerScan;
     private long publishedPeerScan;
     private long originId;
     private long highest;
-    private boolean isFullMesh;
 
     ReceiptOracle(final SimulatedNode node)
     {
@@ -64,7 +63,6 @@ final class ReceiptOracle
         final NodeComponents state = node.agent().state();
         originId = state.localNode.id();
         highest = state.localNode.origin().window.highest();
-        isFullMesh = state.topology.isFullMesh() && state.topology.eagerHops() > 0;
         peerScan();
         publishedPeerScan = peerScan;
     }
@@ -74,18 +72,18 @@ final class ReceiptOracle
     {
         peerScan++;
         final NodeComponents state = node.agent().state();
-        long bits = 0;
         int count = 0;
+        int knownCount = 0;
         for (int i = 0; i < state.peers.candidateCount(); i++)
         {
             final Peer peer = state.peers.candidatePeer(i);
             if (peer != null)
             {
-                bits |= 1L << peer.bit();
-                count += live.containsKey(peer) ? 1 : 0;
+                count++;
+                knownCount += live.containsKey(peer) ? 1 : 0;
             }
         }
-        if (bits == liveBits && count == live.size())
+        if (count == knownCount && count == live.size())
         {
             return;
         }
@@ -100,7 +98,6 @@ final class ReceiptOracle
             }
         }
         live = now;
-        liveBits = bits;
     }
 
     void afterCycle()
@@ -124,7 +121,7 @@ final class ReceiptOracle
                 if (sequence != null && sequence > 0)
                 {
                     published.computeIfAbsent(client, (key) -> new ArrayDeque<>()).add(new Published(
-                        node.agent().nodeId(), sequence, offer.position, isFullMesh, publishedPeerScan));
+                        node.agent().nodeId(), sequence, offer.position, publishedPeerScan));
                 }
             }
         }
@@ -202,8 +199,7 @@ final class ReceiptOracle
 
     private void check(final PublishingClient client, final Published message)
     {
-        final List<SimulatedNode> others = message.isFullMesh ? node.others() : List.of();
-        for (final SimulatedNode other : others)
+        for (final SimulatedNode other : node.others())
         {
             final Peer peer = node.agent().state().peers.find(other.agent().nodeId());
             final boolean isRequired = other.isRunning() && !other.ledger().hasForgeries(other.nodeId()) &&
@@ -224,6 +220,7 @@ final class ReceiptOracle
         final Origin origin = state.store.origins().find(message.origin);
         final boolean isAccepted = origin == null ?
             state.store.origins().tombstone(message.origin) >= message.sequence :
+            (message.sequence > origin.window.base() || other.counter(CounterDescriptor.ORIGINS_EVICTED) > 0) &&
             origin.window.nextMissing(message.sequence) > message.sequence;
         return !isAccepted || other.clients().stream()
             // An ordered client may skip a message that its node has received.
@@ -240,7 +237,7 @@ final class ReceiptOracle
     {
     }
 
-    private record Published(long origin, long sequence, long position, boolean isFullMesh, long peerScan)
+    private record Published(long origin, long sequence, long position, long peerScan)
     {
     }
 }

@@ -75,6 +75,7 @@ public final class SimulatedClient implements PublishingClient
     private boolean isClosing;
     private long confirmedPosition;
     private long unconfirmedPosition;
+    private int memberCount;
     private int closedReason;
     private int closedCount;
 
@@ -317,6 +318,12 @@ public final class SimulatedClient implements PublishingClient
         return unconfirmedPosition;
     }
 
+    /** Returns the number of members, including the local node, that the latest receipt reported. */
+    public int memberCount()
+    {
+        return memberCount;
+    }
+
     /** Returns the close reason from {@link ClientPort}, or 0 if the engine has not closed this client. */
     public int closedReason()
     {
@@ -390,7 +397,7 @@ public final class SimulatedClient implements PublishingClient
     }
 
     @Override
-    public void onSettled(final long confirmed, final long unconfirmed)
+    public void onSettled(final long confirmed, final long unconfirmed, final int memberCount)
     {
         if (confirmed < confirmedPosition || unconfirmed < unconfirmedPosition)
         {
@@ -399,6 +406,7 @@ public final class SimulatedClient implements PublishingClient
         node.trace("client ", id + " has confirmed position " + confirmed + ", unconfirmed position " + unconfirmed);
         confirmedPosition = confirmed;
         unconfirmedPosition = unconfirmed;
+        this.memberCount = memberCount;
     }
 
     @Override

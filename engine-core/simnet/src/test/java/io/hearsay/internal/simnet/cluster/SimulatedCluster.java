@@ -45,6 +45,7 @@ public final class SimulatedCluster
     private static final long COARSE_CYCLE_NS = 1_000_000;
     /** The time that a slow or paused node may need to leave, in addition to the close timeout. */
     private static final long LEAVE_NS = 60_000_000_000L;
+    private static final String SLOW_MEMBER_PREFIX = "Publishing is slowed down by member ";
     private static final String ISOLATION_PREFIX = "No other node ";
 
     private final SimulatedNetwork network;
@@ -454,8 +455,8 @@ public final class SimulatedCluster
 
     /**
      * Fails if a node reported an unexpected error. Reports of messages abandoned on close, a node ID change or a low
-     * path MTU are expected if the corresponding event was counted. Reports of isolation and rejected packets are
-     * expected after a partition or a pause.
+     * path MTU are expected if the corresponding event was counted. Reports of isolation, slow members and rejected
+     * packets are expected after a partition or a pause. A member with a slow client may also be reported as slow.
      */
     public void assertNoErrors()
     {
@@ -470,6 +471,7 @@ public final class SimulatedCluster
                 final boolean isExpected =
                     isDisturbed() &&
                     (message.startsWith(ISOLATION_PREFIX) || message.startsWith("Rejected packet from ")) ||
+                    message.startsWith(SLOW_MEMBER_PREFIX) && (isDisturbed() || namesSlowConsumer(message)) ||
                     node.counter(CounterDescriptor.IDS_RENEWED) > 0 && message.startsWith("Node ID changed to") ||
                     hasMtuOrQueueDrops && message.contains("cannot receive messages longer than");
                 if (!isExpected && --allowed < 0)
@@ -520,6 +522,12 @@ public final class SimulatedCluster
     UnsafeBuffer sharedStatus()
     {
         return sharedStatus;
+    }
+
+    private boolean namesSlowConsumer(final String message)
+    {
+        return nodes.stream().anyMatch((node) ->
+            message.contains(node.address()) && node.counter(CounterDescriptor.DELIVERY_BACK_PRESSURED) > 0);
     }
 
     private boolean runUntilTime(final BooleanSupplier condition, final long limitNs)

@@ -2,7 +2,9 @@ package io.hearsay.internal.simnet.cluster;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.LongSupplier;
 
 import io.hearsay.internal.core.spi.MessageJournal;
@@ -24,6 +26,7 @@ public final class SimulatedJournal implements MessageJournal
     private final ArrayDeque<ReadRequest> pendingReads = new ArrayDeque<>();
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
     private final List<Long> gaps = new ArrayList<>();
+    private final Map<Long, Long> starts = new LinkedHashMap<>();
     private long maxLength = Long.MAX_VALUE;
     private long readDelayNs;
     private int maxPendingReads = 16;
@@ -156,6 +159,30 @@ public final class SimulatedJournal implements MessageJournal
     public void restore(final RangeHandler handler)
     {
         accepted.forEach((origin, known) -> known.forEach((first, last) -> handler.onRange(origin, first, last)));
+    }
+
+    @Override
+    public void restoreStarts(final StartHandler handler)
+    {
+        starts.forEach(handler::onStart);
+    }
+
+    @Override
+    public boolean appendStart(final long origin, final long sequence, final long timeMs)
+    {
+        if (sequence < 1 || accepted.containsKey(origin))
+        {
+            throw new AssertionError(
+                "A start position must be positive and precede the origin's messages: " + Long.toHexString(origin) +
+                "/" + sequence);
+        }
+        if (isFull || isFailed)
+        {
+            return false;
+        }
+
+        starts.put(origin, sequence);
+        return true;
     }
 
     @Override

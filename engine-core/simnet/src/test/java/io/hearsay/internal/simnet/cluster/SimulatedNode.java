@@ -1,19 +1,11 @@
 package io.hearsay.internal.simnet.cluster;
 
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collections;
-import java.util.List;
-import java.util.Map;
-import java.util.SplittableRandom;
-import java.util.function.Function;
-import java.util.stream.Collectors;
-
 import io.hearsay.internal.core.agent.GossipAgent;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterScope;
+import io.hearsay.internal.core.counters.CounterTableDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.counters.StatusDescriptor;
 import io.hearsay.internal.core.log.MessageLog;
@@ -28,6 +20,16 @@ import io.hearsay.internal.simnet.SimulatedTrace;
 import io.hearsay.internal.simnet.SimulatedTransport;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
 /**
  * One incarnation of a node: a real {@link GossipAgent} with a simulated socket and clocks. The duty cycle runs when a
  * datagram arrives or a client offers a message, repeats quickly while there is work, and otherwise runs periodically.
@@ -39,13 +41,13 @@ public final class SimulatedNode
     public static final int STATUS_ROWS = 64;
 
     private static final int LONG_DISCOVERY = 1_000;
-    private static final int BASE_OPEN_INTERVALS = 5;
     private static final long PUBLISHED_INTERVAL_NS = 10_000_000;
 
     private final SimulatedCluster cluster;
     private final int index;
     private final Settings settings;
     private final long startNs;
+    private long joinedNs = Long.MAX_VALUE;
     private final SimulatedTransport transport;
     private final SimulatedClock clock;
     private final PacketProtection protection;
@@ -62,7 +64,6 @@ public final class SimulatedNode
     private final ReceiptOracle receipts = new ReceiptOracle(this);
     private final TableTraffic tableTraffic = new TableTraffic();
     private final GapOracle gapOracle;
-    private final BaseOracle baseOracle;
     private long[] publishedNs = new long[0];
     private long[] publishedCounts = new long[0];
     private Map<CounterDescriptor, Long> baseline = Map.of();
@@ -112,8 +113,6 @@ public final class SimulatedNode
         nodeId = agent.nodeId();
         onId(nodeId);
         gapOracle = protection instanceof ClearProtection ? new GapOracle(this, cluster.nodes().size() + 1) : null;
-        baseOracle = gapOracle == null ? null :
-            new BaseOracle(clock, BASE_OPEN_INTERVALS * settings.get(EngineOption.SYNC_INTERVAL));
         if (gapOracle != null)
         {
             restored.forEach((range) -> gapOracle.onRestored(range[0], range[2]));
@@ -176,6 +175,29 @@ public final class SimulatedNode
         return counters.get(descriptor);
     }
 
+    /** Returns the value that this node last wrote to its peer table for another node. */
+    public long peerCounter(final SimulatedNode peer, final CounterDescriptor descriptor)
+    {
+        final List<CounterDescriptor> columns = CounterDescriptor.of(CounterScope.PEER);
+        final int rows = counters.table(CounterScope.PEER).rowCount();
+        int at = StatusDescriptor.tableOffset(CounterScope.PEER, rows, rows) + CounterTableDescriptor.ROWS_OFFSET;
+        for (int row = 0; row < rows; row++, at += CounterTableDescriptor.rowLength(columns.size()))
+        {
+            if (status.getLong(at + CounterTableDescriptor.KEY_OFFSET) == peer.agent().nodeId())
+            {
+                return status.getLong(
+                    at + CounterTableDescriptor.VALUES_OFFSET + columns.indexOf(descriptor) * Long.BYTES);
+            }
+        }
+        throw new AssertionError(address() + " has no peer table row for " + peer.address());
+    }
+
+    /** Returns the free log space that this node can advertise to its peers, in bytes. */
+    public long receiveSpace()
+    {
+        return agent.state().store.budget().receiveSpace();
+    }
+
     /** Returns a message counter, excluding table and member entries. */
     public long messages(final CounterDescriptor descriptor)
     {
@@ -183,9 +205,6 @@ public final class SimulatedNode
         {
             case JOURNAL_RESTORED -> restoredTableCount;
             case JOURNAL_APPENDED -> journal == null ? 0 : journal.tableCount() - restoredTableCount;
-            case HISTORY_SKIPPED -> TableTraffic.skippedCount(agent.state().store.origins(), ledger());
-            // This value is accurate only after all point-to-point table messages have been confirmed.
-            case MESSAGES_CONFIRMED -> tableTraffic.count(CounterDescriptor.MESSAGES_POINT_TO_POINT);
             default -> tableTraffic.count(descriptor);
         };
     }
@@ -341,13 +360,16 @@ public final class SimulatedNode
         return at < publishedNs.length ? publishedCounts[at] : publishedCount;
     }
 
-    /**
-     * Returns the latest sequence at which the receive window for an origin may start, or the default value if the
-     * origin is unknown. Returns 1 if the packets are encrypted and cannot be inspected.
-     */
-    long windowStart(final long origin, final long defaultValue)
+    /** Returns true if this node started no later than another node. */
+    boolean predates(final SimulatedNode other)
     {
-        return baseOracle == null ? 1 : baseOracle.lowest(origin, defaultValue);
+        return startNs <= other.startNs;
+    }
+
+    /** Returns true if this node had joined when another node started, and so must receive that node's whole stream. */
+    boolean joinedBefore(final SimulatedNode other)
+    {
+        return joinedNs <= other.startNs;
     }
 
     /** Checks that a gap notification received by a client of this node is justified. */
@@ -477,6 +499,10 @@ public final class SimulatedNode
         }
         tableTraffic.scan(agent.state().store.log(), ledger());
         receipts.afterCycle();
+        if (joinedNs == Long.MAX_VALUE && agent.state().peers.peerCount() > 0)
+        {
+            joinedNs = cluster.network().nowNs();
+        }
         samplePublishedCount(timeNs);
         work += poll();
         invariants.onCycle(timeNs);
@@ -509,7 +535,6 @@ public final class SimulatedNode
         if (gapOracle != null)
         {
             gapOracle.onPacket(packet);
-            baseOracle.onPacket(packet);
         }
     }
 

@@ -114,7 +114,7 @@ public final class TableClient implements PublishingClient
     }
 
     @Override
-    public void onSettled(final long confirmed, final long unconfirmed)
+    public void onSettled(final long confirmed, final long unconfirmed, final int memberCount)
     {
         confirmedPosition = confirmed;
         failedPosition = unconfirmed;

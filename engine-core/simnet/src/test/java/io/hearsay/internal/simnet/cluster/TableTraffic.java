@@ -2,12 +2,10 @@ package io.hearsay.internal.simnet.cluster;
 
 import java.util.EnumMap;
 import java.util.Map;
-import java.util.stream.IntStream;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
-import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.replication.TablePublisher;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -28,14 +26,6 @@ final class TableTraffic
     long count(final CounterDescriptor counter)
     {
         return counts.getOrDefault(counter, 0L);
-    }
-
-    /** Returns the number of table messages that precede the receive windows of a node. */
-    static long skippedCount(final OriginTable origins, final DeliveryLedger ledger)
-    {
-        return IntStream.range(0, origins.indexLimit()).mapToObj(origins::at)
-            .filter((origin) -> origin != null && !origin.isPointToPoint())
-            .mapToLong((origin) -> ledger.tableCount(origin.publisher(), 1, origin.window.base())).sum();
     }
 
     void scan(final MessageLog log, final DeliveryLedger ledger)

@@ -15,7 +15,6 @@ import org.junit.jupiter.params.provider.EnumSource.Mode;
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
 /**
  * Replays old packets to a receiver that has restarted while their sender kept running.
@@ -68,10 +67,10 @@ class ReplayAfterRestartScenarioTest
             final SimulatedNode restarted = cluster.restart(0);
             cluster.run(300 * MS_NS);
             cluster.inject(ProtectedCluster.ATTACKER, restarted, recorded);
+            cluster.node(1).client().offer("new");
             cluster.run(SECOND_NS);
 
-            assertFalse(restarted.client().texts().isEmpty(), "retained messages must be delivered");
-            assertFalse(restarted.client().texts().contains("old"), "an evicted message was delivered");
+            assertEquals(List.of("new"), restarted.client().texts());
         }
     }
 

@@ -83,7 +83,7 @@ class ReplayScenarioTest
         }
     }
 
-    /** Recent packets replayed to a restarted node deliver only the messages that a late joiner receives, once each. */
+    /** Recent packets replayed to a restarted node must not deliver messages that precede its start position. */
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = Mode.EXCLUDE)
     void shouldDeliverNoExtraMessagesFromFreshReplay(final Algorithm algorithm)
@@ -109,14 +109,12 @@ class ReplayScenarioTest
             }
             final SimulatedNode joiner =
                 cluster.add(TestProtection.build(algorithm, TestProtection.KEY, cluster.settings()));
-            cluster.run(5 * SECOND_NS, MS_NS);
+            cluster.run(SECOND_NS, MS_NS);
+            cluster.node(1).client().offer("new");
+            cluster.run(4 * SECOND_NS, MS_NS);
 
-            final List<String> expected = new ArrayList<>(joiner.client().texts());
-            final List<String> actual = new ArrayList<>(restarted.client().texts());
-            expected.sort(null);
-            actual.sort(null);
-            assertEquals(20, expected.size(), "messages delivered to a late joiner");
-            assertEquals(expected, actual);
+            assertEquals(List.of("new"), joiner.client().texts());
+            assertEquals(List.of("new"), restarted.client().texts());
         }
     }
 

@@ -5,6 +5,7 @@ import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.PacketValidator;
 import io.hearsay.internal.core.wire.RangeFlyweight;
+import io.hearsay.internal.core.wire.StatusFlyweight;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -25,14 +26,14 @@ final class BodyReader
         switch (type)
         {
             case PacketFlyweight.PUSH_ACK:
-                return readAcks(body);
+                return readAck(body);
 
             case PacketFlyweight.PULL_SYNC:
-                return readRanges(body, 0);
+                return readSync(body);
 
             case PacketFlyweight.PULL_REQUEST:
                 body.getLong(0);
-                return readRanges(body, RangeFlyweight.TO_LENGTH);
+                return readRanges(body, RangeFlyweight.TO_LENGTH, body.capacity());
 
             default:
                 return readBatches(body);
@@ -67,23 +68,47 @@ final class BodyReader
         return at;
     }
 
-    private static int readAcks(final DirectBuffer body)
+    private static int readAck(final DirectBuffer body)
     {
-        body.getLong(0);
-        int at = AckFlyweight.TO_LENGTH;
+        AckFlyweight.to(body, 0);
+        AckFlyweight.packetNumber(body, 0);
+        if (body.capacity() == AckFlyweight.PROBE_LENGTH)
+        {
+            return AckFlyweight.PROBE_LENGTH;
+        }
+        AckFlyweight.received(body, 0);
+        AckFlyweight.delayUs(body, 0);
+        AckFlyweight.receiveWindow(body, 0);
+        AckFlyweight.pushWindow(body, 0);
+        for (final int stream : new int[]{AckFlyweight.BROADCAST_OFFSET, AckFlyweight.POINT_TO_POINT_OFFSET})
+        {
+            AckFlyweight.contiguous(body, stream);
+            AckFlyweight.highestSkipped(body, stream);
+        }
+        return AckFlyweight.LENGTH;
+    }
+
+    private static int readSync(final DirectBuffer body)
+    {
+        int at = readRanges(body, StatusFlyweight.DIGEST_COUNT_LENGTH, StatusFlyweight.firstStatus(body, 0));
         while (at < body.capacity())
         {
-            AckFlyweight.packetNumber(body, at);
-            AckFlyweight.newCount(body, at);
-            at += AckFlyweight.LENGTH;
+            final long first = StatusFlyweight.first(body, at);
+            final long highest = StatusFlyweight.highest(body, at);
+            final long start = StatusFlyweight.start(body, at);
+            assertTrue(first >= 1 && first - 1 <= highest && start >= StatusFlyweight.NO_START && start <= highest);
+            StatusFlyweight.origin(body, at);
+            StatusFlyweight.streamAgeNs(body, at);
+            StatusFlyweight.messageAgeNs(body, at);
+            at += StatusFlyweight.LENGTH;
         }
         return at;
     }
 
-    private static int readRanges(final DirectBuffer body, final int from)
+    private static int readRanges(final DirectBuffer body, final int from, final int end)
     {
         int at = from;
-        while (at < body.capacity())
+        while (at < end)
         {
             RangeFlyweight.origin(body, at);
             final long first = RangeFlyweight.first(body, at);

@@ -156,7 +156,8 @@ class SpoofingScenarioTest
             final SimulatedNode one = cluster.node(1);
             final SimulatedNode other = cluster.node(2);
             cluster.takeCaptured();
-            final long before = victim.counter(CounterDescriptor.ACKS_RECEIVED);
+            final long confirmed = victim.counter(CounterDescriptor.MESSAGES_CONFIRMED);
+            final long acked = ackedBy(other, victim);
             cluster.network().filter((from, to, packet) -> !to.equals(victim.address()) &&
                 !(from.equals(victim.address()) && to.equals(other.address())));
             victim.client().offer("for both");
@@ -172,8 +173,9 @@ class SpoofingScenarioTest
             acks.forEach((ack) -> cluster.inject(other.address(), victim, ack));
             cluster.run(MS_NS / 5);
 
-            assertEquals(before, victim.counter(CounterDescriptor.ACKS_RECEIVED));
-            assertTrue(victim.counter(CounterDescriptor.ACKS_UNSOLICITED) > 0);
+            assertEquals(acked + 1, ackedBy(one, victim), "the ACK counts for the node that created it");
+            assertEquals(acked, ackedBy(other, victim));
+            assertEquals(confirmed, victim.counter(CounterDescriptor.MESSAGES_CONFIRMED));
         }
     }
 
@@ -231,6 +233,11 @@ class SpoofingScenarioTest
             assertEquals(16, victim.counter(CounterDescriptor.REJECTED_NOT_AUTHENTIC));
             assertNoEffect(cluster, victim);
         }
+    }
+
+    private static long ackedBy(final SimulatedNode member, final SimulatedNode publisher)
+    {
+        return publisher.agent().state().peers.find(member.nodeId()).broadcastProgress().acked();
     }
 
     private static void assertNoEffect(final ProtectedCluster cluster, final SimulatedNode victim)

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import io.hearsay.internal.core.testing.PacketBuilder;
 import io.hearsay.internal.core.testing.PassThroughProtection;
 import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.core.wire.RangeFlyweight;
 
 /**
  * Creates a valid plaintext body for each packet type.
@@ -21,11 +22,12 @@ final class ValidBody
         switch (type)
         {
             case PacketFlyweight.PUSH_ACK:
-                datagram.to(1_000).ack(7, 2).ack(8);
+                datagram.to(1_000).cumulativeAck(7, 1_200, 65_536, 5, 2);
                 break;
 
             case PacketFlyweight.PULL_SYNC:
-                datagram.range(7, 1, 5).range(8, 2, Long.MAX_VALUE);
+                datagram.raw((byte)1).range(9, RangeFlyweight.FIRST_BUCKET, RangeFlyweight.FIRST_BUCKET)
+                    .status(7, 1, 5).status(8, 2, Long.MAX_VALUE);
                 break;
 
             case PacketFlyweight.PULL_REQUEST:

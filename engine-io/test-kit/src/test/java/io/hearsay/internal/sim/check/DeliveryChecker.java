@@ -22,7 +22,7 @@ record DeliveryChecker(History history, Consumer<Violation> report)
                 stream.firstSilentLoss(stream::hasStartedBefore)
                     .ifPresent(message -> report(Rule.SILENT_LOSS, subscriber, message, "got no gap either"));
             }
-            subscriber.events(Subscriber.GapNotice.class).stream()
+            subscriber.gaps().stream()
                 .filter(gap -> !history.isDisrupted(gap.timeNs(), gap.timeNs()))
                 .findFirst()
                 .ifPresent(gap -> report(Rule.NEEDLESS_GAP, subscriber, null, "got " + gap + " without a fault"));

@@ -1,5 +1,10 @@
 package io.hearsay.internal.sim.check;
 
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 /** One call that returned a future, and the outcome of that future. */
 public final class Operation
 {
@@ -48,12 +53,16 @@ public final class Operation
      */
     public String payload()
     {
-        final StringBuilder text = new StringBuilder(length + 32).append(id).append(':');
-        while (text.length() < length)
+        final byte[] prefix = (id + ":").getBytes(US_ASCII);
+        final byte[] text = Arrays.copyOf(prefix, Math.max(length, prefix.length) + Long.BYTES);
+        final ByteBuffer words = ByteBuffer.wrap(text);
+        for (int i = prefix.length; i < length; i += Long.BYTES)
         {
-            text.append(Long.toHexString((id * 1_000_003L + text.length()) * 0x9E37_79B9_7F4A_7C15L));
+            // Each byte keeps five pseudorandom bits and becomes a character from '@' to '_'.
+            final long bits = (id * 1_000_003L + i) * 0x9E37_79B9_7F4A_7C15L;
+            words.putLong(i, (bits ^ bits >>> 29) & 0x1F1F_1F1F_1F1F_1F1FL | 0x4040_4040_4040_4040L);
         }
-        return text.toString();
+        return new String(text, 0, text.length - Long.BYTES, US_ASCII);
     }
 
     /** Returns a number that increases with each operation in the cluster. */
@@ -91,6 +100,12 @@ public final class Operation
     public String key()
     {
         return key;
+    }
+
+    /** Returns the payload length in bytes. A payload is longer only if the operation ID does not fit. */
+    public int length()
+    {
+        return length;
     }
 
     public long startNs()

@@ -33,7 +33,7 @@ record ReceiptChecker(History history, Consumer<Violation> report)
     private void check(final NodeHistory publisher, final List<Operation> confirmed, final NodeHistory member)
     {
         final List<Interval> presence = publisher.presenceOf(member);
-        final long lastLocalGapNs = member.listener().events(Subscriber.GapNotice.class).stream()
+        final long lastLocalGapNs = member.listener().gaps().stream()
             .filter(gap -> gap.cause() != GapCause.LOST).mapToLong(Subscriber.GapNotice::timeNs).max().orElse(-1);
         for (final Operation operation : confirmed)
         {

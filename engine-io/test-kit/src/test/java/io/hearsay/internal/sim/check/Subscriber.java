@@ -38,6 +38,7 @@ public final class Subscriber
     private final long subscribedNs;
     private final List<Event> events = new ArrayList<>();
     private final List<MemberChange> memberChanges = new ArrayList<>();
+    private final List<GapNotice> gaps = new ArrayList<>();
     private final BitSet received = new BitSet();
 
     Subscriber(final NodeHistory node, final String name, final boolean isOrdered, final long subscribedNs)
@@ -60,6 +61,10 @@ public final class Subscriber
         {
             memberChanges.add(change);
         }
+        else if (event instanceof GapNotice gap)
+        {
+            gaps.add(gap);
+        }
     }
 
     public boolean hasReceived(final Operation message)
@@ -70,6 +75,11 @@ public final class Subscriber
     public <T extends Event> List<T> events(final Class<T> type)
     {
         return events.stream().filter(type::isInstance).map(type::cast).toList();
+    }
+
+    public List<GapNotice> gaps()
+    {
+        return gaps;
     }
 
     List<MemberChange> memberChanges()

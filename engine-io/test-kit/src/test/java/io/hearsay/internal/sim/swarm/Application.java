@@ -281,7 +281,7 @@ final class Application
         {
             if (error == null)
             {
-                operation.succeed(nowNs(), (String)result);
+                operation.succeed(nowNs(), result instanceof String response ? response : null);
             }
             else
             {

@@ -10,7 +10,6 @@ enum Capacity
     PUBLICATION_RING("publicationRingLength", n -> 64 << 10),
     DELIVERY_RING("deliveryRingLength", n -> 64 << 10),
     ACK_WINDOWS("ackWindows", n -> 16),
-    RECEIVE_WINDOW("receiveWindow", n -> 1_024),
     REPLAY_WINDOW("replayWindow", n -> 64),
     ORIGINS("maxOrigins", n -> 3 * n + 4),
     ORIGIN_TOMBSTONES("originTombstones", n -> 16 + 3 * n),

@@ -3,14 +3,16 @@ package io.hearsay.internal.sim.swarm;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 
-import io.hearsay.internal.simnet.NetworkEvent;
 import io.hearsay.internal.simnet.SimulatedLink;
 
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** Scripts that fill the bounded structures. Each one verifies that it reached the limit. */
+/**
+ * Scripts that fill the bounded structures. A script verifies that it reached the limit, unless flow control prevents
+ * the overflow.
+ */
 final class CapacityScripts
 {
     private static final int SIZE = 3;
@@ -26,36 +28,34 @@ final class CapacityScripts
         new PollingSubscriber(cluster, cluster.node(2), PollingSubscriber.Mode.OBSERVER).stall(ofSeconds(20));
         cluster.running().forEach(node -> node.publish(1_000, 1_000));
         awaitCounters(
-            cluster, "rejected-log-full", "publish-back-pressured", "delivery-back-pressured",
-            "slow-clients-disconnected",
+            cluster, "publish-back-pressured", "delivery-back-pressured", "slow-clients-disconnected",
             "observers-missed");
     }
 
     static void windows(final Cluster cluster)
     {
-        start(cluster, Capacity.ACK_WINDOWS, Capacity.RECEIVE_WINDOW, Capacity.REPLAY_WINDOW);
+        start(cluster, Capacity.ACK_WINDOWS, Capacity.REPLAY_WINDOW);
         cluster.network().link(SimulatedLink.LAN.withReordering(0.05, 50_000_000));
         cluster.node(0).publish(20_000, 10);
-        awaitCounters(cluster, "pushes-delayed", "rejected-beyond-window", "rejected-too-old");
+        awaitCounters(cluster, "pushes-delayed", "rejected-too-old");
     }
 
-    /** Fills the pool that tracks missing sequence ranges. Node 1 loses datagrams and cannot request them again. */
-    static void holePool(final Cluster cluster)
+    /** Creates many missing sequence ranges. Node 1 loses datagrams and cannot request them again. */
+    static void manyHoles(final Cluster cluster)
     {
         start(cluster, Capacity.ORIGINS);
         cluster.network().link(SimulatedLink.LAN.withLoss(0.2));
         cluster.network().partitionOutbound(ofSeconds(4), 1);
         cluster.node(0).publish(5_000, 1_000);
         cluster.node(2).publish(5_000, 1_000);
-        awaitCounters(cluster, "rejected-holes-full");
     }
 
+    /** Publishes more than the socket buffer of a paused node holds. */
     static void socketBuffer(final Cluster cluster)
     {
         start(cluster);
         cluster.pause(1, ofSeconds(2));
         cluster.node(0).publish(5_000, 1_000);
-        assertTrue(cluster.runUntil(() -> cluster.network().count(NetworkEvent.OVERFLOWED) > 0));
     }
 
     static void originTable(final Cluster cluster)

@@ -142,10 +142,10 @@ final class Cluster implements AutoCloseable
         return seedByProcess.keySet().stream().mapToLong(process -> process.hearsay().engine().counter(name)).sum();
     }
 
-    long counter(final NodeHistory node, final String name)
+    /** Runs an action after a delay in virtual time, regardless of the state of any node. */
+    void schedule(final Duration delay, final Runnable action)
     {
-        return seedByProcess.keySet().stream().filter(process -> process.node() == node).findFirst().orElseThrow()
-            .hearsay().engine().counter(name);
+        simulation.network().schedule(delay.toNanos(), action);
     }
 
     void kill(final int slot)
@@ -199,7 +199,7 @@ final class Cluster implements AutoCloseable
         final Interval period = disrupt("the clock of " + node(slot) + " is wrong by " + skew, duration);
         node(slot).node().clockErrors.add(new NodeHistory.ClockError(period, skew.toNanos()));
         clock.skewUs(skew.toNanos() / 1_000);
-        simulation.network().schedule(duration.toNanos(), () -> clock.skewUs(0));
+        schedule(duration, () -> clock.skewUs(0));
     }
 
     /** Records a fault that justifies gaps and failed futures, and returns its period. */

@@ -113,16 +113,6 @@ final class DeliveryScripts
         cluster.stop(2);
     }
 
-    static void publisherClosesDuringPartition(final Cluster cluster)
-    {
-        cluster.start(4).network().partition(ofSeconds(30), 3);
-        cluster.run(ofSeconds(6));
-        cluster.node(2).publish(100, 100);
-        cluster.run(ofSeconds(1));
-        cluster.stop(2);
-        overflowLog(cluster.node(0));
-    }
-
     static void indirectMemberPauses(final Cluster cluster)
     {
         cluster.start(3).network().breakPath(2, 0, ofSeconds(20));
@@ -138,6 +128,8 @@ final class DeliveryScripts
     static void unreachableMember(final Cluster cluster, final int size)
     {
         cluster.start(size).network().partition(ofSeconds(2), size - 1);
+        cluster.node(0).publish(1, 100); // The member is exactly one message behind, so an off-by-one error shows.
+        cluster.run(ofMillis(500));
         cluster.node(0).publish(10, 100);
         cluster.node(0).put("key", 100);
         cluster.run(ofSeconds(3));

@@ -1,7 +1,6 @@
 package io.hearsay.internal.sim.swarm;
 
 import java.time.Duration;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -9,22 +8,17 @@ import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 
 import io.hearsay.internal.sim.check.History;
-import io.hearsay.internal.sim.check.Operation;
 import io.hearsay.internal.sim.check.Rule;
-import io.hearsay.internal.sim.check.Subscriber;
 import io.hearsay.internal.sim.check.Violation;
 
 import static io.hearsay.internal.sim.check.Rule.FAILURE_NOT_REPORTED;
-import static io.hearsay.internal.sim.check.Rule.FALSE_RECEIPT;
 import static io.hearsay.internal.sim.check.Rule.HEALTH_NOT_RECOVERED;
 import static io.hearsay.internal.sim.check.Rule.IDLE_TRAFFIC_NOT_RECOVERED;
 import static io.hearsay.internal.sim.check.Rule.KEY_RESURRECTED;
 import static io.hearsay.internal.sim.check.Rule.NEEDLESS_FAILURE;
 import static io.hearsay.internal.sim.check.Rule.REPLICAS_DIVERGED;
 import static io.hearsay.internal.sim.check.Rule.SILENT_LOSS;
-import static io.hearsay.internal.sim.check.Rule.SLOW_RAMP_UP;
 import static io.hearsay.internal.sim.check.Rule.STALE_OWN_READ;
-import static io.hearsay.internal.sim.check.Rule.STARTED_TOO_EARLY;
 import static io.hearsay.internal.sim.check.Rule.STARTED_TOO_LATE;
 import static io.hearsay.internal.sim.check.Rule.THROUGHPUT_NOT_RECOVERED;
 import static io.hearsay.internal.sim.check.Rule.VIEW_DIVERGED;
@@ -34,58 +28,11 @@ import static java.time.Duration.ofHours;
 
 /**
  * The only list of known defects. Each entry has the rules that the defect breaks, the condition that triggers it, and
- * the scenarios that reproduce it. The build fails if one of those scenarios stops showing the defect. In any scenario,
- * a violation is tolerated only if both the rule and the condition of an entry match.
+ * the scenario that reproduces it. The build fails if that scenario stops showing the defect. In any scenario, a
+ * violation is tolerated only if both the rule and the condition of an entry match.
  */
 enum ExpectedFailure
 {
-    // To be fixed by cumulative acknowledgements, one failure detector and a defined start position (issue 35).
-
-    /** Above 64 nodes, a message is confirmed once a majority of the peers it was sent to have acknowledged it. */
-    MAJORITY_RECEIPT(
-        Set.of(FALSE_RECEIPT),
-            (violation, cluster) -> cluster.size() > 64,
-        Scenario.UNREACHABLE_MEMBER_OF_65, Scenario.UNREACHABLE_MEMBER_OF_130),
-
-    /** Delivery confirmation ignores a member that is reachable only via other nodes, although it counts as live. */
-    RECEIPT_IGNORES_INDIRECT_MEMBER(
-        Set.of(FALSE_RECEIPT),
-            (violation, cluster) -> !cluster.network().contacts().hadContact(violation.operation(), violation.node()),
-        Scenario.INDIRECT_MEMBER_PAUSES),
-
-    /** ACKs are tracked in a 64-bit peer mask. Crashed peers keep their bits, so live peers may have to share one. */
-    SHARED_PEER_BIT(
-        Set.of(FALSE_RECEIPT),
-            (violation, cluster) -> cluster.history().nodes.size() > 64,
-        Scenario.HUNDREDS_OF_REPLACEMENTS),
-
-    /**
-     * After a peer has missed messages, its first ACKs are ignored. Delivery confirmation then waits until periodic
-     * anti-entropy happens to select that peer.
-     */
-    ACK_OF_RECOVERED_PEER_IGNORED(
-        Set.of(SLOW_RAMP_UP),
-            (violation, cluster) -> cluster.counter("acks-unsolicited") > 0,
-        Scenario.PUBLISH_AFTER_MTU_RECOVERS),
-
-    /** A new node receives the old messages that its peers happen to retain. */
-    JOIN_HISTORY(Set.of(STARTED_TOO_EARLY), (violation, cluster) -> true, Scenario.LATE_JOINER),
-
-    /**
-     * During its first minute, a member reports no gap if it misses a new publisher's first messages. It wrongly
-     * assumes that they were published before it joined.
-     */
-    LOSS_TAKEN_FOR_HISTORY(
-        Set.of(STARTED_TOO_LATE),
-            (violation, cluster) -> cluster.counter(violation.node(), "history-skipped") > 0,
-        Scenario.PUBLISHER_STARTS_DURING_PARTITION),
-
-    /** If a publisher's last messages are lost and it then stops, no other node reveals the loss to subscribers. */
-    END_OF_STREAM_LOST_SILENTLY(
-        Set.of(SILENT_LOSS, STARTED_TOO_LATE),
-        ExpectedFailure::isEndOfEndedStream,
-        Scenario.PUBLISHER_CLOSES_DURING_PARTITION),
-
     // To be fixed by version vectors, table capacity and independent membership (issue 36).
 
     /** A write becomes visible only after the engine's next duty cycle. */
@@ -125,23 +72,19 @@ enum ExpectedFailure
 
     private final Set<Rule> rules;
     private final BiPredicate<Violation, Cluster> condition;
-    private final Set<Scenario> scenarios;
+    private final Scenario scenario;
 
-    ExpectedFailure(
-        final Set<Rule> rules,
-        final BiPredicate<Violation, Cluster> condition,
-        final Scenario scenario,
-        final Scenario... moreScenarios)
+    ExpectedFailure(final Set<Rule> rules, final BiPredicate<Violation, Cluster> condition, final Scenario scenario)
     {
         this.rules = rules;
         this.condition = condition;
-        scenarios = EnumSet.of(scenario, moreScenarios);
+        this.scenario = scenario;
     }
 
     /** Returns the defects that a scenario must reproduce. */
     static List<ExpectedFailure> of(final Scenario scenario)
     {
-        return Stream.of(values()).filter(failure -> failure.scenarios.contains(scenario)).toList();
+        return Stream.of(values()).filter(failure -> failure.scenario == scenario).toList();
     }
 
     /** Returns the first known defect that explains a violation. */
@@ -164,14 +107,5 @@ enum ExpectedFailure
     {
         return cluster.history().partitions.stream().map(History.Partition::interval)
             .mapToLong(period -> period.endNs() - period.startNs()).sum() >= duration.toNanos();
-    }
-
-    private static boolean isEndOfEndedStream(final Violation violation, final Cluster cluster)
-    {
-        final Operation lost = violation.operation();
-        return violation.node() != lost.node() &&
-            cluster.running().stream().noneMatch(process -> process.hearsay().engine().nodeId() == lost.nodeId()) &&
-            violation.node().listener().events(Subscriber.Delivery.class).stream()
-            .noneMatch(later -> later.nodeId() == lost.nodeId() && later.message().id() >= lost.id());
     }
 }

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.sim.check.History;
 import io.hearsay.internal.sim.check.Interval;
 import io.hearsay.internal.sim.check.NodeHistory;
@@ -28,8 +27,12 @@ final class NetworkFaults
     private final SimulatedNetwork network;
     private final Map<String, NodeHistory> nodeByAddress = new HashMap<>();
     private final List<DropRule> dropRules = new ArrayList<>();
-    private final ContactLog contacts = new ContactLog();
+    private final List<Path> distantPaths = new ArrayList<>();
     private long receivedBytes;
+
+    private record Path(String from, String to)
+    {
+    }
 
     @FunctionalInterface
     private interface DropRule
@@ -67,9 +70,25 @@ final class NetworkFaults
         cluster.running().forEach(other -> network.link(transport(slot).address(), other.host().address(), link));
     }
 
+    /** Sets the round-trip time between a node and the other running nodes, until {@link #restore()}. */
+    void roundTripTime(final int slot, final Duration rtt)
+    {
+        cluster.log("the round-trip time to " + cluster.node(slot) + " becomes " + rtt);
+        final String address = transport(slot).address();
+        final SimulatedLink link = SimulatedLink.LAN.withDelay(rtt.toNanos() / 2, rtt.toNanos() / 2);
+        for (final Application other : cluster.running())
+        {
+            final String otherAddress = other.host().transport().address();
+            network.link(address, otherAddress, link).link(otherAddress, address, link);
+            distantPaths.add(new Path(address, otherAddress));
+        }
+    }
+
     void restore()
     {
         network.defaultLink(SimulatedLink.LAN);
+        distantPaths.forEach(path -> network.link(path.from, path.to, null).link(path.to, path.from, null));
+        distantPaths.clear();
     }
 
     /** Separates some nodes from all others, including those that start later. */
@@ -147,11 +166,6 @@ final class NetworkFaults
         return receivedBytes;
     }
 
-    ContactLog contacts()
-    {
-        return contacts;
-    }
-
     long count(final NetworkEvent event)
     {
         return network.count(event);
@@ -188,11 +202,6 @@ final class NetworkFaults
         if (event == NetworkEvent.ARRIVED)
         {
             receivedBytes += packet.length;
-            // A key exchange packet does not show that its sender is alive.
-            if (packet[PacketFlyweight.TYPE_OFFSET] != PacketFlyweight.KEY_EXCHANGE)
-            {
-                contacts.onDatagram(nodeByAddress.get(from), nodeByAddress.get(to), nowNs);
-            }
         }
     }
 

@@ -49,7 +49,7 @@ final class PerformanceProbe
         return burstNs;
     }
 
-    private static boolean isEverywhere(final Operation message, final List<Application> nodes)
+    static boolean isEverywhere(final Operation message, final List<Application> nodes)
     {
         return message.isConfirmed() && nodes.stream().allMatch(node -> node.node().listener().hasReceived(message));
     }

@@ -4,6 +4,9 @@ import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.Consumer;
 
+import static java.time.Duration.ofHours;
+import static java.time.Duration.ofSeconds;
+
 /** The scripted scenarios. A script injects faults and traffic; the checkers provide the assertions. */
 enum Scenario
 {
@@ -24,12 +27,26 @@ enum Scenario
     IDENTITIES_WITH_TABLES(DeliveryScripts::identitiesWithTables),
     LATE_JOINER(DeliveryScripts::lateJoiner),
     PUBLISHER_STARTS_DURING_PARTITION(DeliveryScripts::publisherStartsDuringPartition),
-    PUBLISHER_CLOSES_DURING_PARTITION(DeliveryScripts::publisherClosesDuringPartition),
     INDIRECT_MEMBER_PAUSES(DeliveryScripts::indirectMemberPauses),
     UNREACHABLE_MEMBER_OF_2(cluster -> DeliveryScripts.unreachableMember(cluster, 2)),
     UNREACHABLE_MEMBER_OF_64(cluster -> DeliveryScripts.unreachableMember(cluster, 64)),
     UNREACHABLE_MEMBER_OF_65(cluster -> DeliveryScripts.unreachableMember(cluster, 65)),
     UNREACHABLE_MEMBER_OF_130(cluster -> DeliveryScripts.unreachableMember(cluster, 130)),
+
+    SIXTEEN_PUBLISHERS_OF_65(ReliabilityScripts::sixteenPublishersOf65),
+    UNREACHABLE_MEMBER_AFTER_REPLACEMENTS(ReliabilityScripts::unreachableMemberAfterReplacements),
+    THROUGHPUT_AFTER_OUTAGE(ReliabilityScripts::throughputAfterOutage),
+    THROUGHPUT_AFTER_CONSUMER_PAUSE(ReliabilityScripts::throughputAfterConsumerPause),
+    THROUGHPUT_AFTER_PROCESS_PAUSE(ReliabilityScripts::throughputAfterProcessPause),
+    BOTH_SIDES_OF_PARTITION_FILL_LOG(ReliabilityScripts::bothSidesOfPartitionFillLog),
+    PUBLISHER_CLOSES_DURING_PARTITION(cluster -> ReliabilityScripts.publisherCloses(cluster, ofSeconds(30))),
+    PUBLISHER_CLOSES_DURING_LONG_PARTITION(cluster -> ReliabilityScripts.publisherCloses(cluster, ofHours(2))),
+    BOTTLENECK_WITH_ONE_SENDER(cluster -> ReliabilityScripts.bottleneck(cluster, 1)),
+    BOTTLENECK_WITH_FOUR_SENDERS(cluster -> ReliabilityScripts.bottleneck(cluster, 4)),
+    CATCH_UP_AFTER_OUTAGE(ReliabilityScripts::catchUpAfterOutage),
+    NEW_NODE_RECEIVES_ONLY_NEW_MESSAGES(ReliabilityScripts::newNodeReceivesOnlyNewMessages),
+    LINK_FAILS_IN_ONE_DIRECTION(ReliabilityScripts::linkFailsInOneDirection),
+    LINK_FAILS_IN_BOTH_DIRECTIONS(ReliabilityScripts::linkFailsInBothDirections),
 
     SLOW_LISTENER(CallbackScripts::slowListener),
     LISTENER_FALLS_BEHIND(CallbackScripts::listenerFallsBehind),
@@ -48,7 +65,7 @@ enum Scenario
 
     FULL_LOG_AND_RINGS(CapacityScripts::logAndRings),
     FULL_WINDOWS(CapacityScripts::windows),
-    FULL_HOLE_POOL(CapacityScripts::holePool),
+    MANY_HOLES(CapacityScripts::manyHoles),
     FULL_SOCKET_BUFFER(CapacityScripts::socketBuffer),
     FULL_ORIGIN_TABLE(CapacityScripts::originTable),
     FULL_PEER_TABLE(CapacityScripts::peerTable),
@@ -57,7 +74,7 @@ enum Scenario
     FULL_CLIENT_TABLE(CapacityScripts::clientTable);
 
     private static final Set<Scenario> LONG = EnumSet.of(
-        HUNDREDS_OF_REPLACEMENTS, PARTITION_FOR_DAYS,
+        HUNDREDS_OF_REPLACEMENTS, PARTITION_FOR_DAYS, SIXTEEN_PUBLISHERS_OF_65, UNREACHABLE_MEMBER_AFTER_REPLACEMENTS,
         UNREACHABLE_MEMBER_OF_64, UNREACHABLE_MEMBER_OF_65, UNREACHABLE_MEMBER_OF_130);
 
     private final Consumer<Cluster> script;

@@ -1,0 +1,306 @@
+package io.hearsay.internal.core.congestion;
+
+import java.util.function.LongConsumer;
+
+/**
+ * The sending state of the path to one peer. Every packet that carries messages passes through it, whether the packet
+ * is a push, a relay or a pull response. A packet may be sent if the congestion window, the pacer and the peer's
+ * receive window all allow it.
+ * <p>
+ * An ACK reports the largest packet number that the peer has received, and how many bytes it has received in total.
+ * Packets up to that number are no longer in flight. The difference between their total length and the peer's total is
+ * the number of lost bytes. Both values are cumulative, so a lost ACK is never mistaken for lost data. Byte totals wrap
+ * around at 2^32.
+ */
+public final class NetworkPath
+{
+    /** The approximate socket buffer space that a kernel uses for a datagram, in addition to its length. */
+    public static final int DATAGRAM_OVERHEAD = 512;
+
+    /** The receive window that is assumed until the peer advertises its window. */
+    private static final int INITIAL_RECEIVE_WINDOW = 64 * 1024;
+    private static final int PERSISTENT_CONGESTION_TIMEOUTS = 3;
+    private static final int ACKS_PER_WINDOW = 4;
+    private static final int MAX_CONTROL_PACKETS = 4;
+    private static final int NONE = SentPackets.NONE;
+
+    private final RttEstimator rtt = new RttEstimator();
+    private final Westwood congestion = new Westwood();
+    private final Pacer pacer = new Pacer();
+    private final SentPackets packets;
+    private int first = NONE;
+    private int last = NONE;
+    private int packetCount;
+    private int inFlight;
+    private int sentSinceAckRequest;
+    private long windowLimitedNs;
+    private int receiveWindow = INITIAL_RECEIVE_WINDOW;
+    private int pushWindow = INITIAL_RECEIVE_WINDOW;
+    private long waitingSinceNs;
+    private long ackedNs;
+    private boolean isResponsive = true;
+
+    /** The total length of the packets that are no longer in flight. */
+    private int resolved;
+
+    /** The total length that the peer has reported as received. */
+    private int delivered;
+
+    /** The part of {@code resolved - delivered} that has already been treated as lost. */
+    private int lost;
+
+    /** The lowest value of {@code resolved - delivered} since {@link #suspectedNs}. */
+    private int suspected;
+
+    /** The time since which packets have been missing that may only be reordered, or 0. */
+    private long suspectedNs;
+    private long suspectedSentNs;
+    private boolean hasMissing;
+
+    public NetworkPath(final SentPackets packets)
+    {
+        this.packets = packets;
+    }
+
+    public RttEstimator rtt()
+    {
+        return rtt;
+    }
+
+    public long congestionWindow()
+    {
+        return congestion.window();
+    }
+
+    public int inFlight()
+    {
+        return inFlight;
+    }
+
+    /** Returns the number of bytes in flight up to which the peer accepts messages that it has not requested. */
+    public int pushWindow()
+    {
+        return pushWindow;
+    }
+
+    /** Returns false from an outage until the next ACK. No messages are sent on the path during that time. */
+    public boolean isResponsive()
+    {
+        return isResponsive;
+    }
+
+    /** Returns true if a packet with messages that the peer has not requested may be sent now. */
+    public boolean canPush(final long nowNs)
+    {
+        return canSend(pushWindow, nowNs);
+    }
+
+    /** Returns true if a packet with requested messages may be sent now. */
+    public boolean canRespond(final long nowNs)
+    {
+        return canSend(receiveWindow, nowNs);
+    }
+
+    /** Returns true unless the path is suspended or the peer has closed its receive window. */
+    public boolean isOpen()
+    {
+        return isResponsive && receiveWindow > 0;
+    }
+
+    private boolean canSend(final int window, final long nowNs)
+    {
+        return isResponsive && inFlight < congestion.window() && pacer.isDue(nowNs) && packets.freeCount() > 0 &&
+            (inFlight == 0 ? 0 : inFlight + packetCount * DATAGRAM_OVERHEAD) < window;
+    }
+
+    /**
+     * Returns true if the next packet should request an immediate ACK, so that a delayed ACK cannot exhaust the window.
+     */
+    public boolean needsAck(final int length)
+    {
+        final long window = Math.min(congestion.window(), receiveWindow);
+        return sentSinceAckRequest + length >= window / ACKS_PER_WINDOW &&
+            inFlight + length >= window / ACKS_PER_WINDOW;
+    }
+
+    /** Records a packet with messages. {@link #canPush} or {@link #canRespond} must have returned true. */
+    public void onSent(final long number, final int length, final boolean requestsAck, final long nowNs)
+    {
+        waitingSinceNs = inFlight == 0 ? nowNs : waitingSinceNs;
+        append(number, length, nowNs);
+        inFlight += length;
+        sentSinceAckRequest = requestsAck ? 0 : sentSinceAckRequest + length;
+        final long window = congestion.window();
+        windowLimitedNs = 2L * inFlight >= window ? nowNs : windowLimitedNs;
+        pacer.onSent(length, congestion.isInSlowStart() ? 2 * window : window + window / 4, rtt.smoothedNs(), nowNs);
+    }
+
+    /** Records a packet without messages that requests an ACK, so that the ACK yields an RTT sample. */
+    public void onControlSent(final long number, final long nowNs)
+    {
+        while (inFlight == 0 && packetCount >= MAX_CONTROL_PACKETS)
+        {
+            removeFirst();
+        }
+        if (packets.freeCount() > 0)
+        {
+            append(number, 0, nowNs);
+        }
+    }
+
+    public void onWindowUpdate(final int newReceiveWindow, final int newPushWindow)
+    {
+        receiveWindow = newReceiveWindow;
+        pushWindow = newPushWindow;
+    }
+
+    /**
+     * Handles an ACK.
+     *
+     * @param largest the largest packet number that the peer has received.
+     * @param received the peer's total of received bytes.
+     * @param ackDelayNs the time between the arrival of the largest packet and the ACK.
+     * @param handler receives the numbers of as many packets with messages as the received bytes account for.
+     */
+    public void onAck(
+        final long largest, final int received, final long ackDelayNs, final LongConsumer handler, final long nowNs)
+    {
+        final boolean isOutageOver = !isResponsive && first != NONE && packets.number(first) <= largest;
+        final int acked = Math.max(0, Math.min(received - delivered, inFlight));
+        final long oldestSentNs = first == NONE ? 0 : packets.sentNs(first);
+        long sentNs = 0;
+        int deliveredInRtt = 0;
+        int unattributed = acked;
+        while (first != NONE && packets.number(first) <= largest)
+        {
+            sentNs = packets.sentNs(first);
+            deliveredInRtt = received - packets.deliveredBefore(first);
+            if (packets.number(first) == largest)
+            {
+                rtt.onSample(nowNs - sentNs, ackDelayNs, nowNs);
+            }
+            unattributed -= packets.length(first);
+            if (packets.length(first) > 0 && unattributed >= 0)
+            {
+                handler.accept(packets.number(first));
+            }
+            removeFirst();
+            waitingSinceNs = nowNs;
+            ackedNs = nowNs;
+        }
+        delivered = received;
+        if (acked > 0 && sentNs != 0)
+        {
+            // Delays up to the timer granularity come from thread scheduling and delayed ACKs, not from a queue.
+            final double share = (double)(rtt.minNs() + RttEstimator.GRANULARITY_NS) / Math.max(1, nowNs - sentNs);
+            congestion.onAck(
+                acked, sentNs, (long)(deliveredInRtt * Math.min(1, share)), windowLimitedNs >= oldestSentNs);
+        }
+        if (isOutageOver)
+        {
+            isResponsive = true;
+            lost = resolved - delivered;
+        }
+        hasMissing = resolved - delivered - lost > 0;
+        if (isResponsive)
+        {
+            detectLoss(oldestSentNs, nowNs);
+        }
+    }
+
+    /**
+     * Treats missing bytes as lost once they have been missing for the reordering window of RFC 8985, a quarter of the
+     * RTT.
+     */
+    private void detectLoss(final long sentNs, final long nowNs)
+    {
+        final int missing = resolved - delivered;
+        if (!hasMissing)
+        {
+            lost = missing;
+            suspectedNs = 0;
+            return;
+        }
+        if (suspectedNs == 0)
+        {
+            suspectedNs = nowNs;
+            suspectedSentNs = sentNs;
+            suspected = missing;
+        }
+        suspected = missing - suspected < 0 ? missing : suspected;
+        if (nowNs - suspectedNs >= rtt.minNs() / 4)
+        {
+            lost = suspected;
+            suspectedNs = 0;
+            congestion.onLoss(suspectedSentNs, nowNs);
+        }
+    }
+
+    /** Returns the total length that the peer has reported as received. */
+    public int delivered()
+    {
+        return delivered;
+    }
+
+    /** Returns true if the last ACK showed that packets were lost or reordered. */
+    public boolean hasMissing()
+    {
+        return hasMissing;
+    }
+
+    /**
+     * Returns the time since which packets have been in flight without any ACK. Valid only if {@link #inFlight()} is
+     * not 0.
+     */
+    public long waitingSinceNs()
+    {
+        return waitingSinceNs;
+    }
+
+    /** Returns true if no ACK has arrived for three probe timeouts, and for at least the given time. */
+    public boolean isTimedOut(final long minTimeoutNs, final long nowNs)
+    {
+        return inFlight > 0 &&
+            nowNs - waitingSinceNs >= Math.max(minTimeoutNs, PERSISTENT_CONGESTION_TIMEOUTS * rtt.timeoutNs());
+    }
+
+    /** Suspends the path until the peer acknowledges a later control packet, and restarts slow start. */
+    public void onOutage(final long nowNs)
+    {
+        clear();
+        isResponsive = false;
+        congestion.onPersistentCongestion(nowNs);
+    }
+
+    /** Returns the time at which a packet was last acknowledged. */
+    public long ackedNs()
+    {
+        return ackedNs;
+    }
+
+    /** Returns all entries to the shared pool. */
+    public void clear()
+    {
+        while (first != NONE)
+        {
+            removeFirst();
+        }
+        suspectedNs = 0;
+    }
+
+    private void append(final long number, final int length, final long nowNs)
+    {
+        last = packets.add(last, number, length, delivered, nowNs);
+        first = first == NONE ? last : first;
+        packetCount++;
+    }
+
+    private void removeFirst()
+    {
+        inFlight -= packets.length(first);
+        resolved += packets.length(first);
+        packetCount--;
+        first = packets.remove(first);
+        last = first == NONE ? NONE : last;
+    }
+}

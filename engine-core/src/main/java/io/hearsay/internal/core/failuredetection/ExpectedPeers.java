@@ -1,0 +1,45 @@
+package io.hearsay.internal.core.failuredetection;
+
+import org.agrona.collections.Long2LongHashMap;
+
+/**
+ * The nodes whose messages have arrived through other nodes, and that have not made contact yet. Applications have been
+ * notified that these nodes joined, so each is presumed live until it makes contact or its deadline passes.
+ */
+public final class ExpectedPeers
+{
+    private static final long NOT_EXPECTED = Long.MIN_VALUE;
+
+    private final Long2LongHashMap deadlineById = new Long2LongHashMap(NOT_EXPECTED);
+
+    public void add(final long id, final long deadlineNs)
+    {
+        deadlineById.put(id, deadlineNs);
+    }
+
+    public void remove(final long id)
+    {
+        deadlineById.remove(id);
+    }
+
+    public boolean contains(final long id)
+    {
+        return deadlineById.containsKey(id);
+    }
+
+    public boolean isEmpty()
+    {
+        return deadlineById.isEmpty();
+    }
+
+    void expire(final long nowNs)
+    {
+        for (final Long2LongHashMap.ValueIterator deadlines = deadlineById.values().iterator(); deadlines.hasNext();)
+        {
+            if (deadlines.nextValue() <= nowNs)
+            {
+                deadlines.remove();
+            }
+        }
+    }
+}

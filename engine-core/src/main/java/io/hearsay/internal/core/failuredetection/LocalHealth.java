@@ -1,0 +1,52 @@
+package io.hearsay.internal.core.failuredetection;
+
+/**
+ * The local health multiplier of Lifeguard (Dadgar, Phillips and Currey, 2018). A node that is itself being paused, for
+ * example by garbage collection or CPU throttling, misses its peers' packets and must be slower to blame the peers.
+ * <p>
+ * Lifeguard infers local trouble from missing responses. This node measures it directly, as a long interval between two
+ * duty cycles, so that failed peers do not slow down their own detection.
+ */
+final class LocalHealth
+{
+    static final int MAX_MULTIPLIER = 4;
+
+    private final long pauseNs;
+    private final long recoveryNs;
+    private long cycleNs;
+    private long changedNs;
+    private int multiplier = 1;
+
+    /**
+     * Creates a healthy state.
+     *
+     * @param pauseNs the interval between duty cycles that counts as a pause and raises the multiplier by one.
+     * @param recoveryNs the time without a pause that lowers the multiplier by one.
+     */
+    LocalHealth(final long pauseNs, final long recoveryNs)
+    {
+        this.pauseNs = pauseNs;
+        this.recoveryNs = recoveryNs;
+    }
+
+    void onCycle(final long nowNs)
+    {
+        if (cycleNs != 0 && nowNs - cycleNs > pauseNs)
+        {
+            multiplier = Math.min(MAX_MULTIPLIER, multiplier + 1);
+            changedNs = nowNs;
+        }
+        else if (multiplier > 1 && nowNs - changedNs >= recoveryNs)
+        {
+            multiplier--;
+            changedNs = nowNs;
+        }
+        cycleNs = nowNs;
+    }
+
+    /** Returns the factor by which the suspicion period is extended. */
+    int multiplier()
+    {
+        return multiplier;
+    }
+}

@@ -1,0 +1,116 @@
+package io.hearsay.internal.core.peer;
+
+import io.hearsay.internal.core.wire.AckFlyweight;
+
+/**
+ * What this node has received from one peer and has yet to acknowledge.
+ */
+public final class AckState
+{
+    private long largest = AckFlyweight.NONE;
+    private long largestNs;
+    private long newestAck;
+    private int received;
+    private int unackedCount;
+    private long dataNs;
+    private long sentNs;
+    private int quickAcks;
+    private boolean isQueued;
+    private boolean isPending;
+    private boolean isUrgent;
+    private boolean isWindowClosed;
+
+    /** Records a packet that must be acknowledged. The length is 0 unless the packet carries messages. */
+    public void onPacket(final long number, final int length, final boolean requestsAck, final long nowNs)
+    {
+        if (number > largest)
+        {
+            largest = number;
+            largestNs = nowNs;
+        }
+        received += length;
+        unackedCount++;
+        dataNs = length > 0 ? nowNs : dataNs;
+        isPending = true;
+        isUrgent |= requestsAck;
+    }
+
+    /** Records that a cumulative ACK for the peer has advanced. */
+    public void onProgress()
+    {
+        isPending = true;
+    }
+
+    /**
+     * Records a PushAck from the peer, and returns true if it is newer than all earlier ones. A reordered ACK has
+     * outdated windows.
+     */
+    public boolean onAckReceived(final long packetNumber)
+    {
+        newestAck = Math.max(newestAck, packetNumber);
+        return newestAck == packetNumber;
+    }
+
+    public long largest()
+    {
+        return largest;
+    }
+
+    public long largestNs()
+    {
+        return largestNs;
+    }
+
+    public int received()
+    {
+        return received;
+    }
+
+    /** Returns the time at which the last packet with messages arrived. */
+    public long dataNs()
+    {
+        return dataNs;
+    }
+
+    /** Returns true if an ACK must be sent now. The first ACK after a quiet interval is not delayed. */
+    public boolean isDue(final long intervalNs, final long nowNs)
+    {
+        return isPending && (isUrgent || quickAcks > 0 || nowNs - sentNs >= intervalNs);
+    }
+
+    public boolean isPending()
+    {
+        return isPending;
+    }
+
+    /** Returns true if the last ACK advertised a window of 0, so that the peer is waiting for an update. */
+    public boolean isWindowClosed()
+    {
+        return isWindowClosed;
+    }
+
+    /**
+     * Records a sent ACK. If a single packet waited for most of the interval, the peer probably sends one message per
+     * receipt. The next {@code quickAckCount} ACKs are then not delayed, like in the quick ACK mode of Linux TCP.
+     */
+    public void onSent(final boolean isClosed, final int quickAckCount, final long intervalNs, final long nowNs)
+    {
+        final boolean wasAwaited = unackedCount == 1 && nowNs - largestNs > intervalNs / 2;
+        quickAcks = wasAwaited ? quickAckCount : Math.max(0, quickAcks - 1);
+        unackedCount = 0;
+        sentNs = nowNs;
+        isPending = false;
+        isUrgent = false;
+        isWindowClosed = isClosed;
+    }
+
+    public boolean isQueued()
+    {
+        return isQueued;
+    }
+
+    public void isQueued(final boolean value)
+    {
+        isQueued = value;
+    }
+}

@@ -1,0 +1,99 @@
+package io.hearsay.internal.core.peer;
+
+/**
+ * What one member has acknowledged of one stream that this node publishes. The design follows {@code tracker.Progress}
+ * in etcd's Raft library.
+ * <ul>
+ * <li>{@link #acked()} never decreases, and only the member's own ACKs raise it.</li>
+ * <li>{@link #start()} is set once, when this node first considers the member live.</li>
+ * </ul>
+ */
+public final class PeerProgress
+{
+    private static final long UNKNOWN = -1;
+
+    private long start = UNKNOWN;
+    private long acked = UNKNOWN;
+    private long highestSkipped;
+    private long waitingSinceNs;
+
+    /** Discards the member's progress, because the stream has been replaced. */
+    public void reset()
+    {
+        start = UNKNOWN;
+        acked = UNKNOWN;
+        highestSkipped = 0;
+    }
+
+    /**
+     * Starts waiting for the member's ACKs. The sequence number becomes its start position, unless it already has one.
+     */
+    public void onLive(final long settled, final long nowNs)
+    {
+        start = start == UNKNOWN ? settled : start;
+        waitingSinceNs = nowNs;
+    }
+
+    /** Returns the sequence number after which the member starts if it has no position of its own. */
+    public long start()
+    {
+        return start;
+    }
+
+    /** Returns true if the member has reported its position. */
+    public boolean hasAcked()
+    {
+        return acked != UNKNOWN;
+    }
+
+    /** Returns the member's cumulative ACK, or -1 if it has not reported its position. */
+    public long acked()
+    {
+        return acked;
+    }
+
+    /** Returns the sequence number up to which the member needs no messages. */
+    public long position()
+    {
+        return hasAcked() ? acked : start;
+    }
+
+    /**
+     * Returns true if the member is fetching messages that were settled before it became a member, for example after a
+     * restart with a journal. Those messages hold up neither retention nor pushes to the other members.
+     */
+    public boolean isCatchingUp()
+    {
+        return position() < start;
+    }
+
+    /** Records a cumulative ACK, and returns true if it advances the member's position. */
+    public boolean onAck(final long contiguous, final long skipped, final long nowNs)
+    {
+        if (contiguous <= acked)
+        {
+            return false;
+        }
+        highestSkipped = skipped > acked ? Math.min(skipped, contiguous) : highestSkipped;
+        acked = contiguous;
+        waitingSinceNs = nowNs;
+        return true;
+    }
+
+    /** Returns the highest sequence number that the member has acknowledged without having received the message. */
+    public long highestSkipped()
+    {
+        return highestSkipped;
+    }
+
+    /** Returns the time since which the member has been behind without making progress. */
+    public long waitingSinceNs()
+    {
+        return waitingSinceNs;
+    }
+
+    public void restartTimer(final long nowNs)
+    {
+        waitingSinceNs = nowNs;
+    }
+}

@@ -1,0 +1,99 @@
+package io.hearsay.internal.core.pull;
+
+import io.hearsay.internal.core.peer.Peer;
+
+/**
+ * What peers have reported about the messages that this node is missing from one stream.
+ */
+final class Availability
+{
+    private long deniedUpTo;
+    private long advertisedUpTo;
+    private long reportedUpTo;
+
+    /** The peer that most recently advertised missing messages, or null. */
+    private Peer advertiser;
+    private long advertiserFirst;
+    private long advertiserHighest;
+
+    void reset()
+    {
+        deniedUpTo = 0;
+        advertisedUpTo = 0;
+        reportedUpTo = 0;
+        advertiser = null;
+    }
+
+    /** Applies a status from the publisher, which overrides whatever other peers have advertised beyond it. */
+    void onPublisherStatus(final long first, final long highest)
+    {
+        deniedUpTo = Math.max(deniedUpTo, first - 1);
+        advertisedUpTo = Math.min(advertisedUpTo, highest);
+        advertiserHighest = Math.min(advertiserHighest, highest);
+    }
+
+    /** Applies a status from any other peer. The parameter {@code next} is the first missing sequence number. */
+    void onPeerStatus(final Peer peer, final long first, final long highest, final long next)
+    {
+        advertisedUpTo = Math.max(advertisedUpTo, highest);
+        final boolean isUseful = first <= highest && highest >= next;
+        if (peer == advertiser || isUseful && (!hasAdvertiser(next) || first <= Math.max(next, advertiserFirst)))
+        {
+            advertiser = isUseful ? peer : null;
+            advertiserFirst = first;
+            advertiserHighest = highest;
+        }
+    }
+
+    /** Returns the sequence number up to which the publisher no longer has the missing messages. */
+    long deniedUpTo()
+    {
+        return deniedUpTo;
+    }
+
+    /**
+     * Returns the highest advertised sequence number that is still worth requesting. It has not been proven to exist.
+     */
+    long advertisedUpTo(final long next)
+    {
+        return Math.max(advertisedUpTo > reportedUpTo ? advertisedUpTo : 0, hasAdvertiser(next) ?
+            advertiserHighest : 0);
+    }
+
+    /** Returns the sequence number up to which unproven messages have been reported to clients as a gap. */
+    long reportedUpTo()
+    {
+        return reportedUpTo;
+    }
+
+    void onReported(final long last)
+    {
+        reportedUpTo = Math.max(reportedUpTo, last);
+    }
+
+    boolean hasAdvertiser(final long next)
+    {
+        return advertiser != null && advertiserHighest >= next;
+    }
+
+    /** Returns true if a peer has advertised the first missing message. */
+    boolean isAdvertised(final long next)
+    {
+        return hasAdvertiser(next) && advertiserFirst <= next;
+    }
+
+    Peer advertiser()
+    {
+        return advertiser;
+    }
+
+    long advertiserFirst()
+    {
+        return advertiserFirst;
+    }
+
+    void dropAdvertiser()
+    {
+        advertiser = null;
+    }
+}

@@ -1,0 +1,167 @@
+package io.hearsay.internal.core.pull;
+
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.log.RecordDescriptor;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.MessageStore;
+import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.reliability.AckSender;
+import io.hearsay.internal.core.rings.DeliveryDescriptor;
+import io.hearsay.internal.core.wire.StatusFlyweight;
+import org.agrona.collections.Int2ObjectHashMap;
+
+/**
+ * Decides where this node starts a broadcast stream for which it has no position. The first applicable rule decides:
+ * <ol>
+ * <li>A stream that began after this node joined starts at its first message. For a node that resumes from a journal,
+ * that is every stream that the journal does not mention.</li>
+ * <li>The publisher assigns the position, which precedes its oldest unconfirmed message.</li>
+ * <li>If peers advertise new messages but the publisher makes no contact for {@code peerTimeout}, the stream starts
+ * where it was when this node first learned of it.</li>
+ * </ol>
+ * A stream that ended before this node started matches no rule, and none of its messages are received. If a start skips
+ * messages that may have been published while this node was a member, clients are notified of a gap.
+ */
+public final class StartPositions implements OriginHandler
+{
+    private final CycleClock clock;
+    private final MessageStore store;
+    private final PeerTable peers;
+    private final EngineCounters counters;
+    private final AckSender ackSender;
+    private final long peerTimeoutNs;
+
+    /** The streams that have no start position yet, by origin index. */
+    private final Int2ObjectHashMap<Pending> pendingByIndex = new Int2ObjectHashMap<>();
+    private boolean isRestored;
+
+    public StartPositions(
+        final CycleClock clock,
+        final MessageStore store,
+        final PeerTable peers,
+        final Settings settings,
+        final EngineCounters counters,
+        final AckSender ackSender)
+    {
+        this.clock = clock;
+        this.store = store;
+        this.peers = peers;
+        this.counters = counters;
+        this.ackSender = ackSender;
+        peerTimeoutNs = settings.get(EngineOption.PEER_TIMEOUT);
+    }
+
+    /** Records that this node has restored its positions from a journal. */
+    public void onRestored()
+    {
+        isRestored = true;
+    }
+
+    @Override
+    public void onReset(final int originIndex)
+    {
+        pendingByIndex.remove(originIndex);
+    }
+
+    /**
+     * Applies the rules to a stream without a position, after {@link Origin#onStatus} has been called.
+     *
+     * @param start the position that the publisher assigned, or {@link StatusFlyweight#NO_START}.
+     * @param latestNs the estimated publication time of the message {@code highest}.
+     */
+    public void onStatus(final Origin origin, final long highest, final long start, final long latestNs)
+    {
+        final long nowNs = clock.nowNs();
+        final long forgottenNs = store.origins().forgottenNs();
+        final long joinedNs = Math.max(forgottenNs, isRestored ? Long.MIN_VALUE : peers.firstContactNs());
+        final boolean isJoining = nowNs - peers.firstContactNs() <= peerTimeoutNs;
+        Pending pending = pendingByIndex.get(origin.index());
+        if (origin.createdNs() == Origin.UNKNOWN_TIME ? joinedNs == Long.MIN_VALUE : origin.createdNs() >= joinedNs)
+        {
+            start(origin, 0, 0);
+        }
+        else if (start != StatusFlyweight.NO_START)
+        {
+            final boolean wasOutOfContact = !isJoining && latestNs > joinedNs;
+            start(origin, start, !wasOutOfContact ? start : pending == null ? 0 : pending.predating);
+        }
+        else
+        {
+            if (pending == null)
+            {
+                pending = new Pending(highest, isJoining ? highest : 0);
+                pendingByIndex.put(origin.index(), pending);
+                journal(origin, highest);
+            }
+            if (latestNs < Math.max(forgottenNs, CycleClock.START_NS) && highest > pending.predating)
+            {
+                pending.predating = highest;
+                pending.position = Math.max(pending.position, highest);
+            }
+            pending.newerSinceNs = highest <= pending.predating ?
+                Long.MAX_VALUE : Math.min(pending.newerSinceNs, nowNs);
+            if (nowNs - peerTimeoutNs >= pending.newerSinceNs)
+            {
+                start(origin, pending.position, pending.predating);
+            }
+        }
+    }
+
+    /**
+     * Starts a stream at its first message, because the publisher has pushed that message and so has not confirmed it.
+     */
+    public void onFirstMessage(final Origin origin)
+    {
+        origin.startNew(clock.nowNs());
+        start(origin, 0, 0);
+    }
+
+    /** Starts a stream after {@code position}, and reports the messages above {@code predating} as a gap. */
+    private void start(final Origin origin, final long position, final long predating)
+    {
+        // Message 1 is only the member entry, which applications never receive.
+        final boolean isGap = position > Math.max(1, predating);
+        if (isGap && !store.appendReport(RecordDescriptor.ALL_CLIENTS, origin.publisher(), predating + 1,
+            position, DeliveryDescriptor.GAP_CAUSE_LOST))
+        {
+            return;
+        }
+        counters.add(CounterDescriptor.GAPS_DECLARED, isGap ? position - predating : 0);
+        origin.window.start(position);
+        // A provisional position in the journal must be replaced. The journal cannot store 0.
+        journal(origin, pendingByIndex.remove(origin.index()) != null ? Math.max(1, position) : position);
+        ackSender.onProgress(origin);
+    }
+
+    /**
+     * Saves a position in the journal. If that fails, a restarted node treats the stream as new and may report a gap.
+     */
+    private void journal(final Origin origin, final long position)
+    {
+        if (store.journal() != null && position > 0 &&
+            !store.journal().appendStart(origin.id(), position, clock.nowMs()))
+        {
+            counters.increment(CounterDescriptor.JOURNAL_BACK_PRESSURED);
+        }
+    }
+
+    private static final class Pending
+    {
+        /** The position to use if the publisher does not assign one. */
+        private long position;
+
+        /** The highest sequence number that counts as published before this node joined. */
+        private long predating;
+        private long newerSinceNs = Long.MAX_VALUE;
+
+        private Pending(final long position, final long predating)
+        {
+            this.position = position;
+            this.predating = predating;
+        }
+    }
+}

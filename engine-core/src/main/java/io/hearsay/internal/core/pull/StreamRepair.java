@@ -1,0 +1,384 @@
+package io.hearsay.internal.core.pull;
+
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.congestion.RttEstimator;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.log.MessageLog;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.MessageStore;
+import io.hearsay.internal.core.node.Topology;
+import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.origin.ReceiveWindow;
+import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.reliability.AckSender;
+
+/**
+ * Requests the missing messages of one stream from one peer at a time, the <em>source</em>.
+ * <p>
+ * A hole is requested as soon as reordering is unlikely. Requests are pipelined, and the amount outstanding grows with
+ * the rate at which responses arrive. Repair proceeds in rounds of one RTT. A source responds in sequence order, so
+ * each round requests again the holes that responses have passed. A round without a response selects another source and
+ * requests everything again.
+ */
+final class StreamRepair
+{
+    private static final int MIN_OUTSTANDING_LENGTH = 128 * 1024;
+    private static final int OUTSTANDING_GAIN = 4;
+    private static final int INITIAL_MEAN_LENGTH = 256;
+    private static final int MAX_DOUBLINGS = 8;
+
+    /**
+     * The number of unsuccessful rounds after which this node waits between rounds even if the source declines at once.
+     */
+    private static final int QUICK_ROUNDS = 8;
+
+    /** The time for which only other peers are asked for relayed messages, before the publisher is tried too. */
+    private static final long RELAY_REPAIR_NS = 10 * CycleClock.MS_NS;
+
+    private final CycleClock clock;
+    private final Topology topology;
+    private final MessageStore store;
+    private final PeerTable peers;
+    private final EngineCounters counters;
+    private final RequestWriter writer;
+    private final AckSender ackSender;
+    private final Availability availability = new Availability();
+    private final LossDetector lossDetector;
+    private final long maxRoundNs;
+    private boolean isActive;
+    private long pushedNs;
+    private int meanLength;
+    private long lastContiguous;
+
+    /** Holes up to {@code ripeUpTo} may be requested. Holes up to {@code ripeningUpTo} follow at {@code ripeNs}. */
+    private long ripeUpTo;
+    private long ripeningUpTo;
+    private long ripeNs;
+
+    private Peer source;
+    private boolean isSourceExhausted;
+    private long requestedUpTo;
+    private long respondedUpTo;
+    private long outstandingCount;
+    private long maxOutstandingCount;
+    private long roundCount;
+    private long roundStartNs;
+    private long roundEndNs;
+
+    /** The time at which the source was selected or last responded. */
+    private long chosenNs;
+
+    /** The number of rounds since the stream last advanced, and the time at which it did. */
+    private int attempts;
+    private long advancedNs;
+
+    /** The number of consecutive rounds without a response. */
+    private int timeouts;
+
+    StreamRepair(
+        final CycleClock clock,
+        final Topology topology,
+        final MessageStore store,
+        final PeerTable peers,
+        final Settings settings,
+        final EngineCounters counters,
+        final RequestWriter writer,
+        final AckSender ackSender)
+    {
+        this.clock = clock;
+        this.topology = topology;
+        this.store = store;
+        this.peers = peers;
+        this.counters = counters;
+        this.writer = writer;
+        this.ackSender = ackSender;
+        lossDetector = new LossDetector(clock, store, peers, settings, counters, availability);
+        maxRoundNs = settings.get(EngineOption.ACK_TIMEOUT);
+        reset();
+    }
+
+    /** Prepares this instance for another stream. */
+    void reset()
+    {
+        availability.reset();
+        pushedNs = 0;
+        meanLength = INITIAL_MEAN_LENGTH;
+        begin();
+    }
+
+    /** Marks the stream as being repaired. Returns false if it already was. */
+    boolean activate()
+    {
+        if (isActive)
+        {
+            return false;
+        }
+        isActive = true;
+        begin();
+        return true;
+    }
+
+    private void begin()
+    {
+        lastContiguous = -1;
+        ripeUpTo = 0;
+        ripeningUpTo = 0;
+        ripeNs = 0;
+        source = null;
+        requestedUpTo = 0;
+        roundCount = 0;
+        roundEndNs = 0;
+        timeouts = 0;
+        lossDetector.restartGrace();
+    }
+
+    void deactivate()
+    {
+        isActive = false;
+    }
+
+    void onPush()
+    {
+        pushedNs = clock.nowNs();
+    }
+
+    /** Records new messages from a pull response. */
+    void onResponse(final Origin origin, final Peer peer, final long last, final int count, final int length)
+    {
+        meanLength = Math.max(1, length / count);
+        if (peer == source)
+        {
+            respondedUpTo = Math.max(respondedUpTo, last);
+            outstandingCount = Math.max(0, outstandingCount - count);
+            roundCount += count;
+            chosenNs = clock.nowNs();
+        }
+        if (peer != null && peer.id() != origin.publisher() && last <= origin.window.contiguous())
+        {
+            lossDetector.restartGrace();
+        }
+    }
+
+    void onStatus(final Origin origin, final Peer peer, final long first, final long highest)
+    {
+        final long next = origin.window.contiguous() + 1;
+        final boolean wasAdvertised = availability.isAdvertised(next);
+        if (peer.id() == origin.publisher())
+        {
+            availability.onPublisherStatus(first, highest);
+        }
+        else
+        {
+            if (peer == availability.advertiser() && first > next && (wasAdvertised || first > highest))
+            {
+                // Only one advertiser is remembered. It has evicted messages that an earlier one may still have.
+                lossDetector.restartGrace();
+            }
+            availability.onPeerStatus(peer, first, highest, next);
+        }
+        if (peer == source && (first > next || highest < next))
+        {
+            isSourceExhausted = true;
+            roundEndNs = roundCount > 0 || timeouts < QUICK_ROUNDS || availability.isAdvertised(next) ? 0 : roundEndNs;
+        }
+        else if (!wasAdvertised && availability.isAdvertised(next) && (isSourceExhausted || timeouts > 0))
+        {
+            roundEndNs = 0;
+        }
+    }
+
+    /**
+     * Returns the highest sequence number to obtain, which is below the first missing number if there is nothing to
+     * repair.
+     */
+    long wanted(final Origin origin)
+    {
+        return Math.max(origin.window.highest(), availability.advertisedUpTo(origin.window.contiguous() + 1));
+    }
+
+    int onCycle(final Origin origin)
+    {
+        final long nowNs = clock.nowNs();
+        if (availability.advertiser() != null && !peers.isLive(availability.advertiser()))
+        {
+            availability.dropAdvertiser();
+        }
+        if (store.budget().receiveSpace() == 0)
+        {
+            store.onShortage();
+            lastContiguous = -1;
+            return 0;
+        }
+        if (origin.window.contiguous() != lastContiguous)
+        {
+            onAdvanced(origin);
+            lossDetector.restartTimeout();
+        }
+        if (lossDetector.check(origin, wanted(origin), attempts))
+        {
+            onAdvanced(origin);
+            ackSender.onProgress(origin);
+            timeouts = 0;
+            roundEndNs = 0;
+            return 1;
+        }
+        final Peer known = peers.find(origin.publisher());
+        final Peer publisher = known != null && peers.isLive(known) ? known : null;
+        ripen(origin, publisher);
+        if (ripeUpTo <= lastContiguous || !writer.isReady())
+        {
+            return 0;
+        }
+        writer.begin(origin);
+        if (nowNs >= roundEndNs || requestedUpTo <= lastContiguous && source != null)
+        {
+            beginRound(origin, publisher);
+        }
+        if (source == null)
+        {
+            return 0;
+        }
+        if (outstandingCount <= maxOutstandingCount / 2 && requestedUpTo < ripeUpTo)
+        {
+            requestedUpTo = addHoles(origin, requestedUpTo + 1, ripeUpTo);
+        }
+        return writer.sendTo(source, topology.isFullMesh() || timeouts > 0);
+    }
+
+    private void onAdvanced(final Origin origin)
+    {
+        lastContiguous = origin.window.contiguous();
+        attempts = 0;
+        advancedNs = clock.nowNs();
+    }
+
+    /**
+     * Lets holes age by the reordering window. What other peers advertise is ignored while the publisher's pushes are
+     * arriving, because those messages are probably in flight.
+     */
+    private void ripen(final Origin origin, final Peer publisher)
+    {
+        if (clock.nowNs() >= ripeNs)
+        {
+            final boolean isDirect = publisher != null && topology.isFullMesh();
+            final boolean isInFlight = isDirect && clock.nowNs() - pushedNs < publisher.path().rtt().timeoutNs();
+            ripeUpTo = Math.min(ripeningUpTo, wanted(origin));
+            ripeningUpTo = isInFlight ? origin.window.highest() : wanted(origin);
+            ripeNs = clock.nowNs() + (isDirect ? publisher.rttNs() / 4 : 0);
+        }
+    }
+
+    private void beginRound(final Origin origin, final Peer publisher)
+    {
+        final long next = lastContiguous + 1;
+        final boolean isResponding = roundCount > 0 && !isSourceExhausted && requestedUpTo >= next &&
+            peers.isLive(source) && !isRelayed(origin, source);
+        if (source != null && roundCount == 0 && requestedUpTo >= next)
+        {
+            counters.add(CounterDescriptor.REQUESTS_EXPIRED, isSourceExhausted || roundEndNs == 0 ? 0 : 1);
+            timeouts++;
+        }
+        else
+        {
+            timeouts = 0;
+        }
+        // After a loss, the outstanding messages arrive out of order, so the space for those limits them.
+        final long wantedCount = Math.max(
+            Math.max(MIN_OUTSTANDING_LENGTH / meanLength, timeouts > 0 ? maxOutstandingCount : 0),
+            OUTSTANDING_GAIN * roundCount);
+        maxOutstandingCount = Math.min(wantedCount, 2 * store.budget().reorderCapacity() / meanLength);
+        if (isResponding)
+        {
+            final long stillOutstanding = outstandingCount;
+            outstandingCount = 0;
+            final long end = addHoles(origin, next, Math.min(respondedUpTo, requestedUpTo));
+            outstandingCount = Math.min(stillOutstanding, outstandingCount + requestedUpTo - end);
+        }
+        else
+        {
+            if (!isSourceBusy(origin, publisher, next))
+            {
+                source = chooseSource(origin, publisher, next);
+                chosenNs = clock.nowNs();
+            }
+            isSourceExhausted = false;
+            final boolean isAdvertiser = source != null && source == availability.advertiser();
+            requestedUpTo = isAdvertiser ? Math.max(next, availability.advertiserFirst()) - 1 : lastContiguous;
+            respondedUpTo = 0;
+            outstandingCount = 0;
+        }
+        final long timeoutNs = source == null ? RttEstimator.GRANULARITY_NS : source.path().rtt().timeoutNs();
+        roundEndNs = clock.nowNs() +
+            Math.max(timeoutNs, Math.min(maxRoundNs, timeoutNs << Math.min(MAX_DOUBLINGS, timeouts / 2)));
+        roundCount = 0;
+        roundStartNs = clock.nowNs();
+        attempts++;
+    }
+
+    /**
+     * Returns true if the source should have the messages and has acknowledged the last request. It is probably reading
+     * them from its journal, and a second source would send everything twice.
+     */
+    private boolean isSourceBusy(final Origin origin, final Peer publisher, final long next)
+    {
+        return source != null && !isSourceExhausted && requestedUpTo >= next && !isRelayed(origin, source) &&
+            (source == publisher || source == availability.advertiser()) && source.path().ackedNs() >= roundStartNs &&
+            clock.nowNs() - chosenNs < maxRoundNs;
+    }
+
+    /**
+     * Prefers the publisher, which retains the messages until they are acknowledged. If messages are relayed, other
+     * peers are tried first to spare the publisher's uplink. Random peers are tried in between, even if they have
+     * advertised nothing.
+     */
+    private Peer chooseSource(final Origin origin, final Peer publisher, final long next)
+    {
+        final boolean isAtPublisher = publisher != null && availability.deniedUpTo() < next;
+        if (origin.isPointToPoint())
+        {
+            return isAtPublisher ? publisher : null;
+        }
+        final boolean isPublisherTurn = topology.isFullMesh() ? timeouts % 3 != 2 :
+            attempts % 2 == 1 && clock.nowNs() - advancedNs > RELAY_REPAIR_NS;
+        if (isAtPublisher && isPublisherTurn)
+        {
+            return publisher;
+        }
+        final boolean isAdvertised = publisher == null ?
+            availability.hasAdvertiser(next) : availability.isAdvertised(next);
+        return isAdvertised && timeouts % 4 != 3 ? availability.advertiser() : writer.randomPeer();
+    }
+
+    /**
+     * Returns true if the peer publishes the stream through relays, and should therefore serve as little as possible.
+     */
+    private boolean isRelayed(final Origin origin, final Peer peer)
+    {
+        return !topology.isFullMesh() && !origin.isPointToPoint() && peer.id() == origin.publisher();
+    }
+
+    /** Adds the holes in a range to the request, and returns the sequence number up to which the range was covered. */
+    private long addHoles(final Origin origin, final long from, final long to)
+    {
+        final ReceiveWindow window = origin.window;
+        // If the source cannot fill the first hole, whatever else it sends arrives out of order.
+        final long next = window.contiguous() + 1;
+        final boolean isReorderFull = store.budget().reorderSpace() < MessageLog.MAX_RECORD_LENGTH &&
+            (source.id() == origin.publisher() ? availability.deniedUpTo() >= next : !availability.isAdvertised(next));
+        final long end = isReorderFull || isRelayed(origin, source) ?
+            window.endOfHole(next, to) : to;
+        long missing = window.nextMissing(from);
+        while (missing <= end && outstandingCount < maxOutstandingCount && writer.hasCapacity())
+        {
+            final long last =
+                window.endOfHole(missing, Math.min(end, missing + maxOutstandingCount - outstandingCount - 1));
+            writer.add(missing, last);
+            outstandingCount += last - missing + 1;
+            missing = window.nextMissing(last + 1);
+        }
+        return Math.max(from - 1, Math.min(missing - 1, end));
+    }
+}

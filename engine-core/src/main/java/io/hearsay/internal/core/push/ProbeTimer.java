@@ -1,0 +1,120 @@
+package io.hearsay.internal.core.push;
+
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.congestion.NetworkPath;
+import io.hearsay.internal.core.congestion.RttEstimator;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.PacketSender;
+import io.hearsay.internal.core.node.Topology;
+import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerProgress;
+import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.pull.SyncWriter;
+import io.hearsay.internal.core.reliability.OutboundStreams;
+
+import java.util.ArrayList;
+
+/**
+ * The probe timeout (PTO) of RFC 9002, section 6.2. A member whose ACK is overdue is sent a PullSync with the status of
+ * this node's streams and a request for an ACK. If messages were lost, the member pulls them. If only the ACK was lost,
+ * the new ACK replaces it. The same packet probes a closed receive window and a suspended path.
+ */
+public final class ProbeTimer
+{
+    private static final int MEMBERS_PER_SCAN = 64;
+    private static final long NOT_WAITING = Long.MAX_VALUE;
+
+    /** The additional time that relayed messages get to reach a member. */
+    private static final long RELAY_DELAY_NS = 20 * CycleClock.MS_NS;
+
+    private final CycleClock clock;
+    private final Topology topology;
+    private final PeerTable peers;
+    private final PacketSender sender;
+    private final OutboundStreams streams;
+    private final SyncWriter writer;
+    private final long ackTimeoutNs;
+    private long scannedNs;
+    private int next;
+
+    public ProbeTimer(
+        final CycleClock clock,
+        final Topology topology,
+        final PeerTable peers,
+        final PacketSender sender,
+        final Settings settings,
+        final OutboundStreams streams,
+        final SyncWriter writer)
+    {
+        this.clock = clock;
+        this.topology = topology;
+        this.peers = peers;
+        this.sender = sender;
+        this.streams = streams;
+        this.writer = writer;
+        ackTimeoutNs = settings.get(EngineOption.ACK_TIMEOUT);
+    }
+
+    public int onCycle()
+    {
+        if (clock.nowNs() - scannedNs < RttEstimator.GRANULARITY_NS)
+        {
+            return 0;
+        }
+        scannedNs = clock.nowNs();
+        int sent = 0;
+        final ArrayList<Peer> members = streams.broadcast().members();
+        final long broadcastSent = streams.broadcast().origin().sendWindow().sent();
+        for (int i = Math.min(MEMBERS_PER_SCAN, members.size()); i > 0; i--)
+        {
+            next = next + 1 < members.size() ? next + 1 : 0;
+            final Peer member = members.get(next);
+            final long delayNs = topology.isFullMesh() ? 0 : RELAY_DELAY_NS;
+            final PeerProgress progress = member.broadcastProgress();
+            sent += check(member, Math.min(waitingSinceNs(member.path()), progress.acked() < broadcastSent ?
+                progress.waitingSinceNs() + delayNs : NOT_WAITING));
+        }
+        for (int i = 1; i < streams.size(); i++)
+        {
+            final Peer destination = streams.get(i).slowest();
+            if (destination != null && peers.isLive(destination) &&
+                destination.pointToPointProgress().position() < streams.get(i).origin().sendWindow().sent())
+            {
+                sent += check(destination, destination.pointToPointProgress().waitingSinceNs());
+            }
+        }
+        return sent;
+    }
+
+    private long waitingSinceNs(final NetworkPath path)
+    {
+        if (path.isTimedOut(ackTimeoutNs, clock.nowNs()))
+        {
+            path.onOutage(clock.nowNs());
+        }
+        return !path.isResponsive() || path.pushWindow() == 0 ? 0 : path.inFlight() > 0 ?
+            path.waitingSinceNs() : NOT_WAITING;
+    }
+
+    private int check(final Peer member, final long waitingSinceNs)
+    {
+        final long timeoutNs = member.path().rtt().timeoutNs() + topology.ackIntervalNs();
+        if (waitingSinceNs == NOT_WAITING || !member.isAckOverdue(waitingSinceNs, timeoutNs, ackTimeoutNs,
+            clock.nowNs()) || !sender.isReady(clock.nowNs()))
+        {
+            return 0;
+        }
+        if (member.path().isResponsive() &&
+            clock.nowNs() - Math.max(member.lastSeenNs(), waitingSinceNs) >= 2 * Math.max(ackTimeoutNs, 2 * timeoutNs))
+        {
+            // The member has gone silent while nothing was in flight to it, for example with a closed window.
+            member.path().onOutage(clock.nowNs());
+        }
+        member.onAckTimeout(clock.nowNs());
+        writer.begin();
+        writer.addLocalStreams(member);
+        writer.sendWithAckRequest(member);
+        return 1;
+    }
+}

@@ -1,0 +1,191 @@
+package io.hearsay.internal.core.push;
+
+import io.hearsay.internal.core.congestion.NetworkPath;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.log.MessageLog;
+import io.hearsay.internal.core.log.RecordDescriptor;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.PacketSender;
+import io.hearsay.internal.core.node.Topology;
+import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.reliability.AckWindows;
+import io.hearsay.internal.core.spi.PacketTransport;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.BatchSlice;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Packs messages of one stream into a PushMessage, seals it once, and sends it to the selected peers. Each copy is
+ * charged to the recipient's {@link NetworkPath}.
+ */
+public final class PushWriter
+{
+    private static final long MIN_ACK_WINDOW_NS = 5 * CycleClock.MS_NS;
+
+    private final CycleClock clock;
+    private final Topology topology;
+    private final MessageLog log;
+    private final PeerTable peers;
+    private final PacketSender sender;
+    private final EngineCounters counters;
+    private final AckWindows ackWindows;
+    private final BatchSlice slice = new BatchSlice();
+    private final Peer[] targets;
+    private final int[] addresses;
+    private int targetCount;
+    private int length;
+    private int entriesLength;
+
+    public PushWriter(
+        final CycleClock clock,
+        final Topology topology,
+        final MessageLog log,
+        final PeerTable peers,
+        final PacketSender sender,
+        final EngineCounters counters,
+        final AckWindows ackWindows)
+    {
+        this.clock = clock;
+        this.topology = topology;
+        this.log = log;
+        this.peers = peers;
+        this.sender = sender;
+        this.counters = counters;
+        this.ackWindows = ackWindows;
+        targets = new Peer[topology.maxFanout()];
+        addresses = new int[2 * topology.syncFanout()];
+    }
+
+    /** Starts a packet without recipients. Returns false if no packet can be sent in this duty cycle. */
+    boolean begin()
+    {
+        targetCount = 0;
+        length = 0;
+        entriesLength = 0;
+        if (!ackWindows.hasCapacity() || peers.sentPackets().freeCount() < targets.length)
+        {
+            counters.increment(CounterDescriptor.PUSHES_DELAYED);
+            return false;
+        }
+        return sender.isReady(clock.nowNs());
+    }
+
+    /** Returns true if a peer takes part in pushes. Any other peer has to pull the messages later. */
+    boolean isReachable(final Peer peer)
+    {
+        return peer.isVerified() && peer.path().isResponsive() && peers.isLive(peer);
+    }
+
+    void addTarget(final Peer peer)
+    {
+        if (targetCount < targets.length)
+        {
+            targets[targetCount++] = peer;
+        }
+    }
+
+    /** Selects up to {@code fanout} random peers whose windows are open, excluding two addresses. */
+    void addRandomTargets(final int excluded, final int excluded2)
+    {
+        final int count = peers.select(addresses, addresses.length, excluded, excluded2);
+        for (int i = 0; i < count && targetCount < topology.syncFanout(); i++)
+        {
+            final Peer peer = peers.at(addresses[i]);
+            if (isReachable(peer) && peer.path().canPush(clock.nowNs()))
+            {
+                addTarget(peer);
+            }
+        }
+    }
+
+    boolean hasTargets()
+    {
+        return targetCount > 0;
+    }
+
+    /** Returns the length of the added messages without their batch headers. */
+    int entriesLength()
+    {
+        return entriesLength;
+    }
+
+    /**
+     * Adds a record's messages, except the first {@code skipped}, and returns how many were added. A batch that does
+     * not fit is left for the next packet. It is split only if it exceeds an empty packet and carries no MACs.
+     */
+    int add(final int record, final int skipped)
+    {
+        final UnsafeBuffer buffer = log.buffer();
+        final int batch = record + RecordDescriptor.BODY_OFFSET;
+        final int capacity = sender.batchCapacity() - length;
+        slice.selectRest(buffer, batch, record + RecordDescriptor.length(buffer, record), skipped);
+        if (slice.length() > capacity)
+        {
+            if (length > 0)
+            {
+                return 0;
+            }
+            if (!BatchFlyweight.hasAuthenticator(buffer, batch))
+            {
+                slice.select(buffer, batch, skipped, slice.count(), capacity);
+            }
+        }
+        slice.copyTo(sender.packet(), PacketFlyweight.BODY_OFFSET + length,
+            Math.min(BatchFlyweight.hops(buffer, batch) + 1, 255));
+        length += slice.length();
+        entriesLength += slice.length() - BatchFlyweight.HEADER_LENGTH;
+        return slice.count();
+    }
+
+    /** Sends the packet to its recipients, if there are any. */
+    void send(final Origin origin)
+    {
+        dropNarrowPaths();
+        if (targetCount == 0)
+        {
+            return;
+        }
+        boolean requestsAck = false;
+        int multicastCount = 0;
+        long timeoutNs = MIN_ACK_WINDOW_NS;
+        for (int i = 0; i < targetCount; i++)
+        {
+            requestsAck |= targets[i].path().needsAck(length);
+            multicastCount += targets[i].isMulticastReachable() ? 1 : 0;
+            timeoutNs = Math.max(timeoutNs, targets[i].path().rtt().timeoutNs() + topology.ackIntervalNs());
+        }
+        final long nowNs = clock.nowNs();
+        final long number = sender.seal(PacketFlyweight.PUSH_MESSAGE, length, requestsAck, clock.nowUs());
+        final boolean isMulticast = multicastCount > 1 && topology.isFullMesh() &&
+            sender.sendTo(PacketTransport.MULTICAST, nowNs);
+        for (int i = 0; i < targetCount; i++)
+        {
+            if (!isMulticast || !targets[i].isMulticastReachable())
+            {
+                sender.sendTo(targets[i].address(), nowNs);
+            }
+            targets[i].path().onSent(number, length, requestsAck, nowNs);
+        }
+        counters.add(CounterDescriptor.PUSHES_SENT, isMulticast ? targetCount - multicastCount + 1 : targetCount);
+        if (!origin.isPointToPoint())
+        {
+            ackWindows.open(number, origin.index(), targetCount, nowNs + timeoutNs);
+        }
+    }
+
+    /** Removes the recipients whose paths cannot carry the packet, which would only occupy their windows. */
+    private void dropNarrowPaths()
+    {
+        for (int i = targetCount - 1; i >= 0; i--)
+        {
+            if (targets[i].isBelowMinimumMtu() && length > sender.capacity(targets[i]))
+            {
+                targets[i] = targets[--targetCount];
+            }
+        }
+    }
+}

@@ -1,0 +1,237 @@
+package io.hearsay.internal.core.reliability;
+
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.log.MessageLog;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.node.MessageStore;
+import io.hearsay.internal.core.node.PacketSender;
+import io.hearsay.internal.core.node.Topology;
+import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.origin.OriginTable;
+import io.hearsay.internal.core.peer.AckState;
+import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.wire.AckFlyweight;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+import org.agrona.collections.ArrayListUtil;
+
+import java.util.ArrayList;
+import java.util.function.IntSupplier;
+
+/**
+ * Sends cumulative ACKs, each of which also advertises the receive window. An ACK is sent in the same duty cycle if the
+ * peer requested that or has not been sent an ACK recently. Under load, one ACK per interval covers all packets.
+ */
+public final class AckSender
+{
+    private static final int QUICK_ACK_COUNT = 16;
+
+    /**
+     * The receive window is shared among the peers that sent messages in the current or previous period of this length.
+     */
+    private static final long SENDER_PERIOD_NS = 100 * CycleClock.MS_NS;
+
+    private final CycleClock clock;
+    private final LocalNode localNode;
+    private final Topology topology;
+    private final MessageStore store;
+    private final PeerTable peers;
+    private final PacketSender sender;
+    private final EngineCounters counters;
+    private final OriginTable origins;
+    private final IntSupplier socketBufferLength;
+
+    /** The peers that have a pending ACK or are waiting for the window to open. */
+    private final ArrayList<Peer> queue = new ArrayList<>();
+    private long periodStartNs;
+    private int senderCount;
+    private int previousSenderCount;
+
+    /**
+     * Creates the sender.
+     *
+     * @param socketBufferLength the size of the socket receive buffer that the kernel granted.
+     */
+    public AckSender(
+        final CycleClock clock,
+        final LocalNode localNode,
+        final Topology topology,
+        final MessageStore store,
+        final PeerTable peers,
+        final PacketSender sender,
+        final EngineCounters counters,
+        final IntSupplier socketBufferLength)
+    {
+        this.clock = clock;
+        this.localNode = localNode;
+        this.topology = topology;
+        this.store = store;
+        this.peers = peers;
+        this.sender = sender;
+        this.counters = counters;
+        origins = store.origins();
+        this.socketBufferLength = socketBufferLength;
+    }
+
+    /**
+     * Schedules the ACK of a packet. The length is that of the body if the packet carries messages, and otherwise 0.
+     */
+    public void onPacket(final Peer peer, final long packetNumber, final int length, final boolean requestsAck)
+    {
+        final long nowNs = clock.nowNs();
+        if (nowNs - periodStartNs >= SENDER_PERIOD_NS)
+        {
+            previousSenderCount = nowNs - periodStartNs < 2 * SENDER_PERIOD_NS ? senderCount : 0;
+            senderCount = 0;
+            periodStartNs = nowNs;
+        }
+        senderCount += length > 0 && peer.acks().dataNs() < periodStartNs ? 1 : 0;
+        peer.acks().onPacket(packetNumber, length, requestsAck, nowNs);
+        enqueue(peer);
+    }
+
+    /** Schedules an ACK to the publisher of a stream whose contiguous sequence number has advanced. */
+    public void onProgress(final Origin origin)
+    {
+        final Peer publisher = peers.find(origin.publisher());
+        if (publisher != null && !publisher.hasDeparted())
+        {
+            publisher.acks().onProgress();
+            enqueue(publisher);
+        }
+    }
+
+    private void enqueue(final Peer peer)
+    {
+        if (!peer.acks().isQueued())
+        {
+            peer.acks().isQueued(true);
+            queue.add(peer);
+        }
+    }
+
+    /** Acknowledges a probe immediately. */
+    public void ackProbe(final long nodeId, final int address, final long packetNumber)
+    {
+        if (sender.isReady(clock.nowNs()))
+        {
+            AckFlyweight.putHeader(sender.packet(), PacketFlyweight.BODY_OFFSET, nodeId, packetNumber);
+            send(address, AckFlyweight.PROBE_LENGTH);
+        }
+        else
+        {
+            counters.increment(CounterDescriptor.ACKS_DROPPED);
+        }
+    }
+
+    /** Returns true if no ACK is waiting to be sent. */
+    public boolean isEmpty()
+    {
+        return queue.isEmpty();
+    }
+
+    public int onCycle()
+    {
+        int sent = 0;
+        for (int i = queue.size() - 1; i >= 0; i--)
+        {
+            final Peer peer = queue.get(i);
+            final AckState acks = peer.acks();
+            final boolean isDue = acks.isDue(topology.ackIntervalNs(), clock.nowNs()) ||
+                acks.isWindowClosed() && pushWindow(origins.find(peer.id()), inbound(peer), receiveWindow()) > 0;
+            if (isDue && sender.isReady(clock.nowNs()) && peers.find(peer.id()) == peer)
+            {
+                sendAck(peer);
+                sent++;
+            }
+            if (acks.isPending() ?
+                isDue && peers.find(peer.id()) != peer : !acks.isWindowClosed() || !peers.isLive(peer))
+            {
+                acks.isQueued(false);
+                ArrayListUtil.fastUnorderedRemove(queue, i);
+            }
+        }
+        return sent;
+    }
+
+    private void sendAck(final Peer peer)
+    {
+        final AckState acks = peer.acks();
+        final Origin broadcast = origins.find(peer.id());
+        final Origin pointToPoint = inbound(peer);
+        final int receiveWindow = receiveWindow();
+        final int pushWindow = pushWindow(broadcast, pointToPoint, receiveWindow);
+        final int delayUs = (int)Math.min(Integer.MAX_VALUE, (clock.nowNs() - acks.largestNs()) / 1_000);
+        final int body = PacketFlyweight.BODY_OFFSET;
+        AckFlyweight.putHeader(sender.packet(), body, peer.id(), acks.largest());
+        AckFlyweight.putPath(sender.packet(), body, acks.received(), delayUs, receiveWindow, pushWindow);
+        putStream(body + AckFlyweight.BROADCAST_OFFSET, broadcast, peer.id());
+        putStream(body + AckFlyweight.POINT_TO_POINT_OFFSET, pointToPoint,
+            OriginTable.pointToPointId(peer.id(), localNode.id()));
+        send(peer.address(), AckFlyweight.LENGTH);
+        acks.onSent(pushWindow == 0, topology.isFullMesh() ?
+            QUICK_ACK_COUNT : 0, topology.ackIntervalNs(), clock.nowNs());
+    }
+
+    private Origin inbound(final Peer peer)
+    {
+        return origins.findPointToPoint(peer.id(), localNode.id());
+    }
+
+    private void putStream(final int offset, final Origin origin, final long id)
+    {
+        if (origin != null && origin.window.isStarted())
+        {
+            AckFlyweight.putStream(sender.packet(), offset, origin.window.contiguous(), origin.window.highestSkipped());
+        }
+        else
+        {
+            final long tombstone = origins.tombstone(id);
+            AckFlyweight.putStream(sender.packet(), offset, tombstone > 0 ? tombstone : AckFlyweight.NONE, tombstone);
+        }
+    }
+
+    /**
+     * Returns one sender's share of the log space and the socket buffer. Half of the log space allows for record
+     * headers.
+     */
+    private int receiveWindow()
+    {
+        final long space = store.budget().receiveSpace();
+        if (space == 0)
+        {
+            store.onShortage();
+        }
+        // A quarter of the socket buffer is left for ACKs, syncs and the kernel's rounding of large datagrams.
+        return share(Math.min(socketBufferLength.getAsInt() / 4 * 3, (space + 1) / 2));
+    }
+
+    /**
+     * While a stream of the peer has a hole, its pushes arrive out of order and are limited by the space for such
+     * messages.
+     */
+    private int pushWindow(final Origin broadcast, final Origin pointToPoint, final int receiveWindow)
+    {
+        final boolean hasHoles = broadcast != null && broadcast.window.hasHoles() ||
+            pointToPoint != null && pointToPoint.window.hasHoles();
+        return hasHoles ? Math.min(receiveWindow,
+            share(Math.max(0, store.budget().reorderSpace() - MessageLog.MAX_RECORD_LENGTH))) : receiveWindow;
+    }
+
+    private int share(final long space)
+    {
+        final int senders = Math.max(1, Math.max(senderCount, previousSenderCount));
+        return (int)((space + senders - 1) / senders);
+    }
+
+    private void send(final int address, final int bodyLength)
+    {
+        sender.seal(PacketFlyweight.PUSH_ACK, bodyLength, clock.nowUs());
+        if (sender.sendTo(address, clock.nowNs()))
+        {
+            counters.increment(CounterDescriptor.ACKS_SENT);
+        }
+    }
+}

@@ -1,0 +1,170 @@
+package io.hearsay.internal.core.reliability;
+
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.MessageStore;
+import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerProgress;
+import io.hearsay.internal.core.peer.PeerTable;
+import org.agrona.ErrorHandler;
+
+/**
+ * This node's broadcasts. The members are the peers that the failure detector considers live.
+ * <p>
+ * Receipts identify a broadcast by its <em>receipt number</em>. Unlike sequence numbers, receipt numbers keep
+ * increasing when this node changes its ID.
+ */
+public final class BroadcastStream extends OutboundStream
+{
+    static final String NO_ACK_ERROR = "No other node acknowledged the latest messages, so they may be lost (counter " +
+        "delivery-timeouts). Check that other nodes are running, reachable, and listed in hearsay.discovery.";
+
+    private final PeerTable peers;
+    private final EngineCounters counters;
+    private final ErrorHandler errorHandler;
+    private final int minMembers;
+
+    /** The number of messages that this node broadcast under its previous IDs. */
+    private long formerCount;
+    private long lastUnconfirmed;
+    private int memberCount = 1;
+    private int unconfirmedMemberCount = 1;
+
+    /** The number of messages that settled without any member since a member last confirmed a message. */
+    private long isolatedCount;
+    private long lastIsolated;
+    private boolean hasStoppedWaiting;
+
+    BroadcastStream(
+        final CycleClock clock,
+        final MessageStore store,
+        final PeerTable peers,
+        final Settings settings,
+        final EngineCounters counters,
+        final ErrorHandler errorHandler)
+    {
+        super(clock, store, settings);
+        this.peers = peers;
+        this.counters = counters;
+        this.errorHandler = errorHandler;
+        minMembers = settings.getInt(EngineOption.MIN_MEMBERS);
+    }
+
+    /** Returns the receipt number of the broadcast with the given sequence number. */
+    public long numberOf(final long sequence)
+    {
+        return formerCount + sequence;
+    }
+
+    /** Returns the receipt number up to which all reliable broadcasts have an outcome. */
+    public long settledNumber()
+    {
+        return numberOf(hasUnsettled() ? settled() : origin().window.highest());
+    }
+
+    /** Returns the receipt number of the last broadcast that was not confirmed, or 0. */
+    public long lastUnconfirmed()
+    {
+        return lastUnconfirmed;
+    }
+
+    /** Returns the number of members, including this node, that have the most recently settled broadcast. */
+    public int memberCount()
+    {
+        return memberCount;
+    }
+
+    /** Returns the number of members, including this node, that have the last broadcast that was not confirmed. */
+    public int unconfirmedMemberCount()
+    {
+        return unconfirmedMemberCount;
+    }
+
+    /** Stops retaining messages for a first peer that has not appeared. */
+    public void stopWaiting()
+    {
+        hasStoppedWaiting = true;
+    }
+
+    /** Returns the number of reliable broadcasts that could be lost if this node stopped now. */
+    long unconfirmedCount()
+    {
+        return unsettledCount() + (peers.expectsOtherNodes() ? isolatedCount : 0);
+    }
+
+    void onAck(final long contiguous)
+    {
+        isolatedCount = contiguous >= lastIsolated ? 0 : isolatedCount;
+    }
+
+    /** Starts the stream of a new node ID. Unsettled broadcasts of the previous ID become unconfirmed. */
+    void renew(final Origin newOrigin)
+    {
+        formerCount += origin().window.highest();
+        lastUnconfirmed = hasUnsettled() ? formerCount : lastUnconfirmed;
+        isolatedCount = 0;
+        end();
+        begin(newOrigin);
+    }
+
+    @Override
+    public PeerProgress progressOf(final Peer member)
+    {
+        return member.broadcastProgress();
+    }
+
+    @Override
+    boolean expectsMember()
+    {
+        return !peers.expected().isEmpty();
+    }
+
+    @Override
+    Vacancy vacancy()
+    {
+        if (peers.candidateCount() == 0 && !peers.expectsOtherNodes())
+        {
+            return Vacancy.ALONE;
+        }
+        return !hasStoppedWaiting && peers.peerCount() == 0 || peers.peerCount() > 0 && peers.candidateCount() > 0 ?
+            Vacancy.WAITING : Vacancy.ABANDONED;
+    }
+
+    @Override
+    boolean onSettled(final long last, final boolean isConfirmed)
+    {
+        final long count = last - settled();
+        memberCount = 1;
+        boolean isAcked = false;
+        for (int i = 0; i < members().size(); i++)
+        {
+            final PeerProgress progress = members().get(i).broadcastProgress();
+            isAcked |= progress.acked() >= last;
+            memberCount += progress.acked() >= last && progress.highestSkipped() <= settled() ? 1 : 0;
+        }
+        if (isConfirmed && memberCount >= minMembers)
+        {
+            counters.add(CounterDescriptor.MESSAGES_CONFIRMED, count);
+            return true;
+        }
+        lastUnconfirmed = numberOf(last);
+        unconfirmedMemberCount = memberCount;
+        counters.add(isConfirmed ?
+            CounterDescriptor.MESSAGES_BELOW_MIN_MEMBERS : CounterDescriptor.DELIVERY_TIMEOUTS, count);
+        if (!isConfirmed && !isAcked)
+        {
+            if (isolatedCount == 0)
+            {
+                errorHandler.onError(new IllegalStateException(NO_ACK_ERROR));
+            }
+            hasStoppedWaiting = true;
+            isolatedCount += count;
+            lastIsolated = last;
+        }
+        return true;
+    }
+}

@@ -1,0 +1,240 @@
+package io.hearsay.internal.core.reliability;
+
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.log.RecordDescriptor;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.MessageStore;
+import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.origin.SendWindow;
+import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerProgress;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import java.util.ArrayList;
+
+/**
+ * A stream that this node publishes, and its <em>stable watermark</em>: the minimum of the members' cumulative ACKs.
+ * The watermark is recomputed from one {@link PeerProgress} per member, and is the only input to receipts and
+ * retention.
+ * <ul>
+ * <li>A message is <em>settled</em> once its outcome is final. Messages settle in order.</li>
+ * <li>A message at or below the watermark is confirmed, unless a member reports that it skipped the message.</li>
+ * <li>A message settles as unconfirmed if it is older than {@code deliveryTimeout} and every member that is missing it
+ * has made no progress for that long.</li>
+ * <li>The log retains a message while a member needs it, unless that member has gone silent and another has not. A
+ * crash therefore delays receipts until it is detected, but does not stop publishing.</li>
+ * </ul>
+ */
+public abstract class OutboundStream
+{
+    /** The state of a stream that has no members. */
+    enum Vacancy
+    {
+        /** No other node is expected, so messages are confirmed. */
+        ALONE,
+        /** A member may still appear, so messages are retained until they time out. */
+        WAITING,
+        /** The members are gone, so messages settle as unconfirmed. */
+        ABANDONED
+    }
+
+    private final CycleClock clock;
+    private final MessageStore store;
+    private final ArrayList<Peer> members = new ArrayList<>();
+    private final SendWindow window = new SendWindow();
+    private final long deliveryTimeoutNs;
+    private final long ackTimeoutNs;
+    private Origin origin;
+    private long settled;
+    private long lastReliable;
+    private long sentAtUpdate;
+    private long responsiveWatermark;
+    private Peer slowest;
+
+    OutboundStream(final CycleClock clock, final MessageStore store, final Settings settings)
+    {
+        this.clock = clock;
+        this.store = store;
+        deliveryTimeoutNs = settings.get(EngineOption.DELIVERY_TIMEOUT);
+        ackTimeoutNs = settings.get(EngineOption.ACK_TIMEOUT);
+    }
+
+    public abstract PeerProgress progressOf(Peer member);
+
+    abstract Vacancy vacancy();
+
+    /** Returns true if a node is presumed live but is not a member yet. No message settles in the meantime. */
+    boolean expectsMember()
+    {
+        return false;
+    }
+
+    /**
+     * Reports the outcome of the reliable messages after {@link #settled()} up to {@code last}. Returns false if the
+     * report must be retried later.
+     */
+    abstract boolean onSettled(long last, boolean isConfirmed);
+
+    final void begin(final Origin newOrigin)
+    {
+        origin = newOrigin;
+        settled = origin.window.highest();
+        lastReliable = settled;
+        sentAtUpdate = settled;
+        responsiveWatermark = settled;
+        slowest = null;
+        window.reset(settled);
+        origin.sendWindow(window);
+    }
+
+    /** Releases all messages, whether or not they are settled. */
+    final void end()
+    {
+        store.retainAbove(origin, origin.window.highest());
+        origin.sendWindow(null);
+    }
+
+    public final Origin origin()
+    {
+        return origin;
+    }
+
+    /** Returns the members whose ACKs count. The caller must not modify the list. */
+    public final ArrayList<Peer> members()
+    {
+        return members;
+    }
+
+    /** Returns the member that determines {@link #responsiveWatermark()}, or null if there are no members. */
+    public final Peer slowest()
+    {
+        return slowest;
+    }
+
+    /** Returns the watermark among the members that have not gone silent. */
+    public final long responsiveWatermark()
+    {
+        return responsiveWatermark;
+    }
+
+    final long settled()
+    {
+        return settled;
+    }
+
+    /** Returns true if a reliable message has no outcome yet. */
+    final boolean hasUnsettled()
+    {
+        return lastReliable > settled;
+    }
+
+    public final void onReliablePublished()
+    {
+        lastReliable = origin.window.highest();
+    }
+
+    /** Recomputes the watermark, and settles and releases messages. Returns the number of records settled. */
+    final int update()
+    {
+        final long sent = window.sent();
+        long watermark = sent;
+        long progressing = sent;
+        long skipped = 0;
+        responsiveWatermark = Long.MAX_VALUE;
+        slowest = null;
+        for (int i = 0; i < members.size(); i++)
+        {
+            final Peer member = members.get(i);
+            final PeerProgress progress = progressOf(member);
+            final long position = progress.position();
+            if (position >= sentAtUpdate && sent > sentAtUpdate)
+            {
+                progress.restartTimer(clock.nowNs());
+            }
+            final long waitingNs = position < sent ? clock.nowNs() - progress.waitingSinceNs() : 0;
+            watermark = Math.min(watermark, position);
+            progressing = waitingNs < deliveryTimeoutNs ? Math.min(progressing, position) : progressing;
+            skipped = Math.max(skipped, progress.highestSkipped());
+            final long needed = Math.max(position, waitingNs < deliveryTimeoutNs ? progress.start() : settled);
+            if ((waitingNs < ackTimeoutNs || member.path().isResponsive()) && needed < responsiveWatermark)
+            {
+                responsiveWatermark = needed;
+                slowest = member;
+            }
+        }
+        sentAtUpdate = sent;
+        final Vacancy vacancy = members.isEmpty() && settled < sent ? vacancy() : null;
+        final int work = expectsMember() ? 0 : settle(vacancy == null || vacancy == Vacancy.ALONE ?
+            watermark : settled, skipped, progressing, vacancy == Vacancy.ABANDONED ? 0 : deliveryTimeoutNs);
+        if (slowest == null)
+        {
+            // If all members are silent, this node may be the one that is isolated, so it keeps its messages.
+            slowest = members.isEmpty() ? null : members.get(0);
+            responsiveWatermark = settled;
+        }
+        store.retainAbove(origin, Math.min(responsiveWatermark, origin.isPointToPoint() ? settled : sent));
+        return work;
+    }
+
+    private int settle(final long watermark, final long skipped, final long progressing, final long timeoutNs)
+    {
+        final UnsafeBuffer buffer = store.log().buffer();
+        int work = 0;
+        while (settled < progressing)
+        {
+            final int record = store.index().get(origin.index(), settled + 1);
+            final long last = record >= 0 ? RecordDescriptor.last(buffer, record) :
+                endOfEvicted(settled, watermark > settled ? watermark : progressing);
+            final boolean isExpired = last <= progressing && (record < 0 || ageNs(record) >= timeoutNs);
+            if (last > watermark && !isExpired ||
+                isReliable(record, settled) && !onSettled(last, last <= watermark && settled >= skipped))
+            {
+                break;
+            }
+            settled = last;
+            work++;
+        }
+        return work;
+    }
+
+    private long endOfEvicted(final long after, final long limit)
+    {
+        return store.index().next(origin.index(), after + 1, limit) - 1;
+    }
+
+    /** Returns true if the record that follows a sequence number needs a receipt, or may have before it was evicted. */
+    private boolean isReliable(final int record, final long after)
+    {
+        return record < 0 ?
+            after < lastReliable : !RecordDescriptor.is(store.log().buffer(), record, RecordDescriptor.BEST_EFFORT);
+    }
+
+    /** Counts the reliable messages that have no outcome yet. */
+    final long unsettledCount()
+    {
+        long count = 0;
+        for (long sequence = settled; sequence < lastReliable;)
+        {
+            final int record = store.index().get(origin.index(), sequence + 1);
+            final long last = record >= 0 ?
+                RecordDescriptor.last(store.log().buffer(), record) : endOfEvicted(sequence, lastReliable);
+            count += isReliable(record, sequence) ? last - sequence : 0;
+            sequence = last;
+        }
+        return count;
+    }
+
+    /** Returns true if every message is settled and released. */
+    final boolean isDrained()
+    {
+        return window.retainedFootprint() == 0 && settled == origin.window.highest();
+    }
+
+    /** Returns the age of a record, allowing for wraparound of its 32-bit millisecond timestamp. */
+    private long ageNs(final int record)
+    {
+        final int appendedMs = store.log().buffer().getInt(record + RecordDescriptor.TIME_OFFSET);
+        return Integer.toUnsignedLong((int)(clock.nowNs() / CycleClock.MS_NS) - appendedMs) * CycleClock.MS_NS;
+    }
+}

@@ -1,0 +1,240 @@
+package io.hearsay.internal.core.reliability;
+
+import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.node.MessageStore;
+import io.hearsay.internal.core.node.PacketSender;
+import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerHandler;
+import io.hearsay.internal.core.peer.PeerProgress;
+import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.wire.AckFlyweight;
+import org.agrona.DirectBuffer;
+import org.agrona.ErrorHandler;
+import org.agrona.collections.ArrayListUtil;
+
+import java.util.ArrayList;
+
+/**
+ * Holds the streams that this node publishes, and applies cumulative ACKs and the failure detector's verdicts to them.
+ * A point-to-point stream is held only while it has retained messages.
+ */
+public final class OutboundStreams implements PeerHandler
+{
+    private final CycleClock clock;
+    private final LocalNode localNode;
+    private final MessageStore store;
+    private final PeerTable peers;
+    private final PacketSender sender;
+    private final Settings settings;
+    private final EngineCounters counters;
+    private final BroadcastStream broadcast;
+
+    /** The broadcast stream, followed by the active point-to-point streams. */
+    private final ArrayList<OutboundStream> streams = new ArrayList<>();
+    private final ArrayList<PointToPointStream> unused = new ArrayList<>();
+    private boolean isChanged;
+    private long updatedNs;
+
+    public OutboundStreams(
+        final CycleClock clock,
+        final LocalNode localNode,
+        final MessageStore store,
+        final PeerTable peers,
+        final PacketSender sender,
+        final Settings settings,
+        final EngineCounters counters,
+        final ErrorHandler errorHandler)
+    {
+        this.clock = clock;
+        this.localNode = localNode;
+        this.store = store;
+        this.peers = peers;
+        this.sender = sender;
+        this.settings = settings;
+        this.counters = counters;
+        broadcast = new BroadcastStream(clock, store, peers, settings, counters, errorHandler);
+        broadcast.begin(localNode.origin());
+        streams.add(broadcast);
+    }
+
+    public BroadcastStream broadcast()
+    {
+        return broadcast;
+    }
+
+    public int size()
+    {
+        return streams.size();
+    }
+
+    public OutboundStream get(final int index)
+    {
+        return streams.get(index);
+    }
+
+    /** Returns the state of the local broadcast stream or of an outbound point-to-point stream, which is activated. */
+    public OutboundStream of(final Origin origin)
+    {
+        for (int i = 0; i < streams.size(); i++)
+        {
+            if (streams.get(i).origin() == origin)
+            {
+                return streams.get(i);
+            }
+        }
+        final PointToPointStream stream = unused.isEmpty() ?
+            new PointToPointStream(clock, store, settings, counters) : unused.remove(unused.size() - 1);
+        stream.begin(origin);
+        streams.add(stream);
+        final Peer destination = peers.find(origin.wireId());
+        if (destination != null && origin.publisher() == localNode.id())
+        {
+            destination.pointToPointProgress().onLive(stream.settled(), clock.nowNs());
+            stream.members().add(destination);
+        }
+        return stream;
+    }
+
+    @Override
+    public void onLive(final Peer peer)
+    {
+        peer.broadcastProgress().onLive(broadcast.settled(), clock.nowNs());
+        broadcast.members().add(peer);
+        isChanged = true;
+    }
+
+    @Override
+    public void onNotLive(final Peer peer)
+    {
+        peer.path().onOutage(clock.nowNs());
+        broadcast.members().remove(peer);
+        isChanged = true;
+    }
+
+    /** Applies the cumulative ACKs in the body of a PushAck. Returns true if either of them has advanced. */
+    public boolean onAck(final Peer peer, final DirectBuffer buffer, final int body)
+    {
+        boolean hasAdvanced =
+            onAck(peer.broadcastProgress(), localNode.origin(), buffer, body + AckFlyweight.BROADCAST_OFFSET);
+        broadcast.onAck(peer.broadcastProgress().acked());
+        final int at = body + AckFlyweight.POINT_TO_POINT_OFFSET;
+        if (AckFlyweight.contiguous(buffer, at) > peer.pointToPointProgress().acked())
+        {
+            hasAdvanced |= onAck(
+                peer.pointToPointProgress(), store.origins().findPointToPoint(localNode.id(), peer.id()), buffer, at);
+        }
+        if (AckFlyweight.receiveWindow(buffer, body) == 0)
+        {
+            // As in TCP, a peer that advertises a zero window is slow but has not stopped, so it does not time out.
+            peer.broadcastProgress().restartTimer(clock.nowNs());
+            peer.pointToPointProgress().restartTimer(clock.nowNs());
+        }
+        isChanged |= hasAdvanced;
+        return hasAdvanced;
+    }
+
+    private boolean onAck(final PeerProgress progress, final Origin origin, final DirectBuffer buffer, final int at)
+    {
+        final long contiguous = AckFlyweight.contiguous(buffer, at);
+        if (origin == null || contiguous > origin.window.highest())
+        {
+            counters.increment(CounterDescriptor.ACKS_UNSOLICITED);
+            return false;
+        }
+        return progress.onAck(contiguous, AckFlyweight.highestSkipped(buffer, at), clock.nowNs());
+    }
+
+    /** Schedules an update of the watermarks because messages were sent. */
+    public void onSent()
+    {
+        isChanged = true;
+    }
+
+    public int onCycle()
+    {
+        // Peers that acknowledge this node's departure stop being members, which must not confirm any message.
+        if (!isChanged && clock.nowNs() - updatedNs < CycleClock.MS_NS || sender.isLeaving())
+        {
+            return 0;
+        }
+        final boolean wasChanged = isChanged;
+        isChanged = false;
+        updatedNs = clock.nowNs();
+        int work = wasChanged || !broadcast.isDrained() ? broadcast.update() : 0;
+        for (int i = streams.size() - 1; i > 0; i--)
+        {
+            final OutboundStream stream = streams.get(i);
+            final Peer destination = stream.members().isEmpty() ? null : stream.members().get(0);
+            if (destination != null && (destination.hasDeparted() || peers.find(destination.id()) != destination))
+            {
+                stream.members().clear();
+            }
+            work += stream.update();
+            if (stream.isDrained())
+            {
+                stream.end();
+                stream.members().clear();
+                ArrayListUtil.fastUnorderedRemove(streams, i);
+                unused.add((PointToPointStream)stream);
+            }
+        }
+        return work;
+    }
+
+    /** Returns true if a reliable message has no outcome yet. */
+    public boolean hasUnsettled()
+    {
+        for (int i = 0; i < streams.size(); i++)
+        {
+            if (streams.get(i).hasUnsettled())
+            {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns true if every message has been pushed. */
+    public boolean isSent()
+    {
+        for (int i = 0; i < streams.size(); i++)
+        {
+            if (streams.get(i).origin().sendWindow().unsentLength() > 0)
+            {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns the number of reliable messages that could be lost if this node stopped now. */
+    public long unconfirmedCount()
+    {
+        return broadcast.unconfirmedCount() + streams.stream().skip(1).mapToLong(OutboundStream::unsettledCount).sum();
+    }
+
+    /**
+     * Starts new streams after this node has changed its ID. The old point-to-point streams lose their destinations.
+     */
+    public void onRenewal()
+    {
+        broadcast.renew(localNode.origin());
+        streams.stream().skip(1).forEach((stream) -> stream.members().clear());
+        for (int address = 0; address < peers.addressLimit(); address++)
+        {
+            final Peer peer = peers.at(address);
+            if (peer != null)
+            {
+                peer.broadcastProgress().reset();
+                peer.pointToPointProgress().reset();
+            }
+        }
+        broadcast.members().forEach((member) -> member.broadcastProgress().onLive(0, clock.nowNs()));
+        isChanged = true;
+    }
+}

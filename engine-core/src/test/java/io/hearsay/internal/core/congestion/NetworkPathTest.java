@@ -1,0 +1,259 @@
+package io.hearsay.internal.core.congestion;
+
+import java.util.ArrayList;
+import java.util.List;
+
+import org.junit.jupiter.api.Test;
+
+import static io.hearsay.internal.core.testing.TimeUnits.HOUR_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+class NetworkPathTest
+{
+    private static final int CAPACITY = 64;
+    private static final int LENGTH = 1_000;
+    private static final long RTT_NS = 40 * MS_NS;
+    private static final long MIN_WINDOW = Westwood.MIN_DATAGRAMS * Westwood.DATAGRAM_LENGTH;
+
+    private final SentPackets packets = new SentPackets(CAPACITY);
+    private final NetworkPath path = new NetworkPath(packets);
+    private final List<Long> resolved = new ArrayList<>();
+    private long nowNs = SECOND_NS;
+    private long number;
+    private int received;
+
+    @Test
+    void shouldResolvePacketsUpToLargestAcknowledged()
+    {
+        send(3);
+        nowNs += RTT_NS;
+
+        ack(2, 2);
+        ack(2, 0);
+
+        assertEquals(List.of(1L, 2L), resolved);
+        assertEquals(LENGTH, path.inFlight());
+        assertEquals(RTT_NS, path.rtt().smoothedNs());
+        assertEquals(CAPACITY - 1, packets.freeCount());
+    }
+
+    @Test
+    void shouldShrinkWindowOnceBytesHaveBeenMissingForQuarterOfRtt()
+    {
+        send(12);
+        nowNs += RTT_NS;
+        ack(10, 9);
+        assertTrue(path.hasMissing());
+        final long window = path.congestionWindow();
+
+        nowNs += RTT_NS / 4 - 1;
+        ack(11, 1);
+        assertTrue(path.congestionWindow() >= window);
+        nowNs++;
+        ack(12, 1);
+        assertTrue(path.congestionWindow() < window);
+
+        roundTrip(2);
+        assertFalse(path.hasMissing(), "the loss is counted once");
+    }
+
+    @Test
+    void shouldNotTreatReorderingAsLoss()
+    {
+        send(10);
+        nowNs += RTT_NS;
+        ack(10, 9);
+        final long window = path.congestionWindow();
+        nowNs += RTT_NS / 8;
+        ack(10, 1);
+
+        roundTrip(1);
+
+        assertFalse(path.hasMissing());
+        assertTrue(path.congestionWindow() >= window);
+    }
+
+    @Test
+    void shouldNotTreatLostAcksAsLoss()
+    {
+        final long window = path.congestionWindow();
+        send(10);
+        nowNs += RTT_NS;
+        received += 9 * LENGTH; // The ACKs of the first nine packets are lost.
+
+        ack(10, 1);
+
+        assertFalse(path.hasMissing());
+        assertEquals(window + 10 * LENGTH, path.congestionWindow());
+    }
+
+    @Test
+    void shouldDetectLossOnlyWhenItOccursAcrossCounterWraparound()
+    {
+        final long window = path.congestionWindow();
+        for (long total = 0; total < (1L << 32) + 10 * LENGTH; total += 7 * LENGTH)
+        {
+            roundTrip(7);
+            resolved.clear();
+            assertFalse(path.hasMissing());
+        }
+        assertEquals(window, path.congestionWindow());
+
+        send(2);
+        ack(number, 1);
+        assertTrue(path.hasMissing());
+    }
+
+    @Test
+    void shouldNotGrowWindowByMoreThanWasInFlight()
+    {
+        final long window = path.congestionWindow();
+        send(10);
+        nowNs += RTT_NS;
+
+        ack(10, 1_000);
+
+        assertEquals(window + 10 * LENGTH, path.congestionWindow());
+    }
+
+    @Test
+    void shouldPacePacketsAndStopAtCongestionWindow()
+    {
+        assertTrue(fill() < path.congestionWindow());
+
+        nowNs += RTT_NS;
+        fill();
+        nowNs += RTT_NS;
+        fill();
+        nowNs += RTT_NS;
+        fill();
+
+        assertEquals(path.congestionWindow() / LENGTH + 1, path.inFlight() / LENGTH);
+    }
+
+    @Test
+    void shouldChargeDatagramOverheadToAdvertisedWindows()
+    {
+        final int charged = LENGTH + NetworkPath.DATAGRAM_OVERHEAD;
+        path.onWindowUpdate(3 * charged, 2 * charged);
+
+        assertEquals(2 * LENGTH, fill());
+        assertTrue(path.canRespond(nowNs));
+        send(1);
+        assertFalse(path.canRespond(nowNs));
+    }
+
+    @Test
+    void shouldSendOnePacketIntoAnyOpenWindow()
+    {
+        path.onWindowUpdate(0, 0);
+        assertFalse(path.isOpen() || path.canPush(nowNs) || path.canRespond(nowNs));
+
+        path.onWindowUpdate(1, 1);
+        assertTrue(path.isOpen());
+        assertEquals(LENGTH, fill());
+    }
+
+    @Test
+    void shouldRequestAckAfterEachQuarterOfWindow()
+    {
+        path.onWindowUpdate(8 * LENGTH, 8 * LENGTH);
+        for (int i = 1; i <= 6; i++)
+        {
+            assertEquals(i % 2 == 0, path.needsAck(LENGTH));
+            path.onSent(i, LENGTH, i % 2 == 0, nowNs);
+        }
+    }
+
+    @Test
+    void shouldTimeOutAfterThreeProbeTimeoutsWithPacketsInFlight()
+    {
+        assertFalse(path.isTimedOut(0, nowNs + HOUR_NS));
+        send(1);
+        final long deadlineNs = nowNs + 3 * path.rtt().timeoutNs();
+
+        assertFalse(path.isTimedOut(0, deadlineNs - 1));
+        assertTrue(path.isTimedOut(0, deadlineNs));
+        assertFalse(path.isTimedOut(SECOND_NS, deadlineNs));
+    }
+
+    @Test
+    void shouldStaySuspendedUntilControlPacketIsAcknowledged()
+    {
+        send(5);
+        path.onOutage(nowNs);
+        assertEquals(CAPACITY, packets.freeCount());
+        path.onControlSent(++number, nowNs);
+        nowNs += RTT_NS;
+
+        ack(2, 2);
+        assertFalse(path.isResponsive() || path.canPush(nowNs) || path.canRespond(nowNs));
+
+        ack(number, 0);
+        assertTrue(path.canPush(nowNs));
+        assertFalse(path.hasMissing(), "the packets of the outage are not a further loss");
+        assertEquals(List.of(), resolved);
+        assertEquals(MIN_WINDOW, path.congestionWindow());
+        roundTrip(5);
+        assertEquals(MIN_WINDOW + 5 * LENGTH, path.congestionWindow());
+    }
+
+    @Test
+    void shouldBoundControlPacketsOfSilentPeer()
+    {
+        for (int i = 0; i < 1_000; i++)
+        {
+            path.onControlSent(++number, nowNs);
+        }
+
+        assertEquals(CAPACITY - 4, packets.freeCount());
+    }
+
+    @Test
+    void shouldWaitWhileSharedPoolIsExhausted()
+    {
+        final NetworkPath other = new NetworkPath(packets);
+        send(CAPACITY);
+        assertFalse(other.canPush(nowNs));
+        other.onControlSent(++number, nowNs);
+
+        path.clear();
+
+        assertTrue(other.canPush(nowNs));
+        assertEquals(CAPACITY, packets.freeCount());
+    }
+
+    private int fill()
+    {
+        while (path.canPush(nowNs))
+        {
+            send(1);
+        }
+        return path.inFlight();
+    }
+
+    private void roundTrip(final int count)
+    {
+        send(count);
+        nowNs += RTT_NS;
+        ack(number, count);
+    }
+
+    private void send(final int count)
+    {
+        for (int i = 0; i < count; i++)
+        {
+            path.onSent(++number, LENGTH, false, nowNs);
+        }
+    }
+
+    private void ack(final long largest, final int arrivedCount)
+    {
+        received += arrivedCount * LENGTH;
+        path.onAck(largest, received, 0, resolved::add, nowNs);
+    }
+}

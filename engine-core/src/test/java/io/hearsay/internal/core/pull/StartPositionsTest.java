@@ -1,0 +1,180 @@
+package io.hearsay.internal.core.pull;
+
+import io.hearsay.internal.core.agent.ComponentFixture;
+import io.hearsay.internal.core.agent.NodeComponents;
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.log.LogCursor;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.reliability.AckSender;
+import io.hearsay.internal.core.testing.AcceptingJournal;
+import io.hearsay.internal.core.wire.StatusFlyweight;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import java.util.ArrayList;
+import java.util.List;
+
+import static io.hearsay.internal.core.testing.TimeUnits.HOUR_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.MINUTE_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+class StartPositionsTest
+{
+    private static final long NO_START = StatusFlyweight.NO_START;
+    private static final long WAIT_NS = EngineOption.PEER_TIMEOUT.defaultValue();
+    private static final long BEFORE_NS = CycleClock.START_NS - HOUR_NS;
+
+    private final List<Long> journaled = new ArrayList<>();
+    private final ComponentFixture fixture =
+        new ComponentFixture(new Settings().set(EngineOption.ORIGIN_TOMBSTONES, 16), new StartJournal());
+    private final NodeComponents node = fixture.node;
+    private final AckSender ackSender = fixture.newAckSender(Integer.MAX_VALUE);
+    private final StartPositions positions =
+        new StartPositions(node.clock, node.store, node.peers, node.settings, node.counters, ackSender);
+    private final Origin origin = node.store.origins().add(9, fixture.nowNs());
+
+    @BeforeEach
+    void makeFirstContact()
+    {
+        fixture.addPeer(1);
+    }
+
+    @Test
+    void shouldStartYoungerStreamAtFirstMessage()
+    {
+        status(CycleClock.START_NS, 50, 40, fixture.nowNs());
+
+        assertStart(0);
+    }
+
+    @Test
+    void shouldStartUnknownStreamAtFirstMessageAfterRestore()
+    {
+        positions.onRestored();
+
+        status(BEFORE_NS, 50, 40, BEFORE_NS);
+
+        assertStart(0);
+    }
+
+    @Test
+    void shouldNotRestartStreamWhoseTombstoneMayHaveBeenDiscarded()
+    {
+        fixture.advance(MINUTE_NS);
+        for (int id = 100; id <= 116; id++)
+        {
+            node.store.origins().addTombstone(id, 1, fixture.nowNs());
+        }
+
+        status(CycleClock.START_NS, 50, NO_START, CycleClock.START_NS);
+
+        assertFalse(origin.window.isStarted());
+    }
+
+    @Test
+    void shouldJournalAndAcknowledgePositionThatPublisherAssigns()
+    {
+        fixture.addPeer(9);
+
+        status(BEFORE_NS, 50, 40, fixture.nowNs());
+
+        assertStart(40);
+        assertEquals(List.of(40L), journaled);
+        assertEquals(1, ackSender.onCycle());
+    }
+
+    @Test
+    void shouldStartWhereStreamWasFirstSeenIfPublisherMakesNoContact()
+    {
+        status(BEFORE_NS, 50, NO_START, BEFORE_NS);
+        fixture.advance(MINUTE_NS);
+        status(BEFORE_NS, 51, NO_START, fixture.nowNs());
+        fixture.advance(WAIT_NS - 1);
+        status(BEFORE_NS, 60, NO_START, fixture.nowNs());
+        assertFalse(origin.window.isStarted());
+
+        fixture.advance(1);
+        status(BEFORE_NS, 60, NO_START, fixture.nowNs());
+
+        assertStart(50);
+    }
+
+    @Test
+    void shouldNeverStartStreamThatEndedEarlier()
+    {
+        for (final long highest : new long[]{40, 50, 45, 50})
+        {
+            status(BEFORE_NS, highest, NO_START, BEFORE_NS);
+            fixture.advance(MINUTE_NS);
+        }
+
+        assertFalse(origin.window.isStarted());
+        assertEquals(List.of(), fixture.gaps());
+    }
+
+    @Test
+    void shouldReportSkippedMessagesThatMayHaveBeenPublishedAfterJoining()
+    {
+        status(BEFORE_NS, 50, NO_START, BEFORE_NS);
+        fixture.advance(MINUTE_NS);
+
+        status(BEFORE_NS, 90, 80, fixture.nowNs());
+
+        assertStart(80, "51-80");
+        assertEquals(30, fixture.count(CounterDescriptor.GAPS_DECLARED));
+    }
+
+    @Test
+    void shouldNotStartUntilGapCanBeReported()
+    {
+        status(BEFORE_NS, 50, NO_START, BEFORE_NS);
+        fixture.advance(MINUTE_NS);
+        final LogCursor cursor = fixture.fillLog();
+        status(BEFORE_NS, 90, 80, fixture.nowNs());
+        assertFalse(origin.window.isStarted());
+
+        node.store.log().remove(cursor);
+        status(BEFORE_NS, 90, 80, fixture.nowNs());
+
+        assertStart(80, "51-80");
+    }
+
+    @Test
+    void shouldDiscardPendingPositionWhenIndexIsReused()
+    {
+        status(BEFORE_NS, 50, NO_START, fixture.nowNs());
+        fixture.advance(WAIT_NS);
+
+        positions.onReset(origin.index());
+        status(BEFORE_NS, 5, NO_START, fixture.nowNs());
+
+        assertFalse(origin.window.isStarted());
+    }
+
+    private void status(final long createdNs, final long highest, final long start, final long latestNs)
+    {
+        origin.onStatus(highest, createdNs, latestNs);
+        positions.onStatus(origin, highest, start, latestNs);
+    }
+
+    private void assertStart(final long base, final String... gaps)
+    {
+        assertTrue(origin.window.isStarted());
+        assertEquals(base, origin.window.base());
+        assertEquals(List.of(gaps), fixture.gaps());
+    }
+
+    private final class StartJournal extends AcceptingJournal
+    {
+        @Override
+        public boolean appendStart(final long id, final long sequence, final long timeMs)
+        {
+            return journaled.add(sequence);
+        }
+    }
+}

@@ -1,0 +1,70 @@
+package io.hearsay;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+
+/** Tests the member counts of receipts and the <code>minMembers</code> option on real sockets. */
+class MemberCountTest extends HearsayFixture
+{
+    @Test
+    void shouldCountPublisherInSingleNodeCluster()
+    {
+        assertEquals(1, get(join("a").publish("x", "")).memberCount());
+    }
+
+    @Test
+    void shouldPassMinMembersToClients()
+    {
+        try (GossipClient client = join("a", context -> context.minMembers(3)).engine().newClient())
+        {
+            assertEquals(3, client.minMembers());
+        }
+    }
+
+    @Test
+    void shouldCountAllMembersForMessagesAndTableWrites()
+    {
+        final Hearsay a = join("a");
+        join("b");
+        join("c");
+
+        assertEquals(3, get(a.publish("x", "")).memberCount());
+        assertEquals(3, get(a.table("t").put("key", "value")).memberCount());
+        assertEquals(3, get(a.table("t").remove("key")).memberCount());
+    }
+
+    @Test
+    void shouldFailUntilEnoughMembersHaveJoined()
+    {
+        final Hearsay a = join("a", context -> context.minMembers(2));
+        assertFails("(1 including this node, but hearsay.minMembers is 2)", a.publish("x", ""));
+        assertFails("(1 including this node, but hearsay.minMembers is 2)", a.table("t").put("key", "value"));
+
+        join("b");
+        assertEquals(2, get(a.publish("x", "")).memberCount());
+    }
+
+    @Test
+    void shouldApplyMinMembersOfPublisherWhenMemberFails()
+    {
+        final Hearsay a = join("a", context -> context.minMembers(3));
+        final Hearsay b = join("b", context -> context.minMembers(2));
+        join("c", this::freezable);
+        try (GossipClient client = a.engine().newClient(new ClientContext().publishOnly()))
+        {
+            final long before = client.offer(Message.encode("x"), 0, 1);
+            assertTrue(client.awaitConfirmed(before, LONG.toNanos()));
+
+            freeze();
+            final long after = client.offer(Message.encode("x"), 0, 1);
+            assertEquals(2, get(b.publish("x", "")).memberCount());
+            assertFalse(client.awaitConfirmed(after, LONG.toNanos()));
+            assertEquals(2, client.memberCount(after));
+            assertTrue(client.isConfirmed(before));
+            assertEquals(3, client.memberCount(before));
+        }
+    }
+}

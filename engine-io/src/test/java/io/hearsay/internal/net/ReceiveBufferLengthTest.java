@@ -1,0 +1,69 @@
+package io.hearsay.internal.net;
+
+import java.io.IOException;
+import java.nio.channels.DatagramChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+import io.hearsay.internal.core.config.EngineOption;
+import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+class ReceiveBufferLengthTest
+{
+    private static final int SMALL_LENGTH = 64 * 1024;
+
+    private final NetFixture net = new NetFixture();
+
+    @Test
+    void shouldReportRequestedLengthWhileChannelsOpenAndClose() throws IOException
+    {
+        try (UdpTransport transport = bind(SMALL_LENGTH); DatagramChannel peer = NetFixture.openSocket(NetFixture.V4))
+        {
+            assertEquals(SMALL_LENGTH, transport.receiveBufferLength());
+
+            final int address = transport.resolve(NetFixture.addressOf(peer));
+            net.connect(transport, peer);
+            assertTrue(transport.isConnected(address));
+            assertEquals(SMALL_LENGTH, transport.receiveBufferLength());
+
+            transport.release(address);
+            assertFalse(transport.isConnected(address));
+            assertEquals(SMALL_LENGTH, transport.receiveBufferLength());
+        }
+    }
+
+    @Test
+    void shouldReportKernelLimitWhenRequestExceedsIt() throws IOException
+    {
+        final Path file = Path.of("/proc/sys/net/core/rmem_max");
+        assumeTrue(Files.isReadable(file));
+        final long limit = Long.parseLong(Files.readAllLines(file).get(0).trim());
+        final int requested = 1 << 29;
+        assumeTrue(limit < requested);
+
+        try (UdpTransport transport = bind(requested))
+        {
+            assertEquals(limit, transport.receiveBufferLength());
+        }
+    }
+
+    @Test
+    void shouldReportLengthThroughLossyTransport()
+    {
+        try (LossyTransport lossy = new LossyTransport(bind(SMALL_LENGTH), LossGenerator.uniform(0.5, 1), net.counters))
+        {
+            assertEquals(SMALL_LENGTH, lossy.receiveBufferLength());
+        }
+    }
+
+    private UdpTransport bind(final int bufferLength)
+    {
+        net.settings.set(EngineOption.SOCKET_BUFFER_LENGTH, bufferLength);
+        return net.bind(NetFixture.V4);
+    }
+}
