@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
+import io.hearsay.perf.link.ShapedLinkRig;
 import io.hearsay.perf.rig.ExchangeRig;
 import io.hearsay.perf.rig.HeadToHeadRig;
 import io.hearsay.perf.rig.JmhRun;
@@ -39,7 +40,7 @@ public final class Benchmarks
 {
     private static final List<Rig> RIGS = List.of(
         new ExchangeRig(), new HeadToHeadRig(), new MemoryRig(), new RegressionRig(), new RoundTripRig(),
-        new ScaleRig(), new StreamRig());
+        new ScaleRig(), new ShapedLinkRig(), new StreamRig());
     private static final String SHORT = "short";
     private static final Map<String, String[]> SHORT_PARAMETERS = Map.of(
         "algorithm", new String[]{"AES_256_OCB"},

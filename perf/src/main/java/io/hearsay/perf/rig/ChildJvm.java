@@ -18,7 +18,7 @@ import java.util.function.UnaryOperator;
  * line, and exits when its standard input closes, so it cannot outlive its parent. Only {@link #close()} is
  * thread-safe.
  */
-final class ChildJvm implements AutoCloseable
+public final class ChildJvm implements AutoCloseable
 {
     private static final String READY = "ready";
     private static final String FAILED = "failed";
@@ -38,7 +38,15 @@ final class ChildJvm implements AutoCloseable
     /** Starts a child JVM and waits until its main class calls {@link #serve}. */
     static ChildJvm start(final List<String> flags, final Class<?> main, final String... args) throws IOException
     {
-        final List<String> command = new ArrayList<>();
+        return start(List.of(), flags, main, args);
+    }
+
+    /** Starts a child JVM through a launcher command, such as <code>nsenter</code>, and waits until it is ready. */
+    public static ChildJvm start(
+        final List<String> launcher, final List<String> flags, final Class<?> main, final String... args)
+        throws IOException
+    {
+        final List<String> command = new ArrayList<>(launcher);
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
             .filter((flag) -> !flag.startsWith("-agentlib") && !flag.startsWith("-javaagent"))
@@ -58,6 +66,13 @@ final class ChildJvm implements AutoCloseable
             child.close();
             throw ex;
         }
+    }
+
+    /** Sends a request line to the child and returns the response. */
+    public String call(final String request) throws IOException
+    {
+        send(request);
+        return response();
     }
 
     /** Sends a request line to the child without waiting for the response. */
@@ -127,7 +142,7 @@ final class ChildJvm implements AutoCloseable
     }
 
     /** Runs in the child process and responds to requests until standard input closes. */
-    static void serve(final UnaryOperator<String> service) throws IOException
+    public static void serve(final UnaryOperator<String> service) throws IOException
     {
         final BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         System.out.println(READY);

@@ -1,0 +1,49 @@
+package io.hearsay.perf.link;
+
+import java.io.IOException;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * Runs the sending and receiving threads of an {@link Endpoint} process, and records their first failure.
+ */
+final class Background
+{
+    private static final AtomicReference<Exception> FAILURE = new AtomicReference<>();
+
+    /** The body of a thread. */
+    interface Task
+    {
+        void run() throws IOException;
+    }
+
+    private Background()
+    {
+    }
+
+    static void start(final String name, final Task task)
+    {
+        final Thread thread = new Thread(() -> run(task), name);
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    static void throwIfFailed()
+    {
+        if (FAILURE.get() != null)
+        {
+            throw new IllegalStateException(FAILURE.get());
+        }
+    }
+
+    private static void run(final Task task)
+    {
+        try
+        {
+            task.run();
+        }
+        catch (final IOException | RuntimeException ex)
+        {
+            FAILURE.compareAndSet(null, ex);
+        }
+    }
+}

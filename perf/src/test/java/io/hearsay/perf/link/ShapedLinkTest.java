@@ -1,0 +1,47 @@
+package io.hearsay.perf.link;
+
+import static org.junit.jupiter.api.Assertions.assertAll;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+import io.hearsay.perf.link.Endpoint.Protocol;
+import io.hearsay.perf.link.ShapedNetwork.QueueCounters;
+import org.junit.jupiter.api.Test;
+
+class ShapedLinkTest
+{
+    /** Long enough that the drops at the end of slow start are a small share of all packets. */
+    private static final int MESSAGES = 16_000;
+    private static final int LENGTH = 1024;
+    private static final double MAX_DROP_PERCENT = 5;
+    private static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(2);
+
+    @Test
+    void shouldDeliverBulkTransferInOrderWithoutOverloadingSlowLink() throws IOException
+    {
+        final Optional<String> unavailableReason = ShapedNetwork.unavailableReason();
+        assumeTrue(unavailableReason.isEmpty(), unavailableReason::get);
+
+        try (ShapedNetwork network = new ShapedNetwork(new Link(10, 40, 50), 1, "reno");
+            Transfer transfer = new Transfer(network, Protocol.HEARSAY, 1))
+        {
+            final QueueCounters start = network.queueCounters();
+
+            transfer.saturate(LENGTH, MESSAGES);
+            final Deliveries end = transfer.await((now) -> now.bulk() == MESSAGES || now.gaps() > 0, TIMEOUT_NS);
+
+            final double dropPercent = network.queueCounters().dropPercentSince(start);
+            transfer.checkEndpoints();
+            assertAll(
+                () -> assertEquals(MESSAGES, end.bulk(), "messages delivered in order"),
+                () -> assertEquals(0, end.misordered(), "messages duplicated or reordered"),
+                () -> assertEquals(0, end.gaps(), "gaps"),
+                () -> assertTrue(dropPercent < MAX_DROP_PERCENT, "The queue dropped " + dropPercent + "% of packets"));
+        }
+    }
+}
