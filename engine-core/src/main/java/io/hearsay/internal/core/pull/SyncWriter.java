@@ -8,7 +8,6 @@ import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.peer.Peer;
-import io.hearsay.internal.core.peer.PeerProgress;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.table.TableStore;
 import io.hearsay.internal.core.wire.PacketFlyweight;
@@ -121,12 +120,12 @@ public final class SyncWriter
     }
 
     /**
-     * Adds the status of the streams that this node publishes to a member, including a start position if it needs one.
+     * Adds the status of the streams that this node publishes to a member. The start position is the member's last ACK
+     * if there is one, so that a member that has evicted the stream resumes where it stopped.
      */
     public void addLocalStreams(final Peer member)
     {
-        final PeerProgress progress = member.broadcastProgress();
-        put(localNode.origin(), 1, progress.hasAcked() ? StatusFlyweight.NO_START : progress.start());
+        put(localNode.origin(), 1, member.broadcastProgress().position());
         final Origin pointToPoint = store.origins().findPointToPoint(localNode.id(), member.id());
         if (pointToPoint != null)
         {

@@ -44,7 +44,7 @@ class SyncWriterTest
     }
 
     @Test
-    void shouldAdvertiseSentMessagesAndAssignStartUntilMemberAcknowledges()
+    void shouldAdvertiseSentMessagesAndStartAtMemberPosition()
     {
         final Origin local = node.localNode.origin();
         local.sendWindow(new SendWindow());
@@ -58,7 +58,7 @@ class SyncWriterTest
         member.broadcastProgress().onAck(5, 0, 0);
         writer.addLocalStreams(member);
 
-        assertEquals(List.of("1000: 1-8, start 2", "1000: 1-8, start -1"), statuses());
+        assertEquals(List.of("1000: 1-8, start 2", "1000: 1-8, start 5"), statuses());
     }
 
     @Test
