@@ -46,6 +46,11 @@ final class MembershipWiring
             node.clock, node.localNode, node.store, node.peers, node.table, members, tableSync);
         addressBook = new AddressBook(
             node.clock, node.localNode, node.peers, node.counters, node.errorHandler, transport, members);
+        if (probes.keyExchange == null)
+        {
+            // With identities, a publisher cannot open packets from this node until packets have passed both ways.
+            pull.ackSender.memberAddresses(addressBook::addressOf);
+        }
         trustListDistributor = probes.keyExchange == null ? null :
             new TrustListDistributor(
                 node.clock, node.localNode, node.topology, node.peers, node.table, node.keys, node.random,

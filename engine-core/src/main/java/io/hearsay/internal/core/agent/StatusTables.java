@@ -15,7 +15,8 @@ import io.hearsay.internal.core.spi.PacketTransport;
 
 /**
  * Writes statistics for monitoring tools to two tables: one with a row per peer, and one with a row per origin (message
- * stream). To bound the work per duty cycle, a few rows are refreshed at a time in round-robin order.
+ * stream). All rows are refreshed ten times a second, and whenever the number of live peers or origins changes. To
+ * bound the work per duty cycle, a few rows are refreshed at a time in round-robin order.
  * <p>
  * A peer's row number is its integer address handle, and an origin's row number is its index. Rows that would lie
  * beyond the end of a table are omitted.
@@ -27,6 +28,7 @@ final class StatusTables
      * refreshes all rows.
      */
     private static final int ROWS_PER_UPDATE = 16;
+    private static final long PASS_INTERVAL_NS = 100 * CycleClock.MS_NS;
     private static final String LOCAL_LABEL = "local";
     private static final String OUTBOUND_LABEL = "outbound";
     private static final String INBOUND_LABEL = "inbound";
@@ -41,6 +43,10 @@ final class StatusTables
     private final CounterTable originRows;
     private int nextPeer;
     private int nextOrigin;
+    private long passStartNs;
+    private int rowsLeft;
+    private int livePeerCount;
+    private int originCount;
 
     StatusTables(
         final CycleClock clock,
@@ -64,13 +70,26 @@ final class StatusTables
     void onCycle()
     {
         final int peerLimit = Math.min(peers.addressLimit(), peerRows.rowCount());
+        final int originLimit = Math.min(origins.indexLimit(), originRows.rowCount());
+        if (clock.nowNs() - passStartNs >= PASS_INTERVAL_NS ||
+            peers.livePeerCount() != livePeerCount || origins.count() != originCount)
+        {
+            passStartNs = clock.nowNs();
+            livePeerCount = peers.livePeerCount();
+            originCount = origins.count();
+            rowsLeft = Math.max(peerLimit, originLimit);
+        }
+        if (rowsLeft <= 0)
+        {
+            return;
+        }
+
+        rowsLeft -= ROWS_PER_UPDATE;
         for (int i = 0; i < Math.min(ROWS_PER_UPDATE, peerLimit); i++)
         {
             nextPeer = nextPeer + 1 < peerLimit ? nextPeer + 1 : 0;
             updatePeerRow(nextPeer);
         }
-
-        final int originLimit = Math.min(origins.indexLimit(), originRows.rowCount());
         for (int i = 0; i < Math.min(ROWS_PER_UPDATE, originLimit); i++)
         {
             nextOrigin = nextOrigin + 1 < originLimit ? nextOrigin + 1 : 0;

@@ -20,6 +20,7 @@ import org.agrona.ErrorHandler;
 import org.agrona.concurrent.ControlledMessageHandler;
 import org.agrona.concurrent.ControlledMessageHandler.Action;
 
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -31,6 +32,8 @@ final class ClientSession
 {
     private static final int RECORDS_PER_CYCLE = 256;
     private static final int OPEN = -1;
+    private static final String TOO_SLOW_ERROR = "Disconnected a client that polled too slowly, because its unread " +
+        "messages kept the log full for hearsay.clientLivenessTimeout. Poll more often, or attach as an observer.";
 
     /** Time that a client gets at engine shutdown to commit a ring buffer record that it is still writing. */
     private static final long SHUTDOWN_CLAIM_TIMEOUT_NS = 10 * CycleClock.MS_NS;
@@ -60,6 +63,7 @@ final class ClientSession
     private final TopicFilter topics;
     private final JournalCursor journalCursor;
     private final StallDetector stall;
+    private final ArrayList<ClientSession> predecessors = new ArrayList<>();
 
     /**
      * True if the client reads all messages directly from the on-disk journal. The engine then delivers only message
@@ -145,10 +149,27 @@ final class ClientSession
         return closeReason;
     }
 
+    /** Returns true if the engine has disconnected the client, which may reattach while this session is draining. */
+    boolean isEvicted()
+    {
+        return isDetaching &&
+            (detachReason == ClientPort.CLOSED_TOO_SLOW || detachReason == ClientPort.CLOSED_TIMED_OUT);
+    }
+
+    /** Delays publishing until the given sessions have closed. */
+    void publishAfter(final List<ClientSession> sessions)
+    {
+        predecessors.addAll(sessions);
+    }
+
     /** Publishes messages from the client's publication ring. Returns the amount of work done. */
     int drain()
     {
-        if (closeReason != OPEN)
+        if (!predecessors.isEmpty())
+        {
+            predecessors.removeIf((session) -> session.closeReason != OPEN);
+        }
+        if (closeReason != OPEN || !predecessors.isEmpty())
         {
             return 0;
         }
@@ -405,8 +426,11 @@ final class ClientSession
         final long position = delivery.cursor().position();
         if (stall.onCycle(store.isBlockedBy(delivery.cursor()), position, log.head(), clock.nowNs()))
         {
-            closeReason = ClientPort.CLOSED_TOO_SLOW;
+            // The messages that the client has already offered are still published.
+            port.onClosing(ClientPort.CLOSED_TOO_SLOW);
+            detach(ClientPort.CLOSED_TOO_SLOW);
             counters.increment(CounterDescriptor.SLOW_CLIENTS_DISCONNECTED);
+            errorHandler.onError(new IllegalStateException(TOO_SLOW_ERROR));
         }
     }
 

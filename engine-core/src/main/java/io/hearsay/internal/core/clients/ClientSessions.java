@@ -138,6 +138,8 @@ public final class ClientSessions implements OriginHandler
         final ClientSession session = new ClientSession(
             clock, localNode, topology, store, peers, settings, counters, errorHandler, publisher,
             fragmentedPublications, journalCursor, members, port);
+        // The client may be one that was evicted. Its new messages must not overtake those in its previous session.
+        session.publishAfter(sessions.stream().filter(ClientSession::isEvicted).toList());
         sessions.add(session);
         fragmentedPublications.add(session.fragmented());
         return session;

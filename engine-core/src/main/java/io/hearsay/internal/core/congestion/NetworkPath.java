@@ -101,6 +101,12 @@ public final class NetworkPath
         return canSend(receiveWindow, nowNs);
     }
 
+    /** Returns true if the limit on pushes is the peer's space for messages that arrive out of order. */
+    public boolean isReorderLimited()
+    {
+        return pushWindow < Math.min(receiveWindow, congestion.window());
+    }
+
     /** Returns true unless the path is suspended or the peer has closed its receive window. */
     public boolean isOpen()
     {

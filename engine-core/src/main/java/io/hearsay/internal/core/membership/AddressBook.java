@@ -7,7 +7,9 @@ import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.peer.RawAddress;
 import io.hearsay.internal.core.spi.PacketTransport;
+import io.hearsay.internal.core.table.MemberEntry;
 import org.agrona.ErrorHandler;
+import org.agrona.collections.Object2IntHashMap;
 
 import java.util.Arrays;
 import java.util.HashSet;
@@ -45,6 +47,8 @@ public final class AddressBook
     /** The latest address list from discovery, or null if discovery has not returned a list yet. */
     private String[] discoveryResult;
     private List<String> memberAddresses = List.of();
+    private final Object2IntHashMap<String> handleByMemberAddress =
+        new Object2IntHashMap<>(PacketTransport.NULL_ADDRESS);
     private Set<String> reported = Set.of();
     private boolean isStarting = true;
     private volatile String[] latestSubmitted;
@@ -83,6 +87,12 @@ public final class AddressBook
         }
     }
 
+    /** Returns the address in a member's entry, or {@link PacketTransport#NULL_ADDRESS} if the member has left. */
+    public int addressOf(final long memberId)
+    {
+        return handleByMemberAddress.getValue(members.entryOf(memberId).get(MemberEntry.ADDRESS));
+    }
+
     public int onCycle()
     {
         if (isStarting && clock.nowNs() - CycleClock.START_NS >= FIRST_PEER_NS)
@@ -119,6 +129,8 @@ public final class AddressBook
         final int start = count <= MAX_PROBE_BURST ? 0 : (int)Long.remainderUnsigned(localNode.id(), count);
         peers.discovery().beginUpdate(count);
         areAllApplied = true;
+        handleByMemberAddress.clear();
+        final Set<String> advertised = new HashSet<>(memberAddresses);
         for (int i = 0; i < count; i++)
         {
             final String raw = rawAddresses[i < count - start ? start + i : start + i - count];
@@ -136,6 +148,10 @@ public final class AddressBook
             {
                 areAllApplied = false;
                 transport.release(address);
+            }
+            else if (advertised.contains(raw))
+            {
+                handleByMemberAddress.put(raw, address);
             }
         }
 

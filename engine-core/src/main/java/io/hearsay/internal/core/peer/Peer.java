@@ -151,8 +151,7 @@ public final class Peer extends Liveness<Peer>
      */
     public boolean isLosingPushes()
     {
-        return consecutiveLosses == MAX_CONSECUTIVE_LOSSES ||
-            isBelowMinimumMtu();
+        return consecutiveLosses == MAX_CONSECUTIVE_LOSSES || isBelowMinimumMtu();
     }
 
     /** Returns true if the path MTU is too low for some messages. */

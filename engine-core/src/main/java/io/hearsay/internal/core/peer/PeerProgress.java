@@ -1,7 +1,7 @@
 package io.hearsay.internal.core.peer;
 
 /**
- * What one member has acknowledged of one stream that this node publishes. The design follows {@code tracker.Progress}
+ * The progress of one member in one stream that this node publishes. The design follows {@code tracker.Progress}
  * in etcd's Raft library.
  * <ul>
  * <li>{@link #acked()} never decreases, and only the member's own ACKs raise it.</li>
@@ -16,6 +16,8 @@ public final class PeerProgress
     private long acked = UNKNOWN;
     private long highestSkipped;
     private long waitingSinceNs;
+    private boolean isCatchingUp;
+    private long lagMark;
 
     /** Discards the member's progress, because the stream has been replaced. */
     public void reset()
@@ -23,6 +25,7 @@ public final class PeerProgress
         start = UNKNOWN;
         acked = UNKNOWN;
         highestSkipped = 0;
+        isCatchingUp = false;
     }
 
     /**
@@ -40,12 +43,6 @@ public final class PeerProgress
         return start;
     }
 
-    /** Returns true if the member has reported its position. */
-    public boolean hasAcked()
-    {
-        return acked != UNKNOWN;
-    }
-
     /** Returns the member's cumulative ACK, or -1 if it has not reported its position. */
     public long acked()
     {
@@ -55,16 +52,20 @@ public final class PeerProgress
     /** Returns the sequence number up to which the member needs no messages. */
     public long position()
     {
-        return hasAcked() ? acked : start;
+        return acked == UNKNOWN ? start : acked;
     }
 
-    /**
-     * Returns true if the member is fetching messages that were settled before it became a member, for example after a
-     * restart with a journal. Those messages hold up neither retention nor pushes to the other members.
-     */
-    public boolean isCatchingUp()
+    /** Records whether the member is catching up, given the highest sequence number that has been sent. */
+    public void onPush(final boolean isBehind, final long sent)
     {
-        return position() < start;
+        lagMark = isCatchingUp ? lagMark : 2 * sent - position();
+        isCatchingUp = isBehind;
+    }
+
+    /** Returns true if the member has advanced at least twice as far as the stream since it began to catch up. */
+    public boolean isGaining(final long sent)
+    {
+        return 2 * sent - position() - lagMark <= 0;
     }
 
     /** Records a cumulative ACK, and returns true if it advances the member's position. */

@@ -23,6 +23,25 @@ import io.hearsay.internal.core.spi.PacketTransport;
  */
 public final class Pusher
 {
+    /** Determines how a member affects pushes, like the state of {@code tracker.Progress} in etcd's Raft library. */
+    private enum MemberState
+    {
+        /** The member receives every push, so the stream waits for its windows. */
+        REPLICATING,
+
+        /**
+         * The member is too far behind to store all pushes, and pulls the others. The stream may leave it out while
+         * the member advances twice as fast as the stream.
+         */
+        CATCHING_UP,
+
+        /** The member's path does not seem to carry pushes. It is sent a push if possible, but is not waited for. */
+        PROBING,
+
+        /** The member is not responding, and is sent no pushes. */
+        SUSPENDED
+    }
+
     private static final int MAX_PACKETS_PER_CYCLE = 32;
 
     /** The number of bytes by which a publisher may be ahead of the members if its messages are relayed. */
@@ -90,21 +109,37 @@ public final class Pusher
                 return selectRelays(stream);
             }
         }
+        final long sent = stream.origin().sendWindow().sent();
         for (int i = 0; i < stream.members().size(); i++)
         {
             final Peer member = stream.members().get(i);
-            if (writer.isReachable(member) && member.path().canPush(clock.nowNs()))
+            final MemberState state = stateOf(member);
+            stream.progressOf(member).onPush(state == MemberState.CATCHING_UP, sent);
+            if (state != MemberState.SUSPENDED && member.path().canPush(clock.nowNs()))
             {
                 writer.addTarget(member);
             }
-            else if (writer.isReachable(member) && !member.isLosingPushes() &&
-                !stream.progressOf(member).isCatchingUp())
+            else if (state == MemberState.REPLICATING ||
+                state == MemberState.CATCHING_UP && !stream.progressOf(member).isGaining(sent))
             {
                 monitor.onLimited(member, member.path().pushWindow() == 0);
                 return false;
             }
         }
         return true;
+    }
+
+    private MemberState stateOf(final Peer member)
+    {
+        if (!writer.isReachable(member))
+        {
+            return MemberState.SUSPENDED;
+        }
+        if (member.isLosingPushes())
+        {
+            return MemberState.PROBING;
+        }
+        return member.path().isReorderLimited() ? MemberState.CATCHING_UP : MemberState.REPLICATING;
     }
 
     private boolean selectRelays(final OutboundStream stream)

@@ -13,12 +13,14 @@ import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.peer.AckState;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.wire.AckFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.collections.ArrayListUtil;
 
 import java.util.ArrayList;
 import java.util.function.IntSupplier;
+import java.util.function.LongToIntFunction;
 
 /**
  * Sends cumulative ACKs, each of which also advertises the receive window. An ACK is sent in the same duty cycle if the
@@ -45,6 +47,8 @@ public final class AckSender
 
     /** The peers that have a pending ACK or are waiting for the window to open. */
     private final ArrayList<Peer> queue = new ArrayList<>();
+    private final UnknownPublishers unknownPublishers = new UnknownPublishers();
+    private LongToIntFunction memberAddresses = (id) -> PacketTransport.NULL_ADDRESS;
     private long periodStartNs;
     private int senderCount;
     private int previousSenderCount;
@@ -76,6 +80,14 @@ public final class AckSender
     }
 
     /**
+     * Sets the function that returns the address in a node's member entry, or {@link PacketTransport#NULL_ADDRESS}.
+     */
+    public void memberAddresses(final LongToIntFunction addressById)
+    {
+        memberAddresses = addressById;
+    }
+
+    /**
      * Schedules the ACK of a packet. The length is that of the body if the packet carries messages, and otherwise 0.
      */
     public void onPacket(final Peer peer, final long packetNumber, final int length, final boolean requestsAck)
@@ -96,7 +108,11 @@ public final class AckSender
     public void onProgress(final Origin origin)
     {
         final Peer publisher = peers.find(origin.publisher());
-        if (publisher != null && !publisher.hasDeparted())
+        if (publisher == null)
+        {
+            unknownPublishers.add(origin.publisher(), clock.nowNs());
+        }
+        else if (!publisher.hasDeparted())
         {
             publisher.acks().onProgress();
             enqueue(publisher);
@@ -135,6 +151,10 @@ public final class AckSender
     public int onCycle()
     {
         int sent = 0;
+        while (unknownPublishers.isDue(clock.nowNs()) && sender.isReady(clock.nowNs()))
+        {
+            sent += ackUnknown(unknownPublishers.poll());
+        }
         for (int i = queue.size() - 1; i >= 0; i--)
         {
             final Peer peer = queue.get(i);
@@ -175,6 +195,25 @@ public final class AckSender
             QUICK_ACK_COUNT : 0, topology.ackIntervalNs(), clock.nowNs());
     }
 
+    /** Sends an ACK that covers no packets to the address in a publisher's member entry. */
+    private int ackUnknown(final long publisherId)
+    {
+        final int address = memberAddresses.applyAsInt(publisherId);
+        if (address == PacketTransport.NULL_ADDRESS || peers.find(publisherId) != null)
+        {
+            return 0; // A publisher that has made contact in the meantime requests an ACK itself.
+        }
+
+        final int body = PacketFlyweight.BODY_OFFSET;
+        final int window = receiveWindow();
+        AckFlyweight.putHeader(sender.packet(), body, publisherId, AckFlyweight.NONE);
+        AckFlyweight.putPath(sender.packet(), body, 0, 0, window, window);
+        putStream(body + AckFlyweight.BROADCAST_OFFSET, origins.find(publisherId), publisherId);
+        AckFlyweight.putStream(sender.packet(), body + AckFlyweight.POINT_TO_POINT_OFFSET, AckFlyweight.NONE, 0);
+        send(address, AckFlyweight.LENGTH);
+        return 1;
+    }
+
     private Origin inbound(final Peer peer)
     {
         return origins.findPointToPoint(peer.id(), localNode.id());
@@ -210,14 +249,15 @@ public final class AckSender
 
     /**
      * While a stream of the peer has a hole, its pushes arrive out of order and are limited by the space for such
-     * messages.
+     * messages. A quarter of that space is reserved for pull responses that follow a lost response.
      */
     private int pushWindow(final Origin broadcast, final Origin pointToPoint, final int receiveWindow)
     {
         final boolean hasHoles = broadcast != null && broadcast.window.hasHoles() ||
             pointToPoint != null && pointToPoint.window.hasHoles();
-        return hasHoles ? Math.min(receiveWindow,
-            share(Math.max(0, store.budget().reorderSpace() - MessageLog.MAX_RECORD_LENGTH))) : receiveWindow;
+        final long reserved = Math.max(MessageLog.MAX_RECORD_LENGTH, store.budget().reorderCapacity() / 4);
+        return hasHoles ?
+            Math.min(receiveWindow, share(Math.max(0, store.budget().reorderSpace() - reserved))) : receiveWindow;
     }
 
     private int share(final long space)

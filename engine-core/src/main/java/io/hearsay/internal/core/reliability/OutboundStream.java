@@ -156,7 +156,8 @@ public abstract class OutboundStream
             watermark = Math.min(watermark, position);
             progressing = waitingNs < deliveryTimeoutNs ? Math.min(progressing, position) : progressing;
             skipped = Math.max(skipped, progress.highestSkipped());
-            final long needed = Math.max(position, waitingNs < deliveryTimeoutNs ? progress.start() : settled);
+            final long needed = isServedFromJournal(position) ?
+                sent : Math.max(position, waitingNs < deliveryTimeoutNs ? progress.start() : settled);
             if ((waitingNs < ackTimeoutNs || member.path().isResponsive()) && needed < responsiveWatermark)
             {
                 responsiveWatermark = needed;
@@ -175,6 +176,17 @@ public abstract class OutboundStream
         }
         store.retainAbove(origin, Math.min(responsiveWatermark, origin.isPointToPoint() ? settled : sent));
         return work;
+    }
+
+    /**
+     * Returns true if a member's next message is only in the journal. The journal also receives all later messages, so
+     * the log does not have to retain them for that member.
+     */
+    private boolean isServedFromJournal(final long position)
+    {
+        final long next = position + 1;
+        return position < window.released() && store.index().get(origin.index(), next) < 0 &&
+            store.ranges().endOfStored(origin, next, next) >= next;
     }
 
     private int settle(final long watermark, final long skipped, final long progressing, final long timeoutNs)

@@ -14,6 +14,9 @@ final class BucketDigests
     private final long[] digests = new long[BUCKET_COUNT];
     private final UnsafeBuffer memory;
 
+    /** The digest of all buckets, which every periodic sync contains. */
+    private long total;
+
     BucketDigests(final UnsafeBuffer memory)
     {
         this.memory = memory;
@@ -27,6 +30,11 @@ final class BucketDigests
     /** Returns the digest of all table entries in an inclusive range of key hash buckets. */
     long of(final int firstBucket, final int lastBucket)
     {
+        if (firstBucket == 0 && lastBucket == BUCKET_COUNT - 1)
+        {
+            return total;
+        }
+
         long digest = 0;
         for (int i = firstBucket; i <= lastBucket; i++)
         {
@@ -45,13 +53,20 @@ final class BucketDigests
         final long hash = EntryFlyweight.hash(memory, entry);
         final int bucket = bucket(hash);
         memory.putShort(record + TableDescriptor.BUCKET_OFFSET, (short)bucket);
-        digests[bucket] ^= EntryFlyweight.digest(memory, entry, hash);
+        toggle(bucket, EntryFlyweight.digest(memory, entry, hash));
     }
 
     void remove(final int record)
     {
         final int entry = TableDescriptor.entry(record);
-        digests[memory.getShort(record + TableDescriptor.BUCKET_OFFSET)] ^=
-            EntryFlyweight.digest(memory, entry, EntryFlyweight.hash(memory, entry));
+        toggle(
+            memory.getShort(record + TableDescriptor.BUCKET_OFFSET),
+            EntryFlyweight.digest(memory, entry, EntryFlyweight.hash(memory, entry)));
+    }
+
+    private void toggle(final int bucket, final long digest)
+    {
+        digests[bucket] ^= digest;
+        total ^= digest;
     }
 }

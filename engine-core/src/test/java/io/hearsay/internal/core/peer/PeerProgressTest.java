@@ -22,7 +22,7 @@ class PeerProgressTest
         progress.onAck(15, 12, 3);
         progress.reset();
         progress.onLive(0, 4);
-        assertFalse(progress.hasAcked());
+        assertEquals(-1, progress.acked());
         assertEquals(0, progress.position());
         assertEquals(0, progress.highestSkipped());
     }
@@ -35,6 +35,18 @@ class PeerProgressTest
         assertTrue(progress.onAck(0, 0, 2));
 
         assertEquals(0, progress.position());
+    }
+
+    @Test
+    void shouldBeGainingWhileMemberAdvancesTwiceAsFastAsStream()
+    {
+        progress.onAck(10, 0, 1);
+        progress.onPush(true, 100);
+        progress.onAck(30, 0, 2);
+        progress.onPush(true, 105);
+
+        assertTrue(progress.isGaining(110));
+        assertFalse(progress.isGaining(111));
     }
 
     @Test

@@ -9,10 +9,14 @@ import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.junit.jupiter.api.Test;
 
+import java.util.ArrayList;
+import java.util.List;
+
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
@@ -43,7 +47,37 @@ class SlowClientScenarioTest
         cluster.runUntil(traffic::isComplete, 5 * SECOND_NS);
         assertEquals(3_000, healthy.messages().size());
         assertEquals(1, node.counter(CounterDescriptor.CLIENTS));
-        cluster.assertNoErrors();
+        assertEquals(1, node.errors().size());
+        assertTrue(node.errors().get(0).getMessage().startsWith("Disconnected a client that polled too slowly"));
+    }
+
+    @Test
+    void shouldPublishQueuedMessagesOfDisconnectedClientBeforeThoseOfItsSuccessor()
+    {
+        final SimulatedCluster cluster = cluster(7);
+        final SimulatedClient receiver = cluster.node(0).attach(new SimulatedClient().ordered(true));
+        final SimulatedNode node = cluster.node(1);
+        final SimulatedClient stalled = node.client().rate(0);
+        new Traffic(cluster).lengths(100, 300).from(receiver, 3_000);
+        cluster.runUntil(() -> node.receiveSpace() == 0, SECOND_NS);
+        final List<String> offered = new ArrayList<>();
+        while (node.counter(CounterDescriptor.SLOW_CLIENTS_DISCONNECTED) == 0)
+        {
+            while (stalled.offer("old message " + offered.size()))
+            {
+                offered.add("old message " + offered.size());
+            }
+            cluster.run(MS_NS / 20);
+        }
+        assertFalse(stalled.isClosed(), "The session has no queued messages.");
+
+        assertTrue(node.attach(new SimulatedClient()).offer("new message"));
+        offered.add("new message");
+        cluster.run(SECOND_NS);
+
+        assertIterableEquals(offered, receiver.texts());
+        assertEquals(ClientPort.CLOSED_TOO_SLOW, stalled.closedReason());
+        assertEquals(0, node.counter(CounterDescriptor.PUBLICATIONS_ABANDONED));
     }
 
     @Test

@@ -368,15 +368,16 @@ class JournalCatchUpScenarioTest
             "A node advertised messages that are not in its journal");
     }
 
-    @Test
-    void shouldDeliverToHealthyMemberWhileAnotherMemberCatchesUp()
+    @ParameterizedTest
+    @CsvSource({"1", "10000"})
+    void shouldDeliverToHealthyMemberWhileAnotherMemberCatchesUp(final long downtimeMs)
     {
         final SimulatedCluster cluster = cluster(66, 3, 0);
         publish(cluster, 0, 10);
         cluster.runUntil(cluster::isComplete, 10 * SECOND_NS);
         cluster.crash(2);
         publish(cluster, 0, 10 * MESSAGES_PER_LOG);
-        cluster.runIdle(2 * EngineOption.PEER_TIMEOUT.defaultValue());
+        cluster.runIdle(downtimeMs * MS_NS);
         for (int i = 0; i < 2; i++)
         {
             cluster.journal(i).readDelay(250 * MS_NS);
@@ -387,10 +388,13 @@ class JournalCatchUpScenarioTest
 
         final int count = MESSAGES_PER_LOG / 8;
         publish(cluster, 0, count);
-        cluster.run(100 * MS_NS);
+        cluster.runUntil(
+            () -> cluster.node(1).client().receivedCount() == 10 + 10 * MESSAGES_PER_LOG + count, 2 * SECOND_NS);
+        assertTrue(restarted.client().receivedCount() < 2 * MESSAGES_PER_LOG, "Delivery waited for the catch-up");
 
-        assertEquals(10 + 10 * MESSAGES_PER_LOG + count, cluster.node(1).client().receivedCount());
-        assertTrue(restarted.client().receivedCount() < 5 * MESSAGES_PER_LOG, "The catch-up was too fast");
+        // These messages exceed the log, so they are published before the catch-up ends only if they are not retained.
+        publish(cluster, 0, 2 * MESSAGES_PER_LOG);
+        assertTrue(restarted.client().receivedCount() < 10 * MESSAGES_PER_LOG, "Publishing waited for the catch-up");
         cluster.runUntil(cluster::isComplete, 120 * SECOND_NS);
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
     }

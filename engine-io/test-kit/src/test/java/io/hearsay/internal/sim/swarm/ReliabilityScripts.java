@@ -243,6 +243,44 @@ final class ReliabilityScripts
         assertDeliveryThroughThirdNode(cluster);
     }
 
+    /** Starts a node that can reach a publisher, but receives the publisher's messages only through a third node. */
+    static void joinWhileLinkFailsInOneDirection(final Cluster cluster)
+    {
+        final Duration traffic = ofSeconds(15);
+        cluster.start(3).stop(2);
+        assertTrue(cluster.runUntil(cluster.node(2)::hasEnded), "The node did not close.");
+        cluster.replace(2);
+        cluster.network().breakPath(1, 2, ofSeconds(20));
+        cluster.run(ofSeconds(1));
+
+        final long startNs = cluster.nowNs();
+        publishAtRate(cluster, 1, 1_000_000, traffic);
+        cluster.run(traffic.plusSeconds(2));
+        assertCompleteDelivery(cluster, startNs);
+    }
+
+    /**
+     * Lets a member behind a slow link miss more messages than it can store out of order. While that member catches
+     * up, the healthy member must keep receiving the messages of a publisher that saturates the link.
+     */
+    static void slowMemberCatchesUp(final Cluster cluster)
+    {
+        final LinkRate link = new LinkRate(10_000_000, 50_000);
+        final long startNs = cluster.start(3).nowNs();
+        cluster.network().limitBandwidth(2, link, ofSeconds(20));
+        cluster.network().partition(ofSeconds(1), 2);
+        cluster.node(0).publish(DEFAULT_LOG_LENGTH / MESSAGE_LENGTH * 3 / 4, MESSAGE_LENGTH);
+        cluster.run(ofSeconds(2));
+        publishAtRate(cluster, 0, link.bitsPerSecond(), ofSeconds(15));
+        for (int i = 0; i < 14; i++)
+        {
+            final long fromNs = cluster.nowNs();
+            cluster.run(ofSeconds(1));
+            assertRate(cluster.node(1), fromNs, cluster.nowNs(), 0.2 * link.bitsPerSecond());
+        }
+        awaitCompleteDelivery(cluster, startNs);
+    }
+
     /**
      * Publishes from both ends of a failed link. The traffic exceeds the log and outlasts the failure detection and
      * delivery timeouts. Delivery must be complete before the link is repaired.

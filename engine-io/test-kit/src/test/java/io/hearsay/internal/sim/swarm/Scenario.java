@@ -47,6 +47,8 @@ enum Scenario
     NEW_NODE_RECEIVES_ONLY_NEW_MESSAGES(ReliabilityScripts::newNodeReceivesOnlyNewMessages),
     LINK_FAILS_IN_ONE_DIRECTION(ReliabilityScripts::linkFailsInOneDirection),
     LINK_FAILS_IN_BOTH_DIRECTIONS(ReliabilityScripts::linkFailsInBothDirections),
+    JOIN_WHILE_LINK_FAILS_IN_ONE_DIRECTION(ReliabilityScripts::joinWhileLinkFailsInOneDirection),
+    SLOW_MEMBER_CATCHES_UP(ReliabilityScripts::slowMemberCatchesUp),
 
     SLOW_LISTENER(CallbackScripts::slowListener),
     LISTENER_FALLS_BEHIND(CallbackScripts::listenerFallsBehind),

@@ -1,0 +1,36 @@
+package io.hearsay.internal.core.reliability;
+
+import io.hearsay.internal.core.node.CycleClock;
+import org.agrona.collections.LongHashSet;
+
+/**
+ * The publishers that are due an ACK although this node has never received a packet from them. Their messages arrive
+ * through other nodes, and they may be waiting for this node if the path works in the opposite direction.
+ */
+final class UnknownPublishers
+{
+    /** The delay of these ACKs. It limits the traffic to an address that has not been verified. */
+    static final long ACK_DELAY_NS = 20 * CycleClock.MS_NS;
+
+    private final LongHashSet ids = new LongHashSet();
+    private long dueNs;
+
+    void add(final long id, final long nowNs)
+    {
+        dueNs = ids.isEmpty() ? nowNs + ACK_DELAY_NS : dueNs;
+        ids.add(id);
+    }
+
+    boolean isDue(final long nowNs)
+    {
+        return !ids.isEmpty() && nowNs >= dueNs;
+    }
+
+    /** Removes and returns any publisher. {@link #isDue} must have returned true. */
+    long poll()
+    {
+        final long id = ids.iterator().nextValue();
+        ids.remove(id);
+        return id;
+    }
+}
