@@ -36,7 +36,7 @@ final class LinkCases
     {
         congestionControl = options.text("tcp", ShapedNetwork.defaultCongestionControl());
         length = options.number("length", 1024);
-        warmupNs = TimeUnit.SECONDS.toNanos(options.number("warmup", 5));
+        warmupNs = TimeUnit.SECONDS.toNanos(options.number("warmup", 20));
         durationNs = TimeUnit.SECONDS.toNanos(options.number("seconds", 10));
         timeoutNs = TimeUnit.SECONDS.toNanos(options.number("timeout", 30));
         outageSeconds = options.number("outage", 6);

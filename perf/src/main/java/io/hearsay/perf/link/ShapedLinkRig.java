@@ -20,7 +20,7 @@ import io.hearsay.perf.rig.Row;
  * <li><code>links</code> (10/40/50,100/40/64): the rate in Mbit/s, RTT in ms and queue in kB of each link;</li>
  * <li><code>senders</code> (1,4): the numbers of senders in the goodput case;</li>
  * <li><code>length</code> (1024): the length of bulk messages in bytes;</li>
- * <li><code>rounds</code> (3), <code>warmup</code> (5) and <code>seconds</code> (10): the repetitions, and the seconds
+ * <li><code>rounds</code> (3), <code>warmup</code> (20) and <code>seconds</code> (10): the repetitions, and the seconds
  * before and of each measurement;</li>
  * <li><code>tcp</code> (the kernel's default): the TCP congestion control algorithm;</li>
  * <li><code>catchupLink</code> (100/80/1000), <code>outage</code> (6) and <code>offered</code> (20): the link, the

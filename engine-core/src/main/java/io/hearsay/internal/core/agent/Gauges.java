@@ -19,8 +19,7 @@ import io.hearsay.internal.core.spi.MessageJournal;
 import java.util.ArrayList;
 
 /**
- * Refreshes the monitoring data once per millisecond: the gauge counters, and the status tables that list peers,
- * origins and clients.
+ * Refreshes the gauge counters and the clients' status rows once per millisecond, and drives the {@link StatusTables}.
  */
 final class Gauges
 {

@@ -25,7 +25,7 @@ public final class NetworkPath
     private static final int NONE = SentPackets.NONE;
 
     private final RttEstimator rtt = new RttEstimator();
-    private final Westwood congestion = new Westwood();
+    private final Cubic congestion = new Cubic();
     private final Pacer pacer = new Pacer();
     private final SentPackets packets;
     private int first = NONE;
@@ -36,6 +36,7 @@ public final class NetworkPath
     private long windowLimitedNs;
     private int receiveWindow = INITIAL_RECEIVE_WINDOW;
     private int pushWindow = INITIAL_RECEIVE_WINDOW;
+    private long reorderLimitedNs;
     private long waitingSinceNs;
     private long ackedNs;
     private boolean isResponsive = true;
@@ -72,6 +73,12 @@ public final class NetworkPath
         return congestion.window();
     }
 
+    /** Returns the number of bytes that the congestion window allows in the given time, but at most half a window. */
+    public long lengthPer(final long durationNs)
+    {
+        return (long)(congestion.window() * Math.min(0.5, (double)durationNs / rtt.smoothedNs()));
+    }
+
     public int inFlight()
     {
         return inFlight;
@@ -101,10 +108,13 @@ public final class NetworkPath
         return canSend(receiveWindow, nowNs);
     }
 
-    /** Returns true if the limit on pushes is the peer's space for messages that arrive out of order. */
-    public boolean isReorderLimited()
+    /**
+     * Returns true if the peer's space for out-of-order messages has been limiting pushes for longer than the repair of
+     * a lost packet takes, and for at least the given time.
+     */
+    public boolean isReorderLimited(final long minDurationNs, final long nowNs)
     {
-        return pushWindow < Math.min(receiveWindow, congestion.window());
+        return reorderLimitedNs != 0 && nowNs - reorderLimitedNs >= persistentNs(minDurationNs);
     }
 
     /** Returns true unless the path is suspended or the peer has closed its receive window. */
@@ -154,10 +164,12 @@ public final class NetworkPath
         }
     }
 
-    public void onWindowUpdate(final int newReceiveWindow, final int newPushWindow)
+    public void onWindowUpdate(final int newReceiveWindow, final int newPushWindow, final long nowNs)
     {
         receiveWindow = newReceiveWindow;
         pushWindow = newPushWindow;
+        final boolean isLimited = pushWindow < Math.min(receiveWindow, congestion.window());
+        reorderLimitedNs = !isLimited ? 0 : reorderLimitedNs == 0 ? nowNs : reorderLimitedNs;
     }
 
     /**
@@ -199,8 +211,8 @@ public final class NetworkPath
         {
             // Delays up to the timer granularity come from thread scheduling and delayed ACKs, not from a queue.
             final double share = (double)(rtt.minNs() + RttEstimator.GRANULARITY_NS) / Math.max(1, nowNs - sentNs);
-            congestion.onAck(
-                acked, sentNs, (long)(deliveredInRtt * Math.min(1, share)), windowLimitedNs >= oldestSentNs);
+            final long pipeLength = (long)(deliveredInRtt * Math.min(1, share));
+            congestion.onAck(acked, sentNs, pipeLength, rtt.smoothedNs(), windowLimitedNs >= oldestSentNs);
         }
         if (isOutageOver)
         {
@@ -238,7 +250,7 @@ public final class NetworkPath
         {
             lost = suspected;
             suspectedNs = 0;
-            congestion.onLoss(suspectedSentNs, nowNs);
+            congestion.onLoss(suspectedSentNs, rtt.smoothedNs() > rtt.minNs() + RttEstimator.GRANULARITY_NS, nowNs);
         }
     }
 
@@ -266,16 +278,23 @@ public final class NetworkPath
     /** Returns true if no ACK has arrived for three probe timeouts, and for at least the given time. */
     public boolean isTimedOut(final long minTimeoutNs, final long nowNs)
     {
-        return inFlight > 0 &&
-            nowNs - waitingSinceNs >= Math.max(minTimeoutNs, PERSISTENT_CONGESTION_TIMEOUTS * rtt.timeoutNs());
+        return inFlight > 0 && nowNs - waitingSinceNs >= persistentNs(minTimeoutNs);
     }
 
-    /** Suspends the path until the peer acknowledges a later control packet, and restarts slow start. */
+    private long persistentNs(final long minNs)
+    {
+        return Math.max(minNs, PERSISTENT_CONGESTION_TIMEOUTS * rtt.timeoutNs());
+    }
+
+    /** Suspends the path until the peer acknowledges a later control packet, and halves the window. */
     public void onOutage(final long nowNs)
     {
         clear();
-        isResponsive = false;
-        congestion.onPersistentCongestion(nowNs);
+        if (isResponsive)
+        {
+            isResponsive = false;
+            congestion.onOutage(nowNs);
+        }
     }
 
     /** Returns the time at which a packet was last acknowledged. */

@@ -12,7 +12,7 @@ final class Pacer
      */
     static final long MAX_BURST_NS = 2 * RttEstimator.GRANULARITY_NS;
 
-    private static final int MIN_BURST_LENGTH = Westwood.MIN_DATAGRAMS * Westwood.DATAGRAM_LENGTH;
+    private static final int MIN_BURST_LENGTH = Cubic.MIN_DATAGRAMS * Cubic.DATAGRAM_LENGTH;
 
     private long dueNs = Long.MIN_VALUE;
 

@@ -30,7 +30,7 @@ public final class OriginTable
     private long[] tombstoneHighest = new long[16];
     private long tombstoneCount;
     private long[] tombstoneNs = new long[16];
-    private long forgottenNs = Long.MIN_VALUE;
+    private long tombstoneEvictedNs = Long.MIN_VALUE;
     private Origin[] origins;
     private final ArrayDeque<Origin> free = new ArrayDeque<>();
     private final RetainedIndex retainedIndex;
@@ -99,9 +99,9 @@ public final class OriginTable
     }
 
     /** Returns the time up to which this node may have received a stream without having any record of it now. */
-    public long forgottenNs()
+    public long tombstoneEvictedNs()
     {
-        return forgottenNs;
+        return tombstoneEvictedNs;
     }
 
     /**
@@ -186,7 +186,7 @@ public final class OriginTable
         if (tombstoneCount > tombstoneOrder.length && tombstones.get(oldest) == tombstoneHighest[at])
         {
             tombstones.remove(oldest);
-            forgottenNs = tombstoneNs[at];
+            tombstoneEvictedNs = tombstoneNs[at];
             evicted = 1;
         }
         tombstoneHighest[at] = highest;

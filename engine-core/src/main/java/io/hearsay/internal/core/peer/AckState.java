@@ -3,7 +3,7 @@ package io.hearsay.internal.core.peer;
 import io.hearsay.internal.core.wire.AckFlyweight;
 
 /**
- * What this node has received from one peer and has yet to acknowledge.
+ * Tracks the packets that this node has received from one peer, and decides when they must be acknowledged.
  */
 public final class AckState
 {

@@ -16,6 +16,7 @@ public final class PeerProgress
     private long acked = UNKNOWN;
     private long highestSkipped;
     private long waitingSinceNs;
+    private boolean needsStart = true;
     private boolean isCatchingUp;
     private long lagMark;
 
@@ -25,6 +26,7 @@ public final class PeerProgress
         start = UNKNOWN;
         acked = UNKNOWN;
         highestSkipped = 0;
+        needsStart = true;
         isCatchingUp = false;
     }
 
@@ -37,7 +39,7 @@ public final class PeerProgress
         waitingSinceNs = nowNs;
     }
 
-    /** Returns the sequence number after which the member starts if it has no position of its own. */
+    /** Returns the sequence number after which the member starts, unless it resumes from a journal. */
     public long start()
     {
         return start;
@@ -53,6 +55,12 @@ public final class PeerProgress
     public long position()
     {
         return acked == UNKNOWN ? start : acked;
+    }
+
+    /** Returns true unless the member's latest ACK reported a position. */
+    public boolean needsStart()
+    {
+        return needsStart;
     }
 
     /** Records whether the member is catching up, given the highest sequence number that has been sent. */
@@ -71,6 +79,7 @@ public final class PeerProgress
     /** Records a cumulative ACK, and returns true if it advances the member's position. */
     public boolean onAck(final long contiguous, final long skipped, final long nowNs)
     {
+        needsStart = contiguous == UNKNOWN;
         if (contiguous <= acked)
         {
             return false;

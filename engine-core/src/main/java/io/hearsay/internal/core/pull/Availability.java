@@ -3,11 +3,11 @@ package io.hearsay.internal.core.pull;
 import io.hearsay.internal.core.peer.Peer;
 
 /**
- * What peers have reported about the messages that this node is missing from one stream.
+ * Tracks which peers can supply the messages that this node is missing from one stream.
  */
 final class Availability
 {
-    private long deniedUpTo;
+    private long unavailableUpTo;
     private long advertisedUpTo;
     private long reportedUpTo;
 
@@ -18,7 +18,7 @@ final class Availability
 
     void reset()
     {
-        deniedUpTo = 0;
+        unavailableUpTo = 0;
         advertisedUpTo = 0;
         reportedUpTo = 0;
         advertiser = null;
@@ -27,7 +27,7 @@ final class Availability
     /** Applies a status from the publisher, which overrides whatever other peers have advertised beyond it. */
     void onPublisherStatus(final long first, final long highest)
     {
-        deniedUpTo = Math.max(deniedUpTo, first - 1);
+        unavailableUpTo = Math.max(unavailableUpTo, first - 1);
         advertisedUpTo = Math.min(advertisedUpTo, highest);
         advertiserHighest = Math.min(advertiserHighest, highest);
     }
@@ -46,9 +46,9 @@ final class Availability
     }
 
     /** Returns the sequence number up to which the publisher no longer has the missing messages. */
-    long deniedUpTo()
+    long unavailableUpTo()
     {
-        return deniedUpTo;
+        return unavailableUpTo;
     }
 
     /**
@@ -60,7 +60,7 @@ final class Availability
             advertiserHighest : 0);
     }
 
-    /** Returns the sequence number up to which unproven messages have been reported to clients as a gap. */
+    /** Returns the sequence number up to which unverified messages have been reported to clients as a gap. */
     long reportedUpTo()
     {
         return reportedUpTo;

@@ -39,7 +39,7 @@ final class LossDetector
 
     /** The highest sequence number that was known when the timeout started. Later messages are not overdue yet. */
     private long stalledUpTo;
-    private long deniedNs;
+    private long unavailableNs;
     private long skippedNs;
 
     /** True if an advertised hole has timed out, so that advertisements do not delay the other overdue holes. */
@@ -74,7 +74,7 @@ final class LossDetector
      */
     void restartGrace()
     {
-        deniedNs = 0;
+        unavailableNs = 0;
     }
 
     /**
@@ -93,13 +93,13 @@ final class LossDetector
             stalledUpTo = wanted;
             isAdvertisingFutile = false;
         }
-        final boolean isDenied = availability.deniedUpTo() >= next;
-        deniedNs = isDenied && deniedNs == 0 ? nowNs : deniedNs;
+        final boolean isUnavailable = availability.unavailableUpTo() >= next;
+        unavailableNs = isUnavailable && unavailableNs == 0 ? nowNs : unavailableNs;
         final boolean isAdvertised = availability.isAdvertised(next);
-        if (isDenied && !isAdvertised &&
-            (origin.isPointToPoint() || peers.peerCount() <= 1 || nowNs - deniedNs >= graceNs))
+        if (isUnavailable && !isAdvertised &&
+            (origin.isPointToPoint() || peers.peerCount() <= 1 || nowNs - unavailableNs >= graceNs))
         {
-            return declare(origin, availability.deniedUpTo());
+            return declare(origin, availability.unavailableUpTo());
         }
         if (nowNs - (isAdvertised && !isAdvertisingFutile ?
             Math.max(stalledNs, skippedNs) : stalledNs) < gapTimeoutNs ||
@@ -113,7 +113,7 @@ final class LossDetector
             availability.dropAdvertiser();
         }
         return origin.window.hasHoles() ?
-            declare(origin, stalledUpTo) : reportUnproven(origin, Math.min(wanted, stalledUpTo));
+            declare(origin, stalledUpTo) : reportUnverified(origin, Math.min(wanted, stalledUpTo));
     }
 
     private boolean declare(final Origin origin, final long limit)
@@ -136,7 +136,7 @@ final class LossDetector
         return true;
     }
 
-    private boolean reportUnproven(final Origin origin, final long last)
+    private boolean reportUnverified(final Origin origin, final long last)
     {
         final long first = Math.max(origin.window.contiguous(), availability.reportedUpTo()) + 1;
         if (first <= last && !store.appendReport(

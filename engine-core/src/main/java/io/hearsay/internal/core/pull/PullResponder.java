@@ -216,7 +216,7 @@ public final class PullResponder
         writer.begin();
         if (origin.sendWindow() != null || origin.isOutbound())
         {
-            // The publisher's status denies every message below it, so it must cover all that the peer still needs.
+            // The peer treats all lower messages as unavailable, so the status must start at its first missing one.
             final PeerProgress progress = origin.isPointToPoint() ?
                 peer.pointToPointProgress() : peer.broadcastProgress();
             writer.add(origin, Math.min(from, Math.max(0, progress.acked()) + 1));

@@ -21,7 +21,7 @@ import org.agrona.collections.Int2ObjectHashMap;
  * that is every stream that the journal does not mention.</li>
  * <li>The publisher assigns the position, which precedes its oldest unconfirmed message.</li>
  * <li>If peers advertise new messages but the publisher makes no contact for {@code peerTimeout}, the stream starts
- * where it was when this node first learned of it.</li>
+ * at the first position that a peer in contact with the publisher suggested, or else after the newest message.</li>
  * </ol>
  * A stream that ended before this node started matches no rule, and none of its messages are received. If a start skips
  * messages that may have been published while this node was a member, clients are notified of a gap.
@@ -70,21 +70,23 @@ public final class StartPositions implements OriginHandler
     /**
      * Applies the rules to a stream without a position, after {@link Origin#onStatus} has been called.
      *
-     * @param start the position that the publisher assigned, or {@link StatusFlyweight#NO_START}.
+     * @param start the position that the publisher assigned or another peer suggested, or
+     *     {@link StatusFlyweight#NO_START}.
      * @param latestNs the estimated publication time of the message {@code highest}.
      */
-    public void onStatus(final Origin origin, final long highest, final long start, final long latestNs)
+    public void onStatus(
+        final Origin origin, final boolean isFromPublisher, final long highest, final long start, final long latestNs)
     {
         final long nowNs = clock.nowNs();
-        final long forgottenNs = store.origins().forgottenNs();
-        final long joinedNs = Math.max(forgottenNs, isRestored ? Long.MIN_VALUE : peers.firstContactNs());
+        final long tombstoneEvictedNs = store.origins().tombstoneEvictedNs();
+        final long joinedNs = Math.max(tombstoneEvictedNs, isRestored ? Long.MIN_VALUE : peers.firstContactNs());
         final boolean isJoining = nowNs - peers.firstContactNs() <= peerTimeoutNs;
         Pending pending = pendingByIndex.get(origin.index());
         if (origin.createdNs() == Origin.UNKNOWN_TIME ? joinedNs == Long.MIN_VALUE : origin.createdNs() >= joinedNs)
         {
             start(origin, 0, 0);
         }
-        else if (start != StatusFlyweight.NO_START)
+        else if (isFromPublisher && start != StatusFlyweight.NO_START)
         {
             final boolean wasOutOfContact = !isJoining && latestNs > joinedNs;
             start(origin, start, !wasOutOfContact ? start : pending == null ? 0 : pending.predating);
@@ -97,7 +99,12 @@ public final class StartPositions implements OriginHandler
                 pendingByIndex.put(origin.index(), pending);
                 journal(origin, highest);
             }
-            if (latestNs < Math.max(forgottenNs, CycleClock.START_NS) && highest > pending.predating)
+            if (!pending.isSuggested)
+            {
+                pending.isSuggested = start != StatusFlyweight.NO_START;
+                pending.position = Math.max(pending.position, pending.isSuggested ? start : highest);
+            }
+            if (latestNs < Math.max(tombstoneEvictedNs, CycleClock.START_NS) && highest > pending.predating)
             {
                 pending.predating = highest;
                 pending.position = Math.max(pending.position, highest);
@@ -153,6 +160,7 @@ public final class StartPositions implements OriginHandler
     {
         /** The position to use if the publisher does not assign one. */
         private long position;
+        private boolean isSuggested;
 
         /** The highest sequence number that counts as published before this node joined. */
         private long predating;

@@ -31,11 +31,12 @@ final class StreamRepair
     private static final int MAX_DOUBLINGS = 8;
 
     /**
-     * The number of unsuccessful rounds after which this node waits between rounds even if the source declines at once.
+     * The number of unsuccessful rounds after which this node waits between rounds, even if the source responds
+     * immediately that the messages are unavailable.
      */
     private static final int QUICK_ROUNDS = 8;
 
-    /** The time for which only other peers are asked for relayed messages, before the publisher is tried too. */
+    /** The time for which relayed messages are requested only from other peers, and not from the publisher. */
     private static final long RELAY_REPAIR_NS = 10 * CycleClock.MS_NS;
 
     private final CycleClock clock;
@@ -256,7 +257,7 @@ final class StreamRepair
     }
 
     /**
-     * Lets holes age by the reordering window. What other peers advertise is ignored while the publisher's pushes are
+     * Lets holes age by the reordering window. Other peers' statuses are ignored while the publisher's pushes are
      * arriving, because those messages are probably in flight.
      */
     private void ripen(final Origin origin, final Peer publisher)
@@ -336,7 +337,7 @@ final class StreamRepair
      */
     private Peer chooseSource(final Origin origin, final Peer publisher, final long next)
     {
-        final boolean isAtPublisher = publisher != null && availability.deniedUpTo() < next;
+        final boolean isAtPublisher = publisher != null && availability.unavailableUpTo() < next;
         if (origin.isPointToPoint())
         {
             return isAtPublisher ? publisher : null;
@@ -367,7 +368,8 @@ final class StreamRepair
         // If the source cannot fill the first hole, whatever else it sends arrives out of order.
         final long next = window.contiguous() + 1;
         final boolean isReorderFull = store.budget().reorderSpace() < MessageLog.MAX_RECORD_LENGTH &&
-            (source.id() == origin.publisher() ? availability.deniedUpTo() >= next : !availability.isAdvertised(next));
+            (source.id() == origin.publisher() ?
+                availability.unavailableUpTo() >= next : !availability.isAdvertised(next));
         final long end = isReorderFull || isRelayed(origin, source) ?
             window.endOfHole(next, to) : to;
         long missing = window.nextMissing(from);

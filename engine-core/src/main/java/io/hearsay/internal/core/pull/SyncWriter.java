@@ -8,6 +8,7 @@ import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerProgress;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.table.TableStore;
 import io.hearsay.internal.core.wire.PacketFlyweight;
@@ -108,24 +109,30 @@ public final class SyncWriter
         return add(origin, 1);
     }
 
-    /** Adds the status of a stream for a receiver that needs no message below {@code from}. */
+    /**
+     * Adds the status of a stream for a receiver that needs no message below {@code from}. A start position is
+     * suggested only while the publisher is live, because this node's view of the stream may otherwise be outdated.
+     */
     boolean add(final Origin origin, final long from)
     {
         if (highest(origin) == 0)
         {
             return false;
         }
-        put(origin, from, StatusFlyweight.NO_START);
+        final Peer publisher = peers.find(origin.publisher());
+        put(origin, from, publisher != null && peers.isLive(publisher) ? highest(origin) : StatusFlyweight.NO_START);
         return true;
     }
 
     /**
      * Adds the status of the streams that this node publishes to a member. The start position is the member's last ACK
-     * if there is one, so that a member that has evicted the stream resumes where it stopped.
+     * if there is one, so that a member that has evicted the stream resumes where it stopped. It is omitted
+     * unless the member needs it, because the packet may reach the member's successor at the same address.
      */
     public void addLocalStreams(final Peer member)
     {
-        put(localNode.origin(), 1, member.broadcastProgress().position());
+        final PeerProgress progress = member.broadcastProgress();
+        put(localNode.origin(), 1, progress.needsStart() ? progress.position() : StatusFlyweight.NO_START);
         final Origin pointToPoint = store.origins().findPointToPoint(localNode.id(), member.id());
         if (pointToPoint != null)
         {

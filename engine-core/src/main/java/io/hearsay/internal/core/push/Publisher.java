@@ -27,13 +27,14 @@ import org.agrona.DirectBuffer;
  * Accepts messages from local clients and appends each message to this node's broadcast stream or to a point-to-point
  * stream. The messages are grouped into batches ({@link LocalBatch}), which wait in the log until they are pushed.
  * <p>
- * A stream queues only about half a congestion window. The remaining messages wait in their clients' ring buffers, so
- * that one client's bulk transfer does not delay another client's message for long.
+ * A stream queues only as much as it can send in a few milliseconds. The remaining messages wait in their clients' ring
+ * buffers, so that one client's bulk transfer does not delay another client's message for long.
  */
 public final class Publisher
 {
     private static final int MIN_QUEUED_DATAGRAMS = 4;
     private static final int MAX_QUEUED_DATAGRAMS = 64;
+    private static final long MAX_QUEUE_NS = 4 * CycleClock.MS_NS;
 
     private final CycleClock clock;
     private final LocalNode localNode;
@@ -159,7 +160,7 @@ public final class Publisher
         for (int i = 0; i < stream.members().size() && unsent < limit; i++)
         {
             final NetworkPath path = stream.members().get(i).path();
-            limit = path.isResponsive() ? Math.min(limit, path.congestionWindow() / 2) : limit;
+            limit = path.isResponsive() ? Math.min(limit, path.lengthPer(MAX_QUEUE_NS)) : limit;
         }
         return unsent >= limit;
     }

@@ -43,6 +43,7 @@ public final class Pusher
     }
 
     private static final int MAX_PACKETS_PER_CYCLE = 32;
+    private static final long CATCH_UP_AFTER_NS = 100 * CycleClock.MS_NS;
 
     /** The number of bytes by which a publisher may be ahead of the members if its messages are relayed. */
     private static final long RELAY_WINDOW = 128 * 1024;
@@ -139,7 +140,8 @@ public final class Pusher
         {
             return MemberState.PROBING;
         }
-        return member.path().isReorderLimited() ? MemberState.CATCHING_UP : MemberState.REPLICATING;
+        return member.path().isReorderLimited(CATCH_UP_AFTER_NS, clock.nowNs()) ?
+            MemberState.CATCHING_UP : MemberState.REPLICATING;
     }
 
     private boolean selectRelays(final OutboundStream stream)

@@ -98,7 +98,8 @@ public final class AckReceiver
         final int inFlight = path.inFlight();
         final int delivered = path.delivered();
         final long delayNs = Math.min(ackTimeoutNs, Integer.toUnsignedLong(AckFlyweight.delayUs(buffer, body)) * 1_000);
-        path.onWindowUpdate(AckFlyweight.receiveWindow(buffer, body), AckFlyweight.pushWindow(buffer, body));
+        path.onWindowUpdate(
+            AckFlyweight.receiveWindow(buffer, body), AckFlyweight.pushWindow(buffer, body), clock.nowNs());
         path.onAck(largest, AckFlyweight.received(buffer, body), delayNs, onPacketResolved, clock.nowNs());
         if (path.inFlight() < inFlight)
         {

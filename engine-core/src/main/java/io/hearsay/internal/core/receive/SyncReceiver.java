@@ -119,8 +119,7 @@ public final class SyncReceiver
             origin.onStatus(highest, createdNs, latestNs);
             if (!origin.window.isStarted())
             {
-                startPositions.onStatus(origin, highest, peer.id() == id ?
-                    StatusFlyweight.start(buffer, at) : StatusFlyweight.NO_START, latestNs);
+                startPositions.onStatus(origin, peer.id() == id, highest, StatusFlyweight.start(buffer, at), latestNs);
             }
             if (!origin.window.isStarted() || !origin.window.isPlausible(highest))
             {

@@ -29,7 +29,7 @@ public final class StatusFlyweight
     public static final int MESSAGE_AGE_OFFSET = STREAM_AGE_OFFSET + Integer.BYTES;
     public static final int LENGTH = MESSAGE_AGE_OFFSET + Integer.BYTES;
 
-    /** The start field of a status that does not come from the publisher or is not addressed to a single member. */
+    /** The start field of a status that neither assigns nor suggests a start position. */
     public static final long NO_START = -1;
 
     /** The largest age. As a stream age, it also means that the age is unknown. */

@@ -17,7 +17,7 @@ class NetworkPathTest
     private static final int CAPACITY = 64;
     private static final int LENGTH = 1_000;
     private static final long RTT_NS = 40 * MS_NS;
-    private static final long MIN_WINDOW = Westwood.MIN_DATAGRAMS * Westwood.DATAGRAM_LENGTH;
+    private static final long INITIAL_WINDOW = Cubic.INITIAL_DATAGRAMS * Cubic.DATAGRAM_LENGTH;
 
     private final SentPackets packets = new SentPackets(CAPACITY);
     private final NetworkPath path = new NetworkPath(packets);
@@ -139,7 +139,7 @@ class NetworkPathTest
     void shouldChargeDatagramOverheadToAdvertisedWindows()
     {
         final int charged = LENGTH + NetworkPath.DATAGRAM_OVERHEAD;
-        path.onWindowUpdate(3 * charged, 2 * charged);
+        path.onWindowUpdate(3 * charged, 2 * charged, nowNs);
 
         assertEquals(2 * LENGTH, fill());
         assertTrue(path.canRespond(nowNs));
@@ -150,10 +150,10 @@ class NetworkPathTest
     @Test
     void shouldSendOnePacketIntoAnyOpenWindow()
     {
-        path.onWindowUpdate(0, 0);
+        path.onWindowUpdate(0, 0, nowNs);
         assertFalse(path.isOpen() || path.canPush(nowNs) || path.canRespond(nowNs));
 
-        path.onWindowUpdate(1, 1);
+        path.onWindowUpdate(1, 1, nowNs);
         assertTrue(path.isOpen());
         assertEquals(LENGTH, fill());
     }
@@ -161,7 +161,7 @@ class NetworkPathTest
     @Test
     void shouldRequestAckAfterEachQuarterOfWindow()
     {
-        path.onWindowUpdate(8 * LENGTH, 8 * LENGTH);
+        path.onWindowUpdate(8 * LENGTH, 8 * LENGTH, nowNs);
         for (int i = 1; i <= 6; i++)
         {
             assertEquals(i % 2 == 0, path.needsAck(LENGTH));
@@ -182,6 +182,19 @@ class NetworkPathTest
     }
 
     @Test
+    void shouldBeReorderLimitedOnlyIfPushWindowStaysSmall()
+    {
+        final long minDurationNs = 1_000 * RTT_NS;
+        path.onWindowUpdate(100 * LENGTH, LENGTH, nowNs);
+        path.onWindowUpdate(100 * LENGTH, 0, nowNs + 1);
+        assertFalse(path.isReorderLimited(minDurationNs, nowNs + minDurationNs - 1));
+        assertTrue(path.isReorderLimited(minDurationNs, nowNs + minDurationNs));
+
+        path.onWindowUpdate(0, 0, nowNs + minDurationNs);
+        assertFalse(path.isReorderLimited(minDurationNs, nowNs + 3 * minDurationNs));
+    }
+
+    @Test
     void shouldStaySuspendedUntilControlPacketIsAcknowledged()
     {
         send(5);
@@ -197,9 +210,9 @@ class NetworkPathTest
         assertTrue(path.canPush(nowNs));
         assertFalse(path.hasMissing(), "the packets of the outage are not a further loss");
         assertEquals(List.of(), resolved);
-        assertEquals(MIN_WINDOW, path.congestionWindow());
+        assertEquals(INITIAL_WINDOW / 2, path.congestionWindow());
         roundTrip(5);
-        assertEquals(MIN_WINDOW + 5 * LENGTH, path.congestionWindow());
+        assertEquals(INITIAL_WINDOW / 2 + 5 * LENGTH, path.congestionWindow());
     }
 
     @Test

@@ -45,7 +45,7 @@ class PacerTest
     @Test
     void shouldAllowBurstOfMinimumWindowOnSlowPath()
     {
-        assertEquals(1 + Westwood.MIN_DATAGRAMS * Westwood.DATAGRAM_LENGTH / LENGTH, burst(LENGTH));
+        assertEquals(1 + Cubic.MIN_DATAGRAMS * Cubic.DATAGRAM_LENGTH / LENGTH, burst(LENGTH));
     }
 
     private int burst(final long window)

@@ -72,11 +72,11 @@ class OriginTableTest
         {
             table.addTombstone(id, 1, 100 * id);
         }
-        assertEquals(Long.MIN_VALUE, table.forgottenNs());
+        assertEquals(Long.MIN_VALUE, table.tombstoneEvictedNs());
 
         table.addTombstone(17, 1, 1_700);
 
-        assertEquals(100, table.forgottenNs());
+        assertEquals(100, table.tombstoneEvictedNs());
     }
 
     @Test

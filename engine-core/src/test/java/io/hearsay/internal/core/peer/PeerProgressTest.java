@@ -50,6 +50,18 @@ class PeerProgressTest
     }
 
     @Test
+    void shouldNeedStartPositionUnlessLatestAckReportedPosition()
+    {
+        assertTrue(progress.needsStart());
+
+        progress.onAck(10, 0, 1);
+        assertFalse(progress.needsStart());
+
+        progress.onAck(AckFlyweight.NONE, 0, 2);
+        assertTrue(progress.needsStart());
+    }
+
+    @Test
     void shouldIgnoreAcksThatDoNotAdvance()
     {
         assertFalse(progress.onAck(AckFlyweight.NONE, 0, 1));

@@ -125,7 +125,7 @@ class LossDetectorTest
     }
 
     @Test
-    void shouldReportUnprovenMessagesOnceWithoutMovingWindow()
+    void shouldReportUnverifiedMessagesOnceWithoutMovingWindow()
     {
         for (int i = 0; i < 2; i++)
         {

@@ -89,19 +89,31 @@ class StartPositionsTest
     }
 
     @Test
-    void shouldStartWhereStreamWasFirstSeenIfPublisherMakesNoContact()
+    void shouldStartAtFirstSuggestionIfPublisherMakesNoContact()
     {
-        status(BEFORE_NS, 50, NO_START, BEFORE_NS);
+        suggest(50, BEFORE_NS);
         fixture.advance(MINUTE_NS);
-        status(BEFORE_NS, 51, NO_START, fixture.nowNs());
+        suggest(51, fixture.nowNs());
         fixture.advance(WAIT_NS - 1);
-        status(BEFORE_NS, 60, NO_START, fixture.nowNs());
+        suggest(60, fixture.nowNs());
         assertFalse(origin.window.isStarted());
 
         fixture.advance(1);
-        status(BEFORE_NS, 60, NO_START, fixture.nowNs());
+        suggest(60, fixture.nowNs());
 
         assertStart(50);
+    }
+
+    @Test
+    void shouldNotStartAtPositionOfPeerThatHasLostContactWithPublisher()
+    {
+        status(BEFORE_NS, 50, NO_START, BEFORE_NS);
+        suggest(80, fixture.nowNs());
+        fixture.advance(WAIT_NS);
+
+        suggest(90, fixture.nowNs());
+
+        assertStart(80, "51-80");
     }
 
     @Test
@@ -159,7 +171,13 @@ class StartPositionsTest
     private void status(final long createdNs, final long highest, final long start, final long latestNs)
     {
         origin.onStatus(highest, createdNs, latestNs);
-        positions.onStatus(origin, highest, start, latestNs);
+        positions.onStatus(origin, start != NO_START, highest, start, latestNs);
+    }
+
+    private void suggest(final long highest, final long latestNs)
+    {
+        origin.onStatus(highest, BEFORE_NS, latestNs);
+        positions.onStatus(origin, false, highest, highest, latestNs);
     }
 
     private void assertStart(final long base, final String... gaps)

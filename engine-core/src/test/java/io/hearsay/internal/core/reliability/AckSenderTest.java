@@ -10,6 +10,7 @@ import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.testing.FakeTransport;
 import io.hearsay.internal.core.wire.AckFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
@@ -148,6 +149,28 @@ class AckSenderTest
         fixture.append(origin, 1, 1_000, 0);
 
         assertTrue(AckFlyweight.pushWindow(nextAck(), 0) > 0);
+    }
+
+    @Test
+    void shouldSendDelayedAckToMemberAddressOfUnknownPublisher()
+    {
+        final long publisherId = peer.id() + 1;
+        final Origin origin = fixture.addStream(publisherId);
+        sender.memberAddresses((id) -> id == publisherId ? peer.address() : PacketTransport.NULL_ADDRESS);
+        sender.onProgress(fixture.addStream(publisherId + 1));
+        for (long sequence = 1; sequence <= 2; sequence++)
+        {
+            fixture.append(origin, sequence, 100, 0);
+            sender.onProgress(origin);
+            assertEquals(0, sender.onCycle());
+            fixture.advance(UnknownPublishers.ACK_DELAY_NS / 2);
+        }
+
+        final UnsafeBuffer ack = nextAck();
+        assertEquals(publisherId, AckFlyweight.to(ack, 0));
+        assertEquals(AckFlyweight.NONE, AckFlyweight.packetNumber(ack, 0));
+        assertEquals(2, AckFlyweight.contiguous(ack, AckFlyweight.BROADCAST_OFFSET));
+        assertEquals(0, sender.onCycle());
     }
 
     @Test

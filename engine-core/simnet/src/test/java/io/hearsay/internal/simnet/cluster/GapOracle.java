@@ -41,7 +41,7 @@ final class GapOracle
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
     private final ArrayDeque<Sync> syncs = new ArrayDeque<>(1);
     private final Long2ObjectHashMap<SequenceHistory> histories = new Long2ObjectHashMap<>();
-    private final Long2ObjectHashMap<SequenceHistory> denials = new Long2ObjectHashMap<>();
+    private final Long2ObjectHashMap<SequenceHistory> unavailable = new Long2ObjectHashMap<>();
     private final Long2LongHashMap firstLost = new Long2LongHashMap(Long.MAX_VALUE);
     private final Long2LongHashMap respondedNs = new Long2LongHashMap(NEVER);
     private long[] declarationTimesNs;
@@ -169,20 +169,20 @@ final class GapOracle
         {
             return "no later message was received, and no peer advertised this message";
         }
-        // A publisher also denies a message, in effect, if its MAC predates the node's admission.
+        // A publisher's message is also unavailable if its MAC predates the node's admission.
         if (atNs - missingNs >= gapTimeoutNs || precedesStart(origin, sequence) ||
             node.counter(CounterDescriptor.REJECTED_ORIGIN_MAC) > 0)
         {
             return null;
         }
 
-        final long deniedNs = firstNs(denials, origin, sequence);
-        if (deniedNs == NEVER || deniedNs != LONG_AGO && deniedNs > atNs)
+        final long unavailableNs = firstNs(unavailable, origin, sequence);
+        if (unavailableNs == NEVER || unavailableNs != LONG_AGO && unavailableNs > atNs)
         {
             return "the publisher did not report the message as unavailable";
         }
         // One grace period covers all holes of a repair.
-        final long graceStartNs = firstNs(denials, origin, firstLost.get(origin));
+        final long graceStartNs = firstNs(unavailable, origin, firstLost.get(origin));
         if (liveCount > 1 && graceStartNs != LONG_AGO && atNs - graceStartNs < graceNs)
         {
             return "other peers had only " + (atNs - graceStartNs) + " ns to advertise the message";
@@ -272,7 +272,7 @@ final class GapOracle
             record(histories, origin, StatusFlyweight.highest(view, at) + 1);
             if (origin == sender)
             {
-                record(denials, origin, StatusFlyweight.first(view, at));
+                record(unavailable, origin, StatusFlyweight.first(view, at));
             }
         }
     }

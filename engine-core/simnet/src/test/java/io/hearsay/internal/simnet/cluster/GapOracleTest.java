@@ -37,7 +37,7 @@ class GapOracleTest
     }
 
     @Test
-    void shouldAcceptDeniedMessagesOnlyAfterGracePeriod()
+    void shouldAcceptUnavailableMessagesOnlyAfterGracePeriod()
     {
         sync(ORIGIN, 4, 4);
         cluster.runIdle(GRACE_NS - MS_NS);
@@ -47,7 +47,7 @@ class GapOracleTest
     }
 
     @Test
-    void shouldAcceptDenialImmediatelyFromOnlyPeer()
+    void shouldAcceptUnavailableStatusImmediatelyFromOnlyPeer()
     {
         sync(ORIGIN, 4, 4);
         oracle.onCycle(2, 1);
@@ -97,7 +97,7 @@ class GapOracleTest
     }
 
     @Test
-    void shouldIgnoreCorruptDenialAndDenialByOtherPeer()
+    void shouldIgnoreCorruptStatusAndStatusOfOtherPeer()
     {
         sync(peer, 4, 4);
         final byte[] broken = sealed(PacketFlyweight.PULL_SYNC, ORIGIN, status(4, 4));
