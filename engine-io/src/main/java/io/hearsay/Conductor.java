@@ -58,6 +58,8 @@ final class Conductor
     private final long queueCapacity;
     private final long closeTimeoutNs;
     private final Thread thread = new Thread(this::run, "hearsay-conductor");
+    private long queueLimit;
+    private long polledLength;
     private long timerDeadlineNs;
     private boolean hasFailedSinceTimer;
     private String lastFailure;
@@ -213,10 +215,13 @@ final class Conductor
         int work = 0;
         try
         {
+            lowerQueueLimit();
             // If the callback queue is full, poll the client with a message limit of 0. The poll is still needed,
             // because it also detects requests that have timed out.
             final int limit = fatalError == null && hasQueueCapacity() ? POLL_LIMIT : 0;
             work += client.poll(subscriptions, limit);
+            polledLength = dispatcher.queuedLength();
+            queueLimit = operations.hasPending() ? Math.max(queueLimit, polledLength) : queueLimit;
             work += responders.sendFailures();
             work += subscriptions.pollTables(limit);
         }
@@ -258,7 +263,17 @@ final class Conductor
     private boolean hasQueueCapacity()
     {
         final long length = dispatcher.queuedLength();
-        return length < queueCapacity || length < BACKLOG_FACTOR * queueCapacity && operations.hasPending();
+        return length < BACKLOG_FACTOR * queueCapacity && (length < queueLimit || operations.hasPending());
+    }
+
+    /**
+     * Returns a raised limit to normal more slowly than the callbacks drain the queue. The client would otherwise stop
+     * reading for so long that the engine disconnects it.
+     */
+    private void lowerQueueLimit()
+    {
+        final long drained = Math.max(0, polledLength - dispatcher.queuedLength());
+        queueLimit = Math.max(queueCapacity, queueLimit - drained / BACKLOG_FACTOR);
     }
 
     private void runTimers(final long nowNs)

@@ -18,7 +18,7 @@ public enum GapCause
      * Indicates that the node had received the messages, but evicted them from its log before this client attached.
      * This cause applies only to clients that require in-order delivery.
      */
-    ORDER(DeliveryDescriptor.GAP_CAUSE_ORDER, "the messages were evicted from the log before the client attached"),
+    ORDER(DeliveryDescriptor.GAP_CAUSE_ORDER, "the messages left the log before the client attached or the node restarted"),
 
     /**
      * The gap cause for messages that are missing from the journal because the disk was full. In

@@ -134,7 +134,8 @@ final class ClientPublication implements ControlledMessageHandler
             return splitForAuthenticator(buffer, index, payload, payloadLength, flags);
         }
 
-        if (isPointToPoint && topology.isAbsent(destination))
+        if (isPointToPoint && (topology.isAbsent(destination) ||
+            publisher.isBlockedByFailedPeer(publisher.streamTo(localNode.id(), destination))))
         {
             return publisher.reportUndeliverable(port.id(), destination) ? skip() : onBackPressure(false);
         }
@@ -201,9 +202,10 @@ final class ClientPublication implements ControlledMessageHandler
         {
             return Action.ABORT;
         }
-        if (fragmented.isUndeliverable() || isPointToPoint && offset == 0 && topology.isAbsent(destination))
+        if (fragmented.isUndeliverable() || isPointToPoint &&
+            (offset == 0 && topology.isAbsent(destination) || publisher.isBlockedByFailedPeer(fragmented.stream())))
         {
-            if (offset == 0 && !publisher.reportUndeliverable(port.id(), destination))
+            if (!fragmented.isUndeliverable() && !publisher.reportUndeliverable(port.id(), destination))
             {
                 return onBackPressure(false);
             }

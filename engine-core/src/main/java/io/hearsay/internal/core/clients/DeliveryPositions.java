@@ -56,6 +56,16 @@ final class DeliveryPositions
         }
     }
 
+    /** Rotates the queue until the given publisher is first. Does nothing if the publisher is not queued. */
+    void prioritize(final int originIndex)
+    {
+        while (originIndex >= 0 && originIndex < isReady.length && isReady[originIndex] &&
+            ready.peekInt() != originIndex)
+        {
+            ready.addInt(ready.pollInt());
+        }
+    }
+
     boolean hasReady()
     {
         return !ready.isEmpty();

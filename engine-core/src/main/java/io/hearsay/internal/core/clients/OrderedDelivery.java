@@ -125,6 +125,7 @@ final class OrderedDelivery implements Delivery, OrderedReader
     public int onCycle(final int limit)
     {
         final UnsafeBuffer logBuffer = log.buffer();
+        final long oldWakePosition = wakeCursor.position();
         for (int i = 0; members.writeUpTo(wakeCursor.position(), !positions.hasReady()) &&
             i < limit && wakeCursor.position() < log.head(); i++)
         {
@@ -141,6 +142,12 @@ final class OrderedDelivery implements Delivery, OrderedReader
                 positions.wake(RecordDescriptor.originIndex(logBuffer, record));
             }
             wakeCursor.position(log.next(wakeCursor.position()));
+        }
+
+        if (cursor.position() < oldWakePosition)
+        {
+            // The client is behind. Serve the oldest record first, or a busy publisher would keep it in the log.
+            positions.prioritize(RecordDescriptor.originIndex(logBuffer, log.offset(cursor.position())));
         }
 
         int delivered = 0;
@@ -240,14 +247,14 @@ final class OrderedDelivery implements Delivery, OrderedReader
 
     /**
      * Skips messages that were evicted from the log, and reports them to the client as lost. The report omits messages
-     * received before this node restarted, and messages that {@link MissedMessages} already reports.
+     * that were received in order before this node restarted, and messages that {@link MissedMessages} reports.
      */
     private int skipEvicted(final Origin origin, final long sequence)
     {
         final long following = retainedIndex.next(origin.index(), sequence, origin.window.contiguous());
         final long retained =
             missed.isAny() && origin.gapCount() > 0 ? nextGap(origin, sequence, following) : following;
-        final long skipped = Math.max(sequence, origin.window.restoredEnd() + 1);
+        final long skipped = Math.max(sequence, origin.window.restoredContiguous() + 1);
         if (skipped < retained && !missed.isAny() && !reportSkipped(origin.publisher(), skipped, retained - 1))
         {
             return BACK_PRESSURED;

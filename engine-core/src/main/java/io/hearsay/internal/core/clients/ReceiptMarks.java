@@ -40,12 +40,6 @@ final class ReceiptMarks
     private long confirmed;
     private long unconfirmed;
 
-    /**
-     * The lowest member count among the settled parts of the oldest mark and of a fragmented message that reaches into
-     * it.
-     */
-    private int memberCount = Integer.MAX_VALUE;
-
     ReceiptMarks(final BroadcastStream receipts, final ClientPort port)
     {
         this.receipts = receipts;
@@ -117,8 +111,6 @@ final class ReceiptMarks
         while (openCount > 0)
         {
             final int i = next - openCount & MASK;
-            memberCount = before[i] < settled || last[i] <= settled ?
-                Math.min(memberCount, receipts.memberCount()) : memberCount;
             if (last[i] > settled)
             {
                 return;
@@ -126,16 +118,14 @@ final class ReceiptMarks
             if (before[i] < receipts.lastUnconfirmed())
             {
                 unconfirmed = positions[i];
-                memberCount = before[i] == UNCONFIRMED ?
-                    memberCount : Math.min(memberCount, receipts.unconfirmedMemberCount());
             }
             else
             {
                 confirmed = positions[i];
             }
-            port.onSettled(confirmed, unconfirmed, memberCount);
+            final long after = before[i] == UNCONFIRMED ? last[i] - 1 : before[i];
+            port.onSettled(confirmed, unconfirmed, receipts.memberCountAfter(after));
             openCount--;
-            memberCount = openCount > 0 && before[i + 1 & MASK] < last[i] ? memberCount : Integer.MAX_VALUE;
         }
     }
 }

@@ -30,6 +30,7 @@ public final class ReceiveWindow
     private long acceptedCount;
     private long lostCount;
     private long restoredEnd;
+    private long restoredContiguous;
 
     ReceiveWindow(final RetainedIndex index, final int originIndex)
     {
@@ -55,6 +56,7 @@ public final class ReceiveWindow
         lostCount = 0;
         restored = null;
         restoredEnd = 0;
+        restoredContiguous = 0;
     }
 
     /** Returns false while the start position is unknown. No message may be accepted until then. */
@@ -90,6 +92,12 @@ public final class ReceiveWindow
     public long restoredEnd()
     {
         return restoredEnd;
+    }
+
+    /** Returns the sequence number up to which the journal had no holes, or 0 if nothing was restored. */
+    public long restoredContiguous()
+    {
+        return restoredContiguous;
     }
 
     public boolean hasHoles()
@@ -174,6 +182,7 @@ public final class ReceiveWindow
         }
         restoredEnd = last;
         accept(first, last);
+        restoredContiguous = contiguous;
     }
 
     private void advanceTo(final long last)

@@ -54,6 +54,9 @@ final class StreamRepair
     private int meanLength;
     private long lastContiguous;
 
+    /** The first missing sequence number at the time when the grace period was last extended. */
+    private long extendedAt;
+
     /** Holes up to {@code ripeUpTo} may be requested. Holes up to {@code ripeningUpTo} follow at {@code ripeNs}. */
     private long ripeUpTo;
     private long ripeningUpTo;
@@ -125,6 +128,7 @@ final class StreamRepair
     private void begin()
     {
         lastContiguous = -1;
+        extendedAt = 0;
         ripeUpTo = 0;
         ripeningUpTo = 0;
         ripeNs = 0;
@@ -173,9 +177,12 @@ final class StreamRepair
         }
         else
         {
-            if (peer == availability.advertiser() && first > next && (wasAdvertised || first > highest))
+            if (peer == availability.advertiser() && first > next && (wasAdvertised || first > highest) &&
+                extendedAt != next)
             {
-                // Only one advertiser is remembered. It has evicted messages that an earlier one may still have.
+                // Only one advertiser is remembered, and an earlier one may have the messages. This extends the grace
+                // period only once, because peers that have the same hole keep advertising the range around it.
+                extendedAt = next;
                 lossDetector.restartGrace();
             }
             availability.onPeerStatus(peer, first, highest, next);

@@ -104,8 +104,17 @@ public final class Publisher
     }
 
     /**
-     * Notifies a client that its message is undeliverable because the destination is unknown or has left. Returns false
-     * if the log is full.
+     * Returns true if a stream has used up its share of the log and its destination has failed. Waiting for space
+     * would then only hold up the client's other messages.
+     */
+    public boolean isBlockedByFailedPeer(final Origin stream)
+    {
+        return stream != null && stream.isOutbound() && stream.sendWindow() != null &&
+            !store.budget().admits(stream) && !streams.isLive(stream.wireId());
+    }
+
+    /**
+     * Notifies a client that its message is undeliverable and will not be sent. Returns false if the log is full.
      */
     public boolean reportUndeliverable(final long clientId, final long to)
     {

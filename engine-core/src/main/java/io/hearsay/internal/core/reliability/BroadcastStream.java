@@ -27,12 +27,11 @@ public final class BroadcastStream extends OutboundStream
     private final EngineCounters counters;
     private final ErrorHandler errorHandler;
     private final int minMembers;
+    private final MemberCounts memberCounts = new MemberCounts();
 
     /** The number of messages that this node broadcast under its previous IDs. */
     private long formerCount;
     private long lastUnconfirmed;
-    private int memberCount = 1;
-    private int unconfirmedMemberCount = 1;
 
     /** The number of messages that settled without any member since a member last confirmed a message. */
     private long isolatedCount;
@@ -72,16 +71,13 @@ public final class BroadcastStream extends OutboundStream
         return lastUnconfirmed;
     }
 
-    /** Returns the number of members, including this node, that have the most recently settled broadcast. */
-    public int memberCount()
+    /**
+     * Returns the lowest number of members, including this node, that have a settled broadcast after the given receipt
+     * number. If there is no such broadcast, returns the number that have the most recently settled broadcast.
+     */
+    public int memberCountAfter(final long number)
     {
-        return memberCount;
-    }
-
-    /** Returns the number of members, including this node, that have the last broadcast that was not confirmed. */
-    public int unconfirmedMemberCount()
-    {
-        return unconfirmedMemberCount;
+        return memberCounts.minAfter(number);
     }
 
     /** Stops retaining messages for a first peer that has not appeared. */
@@ -138,7 +134,7 @@ public final class BroadcastStream extends OutboundStream
     boolean onSettled(final long last, final boolean isConfirmed)
     {
         final long count = last - settled();
-        memberCount = 1;
+        int memberCount = 1;
         boolean isAcked = false;
         for (int i = 0; i < members().size(); i++)
         {
@@ -146,13 +142,13 @@ public final class BroadcastStream extends OutboundStream
             isAcked |= progress.acked() >= last;
             memberCount += progress.acked() >= last && progress.highestSkipped() <= settled() ? 1 : 0;
         }
+        memberCounts.add(numberOf(last), memberCount);
         if (isConfirmed && memberCount >= minMembers)
         {
             counters.add(CounterDescriptor.MESSAGES_CONFIRMED, count);
             return true;
         }
         lastUnconfirmed = numberOf(last);
-        unconfirmedMemberCount = memberCount;
         counters.add(isConfirmed ?
             CounterDescriptor.MESSAGES_BELOW_MIN_MEMBERS : CounterDescriptor.DELIVERY_TIMEOUTS, count);
         if (!isConfirmed && !isAcked)

@@ -149,6 +149,13 @@ public final class OutboundStreams implements PeerHandler
         return progress.onAck(contiguous, AckFlyweight.highestSkipped(buffer, at), clock.nowNs());
     }
 
+    /** Returns true if the failure detector considers the given node live. */
+    public boolean isLive(final long nodeId)
+    {
+        final Peer peer = peers.find(nodeId);
+        return peer != null && peers.isLive(peer);
+    }
+
     /** Schedules an update of the watermarks because messages were sent. */
     public void onSent()
     {

@@ -58,7 +58,7 @@ class OutboundStreamsTest
 
         assertOutcomes(3, 0);
         assertEquals(3, window.released());
-        assertEquals(memberCount + 1, broadcast.memberCount());
+        assertEquals(memberCount + 1, broadcast.memberCountAfter(broadcast.settledNumber()));
         assertSame(slow, broadcast.slowest());
         assertEquals(2, streams.unconfirmedCount());
     }
@@ -141,7 +141,7 @@ class OutboundStreamsTest
         streams.onNotLive(silent);
         run(0);
         assertOutcomes(5, 0);
-        assertEquals(2, broadcast.memberCount());
+        assertEquals(2, broadcast.memberCountAfter(broadcast.settledNumber()));
     }
 
     @Test

@@ -2,9 +2,12 @@ package io.hearsay.internal.scenario.journal;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.scenario.support.Traffic;
+import io.hearsay.internal.scenario.support.WireTap;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.cluster.SimulatedClient;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
@@ -59,6 +62,34 @@ class JournalCatchUpScenarioTest
         assertTrue(elapsedNs < 30 * SECOND_NS, "Elapsed time: " + elapsedNs / MS_NS + " ms");
         cluster.settle(20 * SECOND_NS);
         cluster.assertNoErrors();
+    }
+
+    @Test
+    void shouldReportGapForMessagesThatWereJournaledOutOfOrderBeforeRestart()
+    {
+        final SimulatedCluster cluster = cluster(8, 3, 0);
+        publish(cluster, 0, 10);
+        cluster.runUntil(cluster::isComplete, 10 * SECOND_NS);
+        final String address = cluster.node(2).address();
+        final long lastSequence = cluster.node(0).counter(CounterDescriptor.MESSAGES_PUBLISHED);
+        cluster.network().filter((from, to, packet) -> !to.equals(address));
+        publish(cluster, 0, 1);
+        cluster.run(MS_NS);
+        cluster.network().filter(
+            (from, to, packet) -> !to.equals(address) || WireTap.type(packet) != PacketFlyweight.PULL_RESPONSE);
+        publish(cluster, 0, 3);
+        cluster.run(200 * MS_NS);
+        cluster.crash(2);
+        cluster.network().filter((from, to, packet) -> true);
+
+        final SimulatedClient ordered = cluster.restart(2).attach(new SimulatedClient().ordered(true));
+        cluster.run(2 * SECOND_NS);
+
+        assertEquals(lastSequence + 1, ordered.messages().get(0).sequence());
+        assertEquals(1, ordered.gaps().size());
+        assertEquals(DeliveryDescriptor.GAP_CAUSE_ORDER, ordered.gaps().get(0).cause());
+        assertEquals(lastSequence + 2, ordered.gaps().get(0).first());
+        assertEquals(4, ordered.receivedCount() + ordered.gaps().get(0).last() - ordered.gaps().get(0).first() + 1);
     }
 
     @ParameterizedTest

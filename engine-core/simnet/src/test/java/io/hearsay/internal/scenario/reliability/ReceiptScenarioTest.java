@@ -211,6 +211,27 @@ class ReceiptScenarioTest
         assertEquals(3, confirmedMemberCount(cluster, 0));
     }
 
+    /** The engine reads the ring in steps that end within a message, so every receipt overlaps the previous one. */
+    @Test
+    void shouldRaiseMemberCountDuringContinuousFragmentedMessages()
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(15).start(2);
+        final SimulatedClient client = cluster.node(0).attach(new SimulatedClient().rings(1 << 23, 1 << 16));
+        final byte[] payload = new byte[900_001];
+        for (int i = 0; i < 8; i++)
+        {
+            assertTrue(client.offer(0, PublicationDescriptor.RELIABLE, payload));
+        }
+        cluster.runUntil(() -> client.confirmedPosition() > 0, SECOND_NS);
+        assertEquals(2, client.memberCount());
+
+        cluster.add();
+        cluster.discoverAll();
+        cluster.runUntil(client::isConfirmed, 10 * SECOND_NS);
+
+        assertEquals(3, client.memberCount());
+    }
+
     @ParameterizedTest
     @ValueSource(longs = {11, 12, 13, 14})
     void shouldNeverConfirmMessageMissingOnLiveNode(final long seed)

@@ -2,6 +2,7 @@ package io.hearsay.internal.sim.swarm;
 
 import java.io.IOException;
 import java.util.EnumSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 import io.hearsay.internal.sim.check.Responder;
@@ -10,7 +11,9 @@ import io.hearsay.internal.sim.swarm.Application.Callback;
 import static java.time.Duration.ofDays;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Scripts in which application code blocks or throws. */
 final class CallbackScripts
@@ -25,6 +28,40 @@ final class CallbackScripts
         DeliveryScripts.overflowLog(cluster.node(0));
         cluster.run(ofSeconds(2));
         triggerCallbacks(cluster);
+    }
+
+    /**
+     * Overloads a listener that handles a quarter of the log in 4 s, and is therefore fast enough to stay connected.
+     * Its node publishes occasionally, which adds a second stream to the log and raises the limit of the queue.
+     */
+    static void slowListenerOnPublishingNode(final Cluster cluster, final boolean keepsPublishing)
+    {
+        final int count = keepsPublishing ? 9_000 : 6_000;
+        final Application node = cluster.start(2).node(1);
+        final Application publisher = cluster.node(0);
+        final AtomicInteger received = new AtomicInteger();
+        final AtomicInteger confirmed = new AtomicInteger();
+        node.hearsay().subscribe("slow", message ->
+        {
+            received.incrementAndGet();
+            node.host().pause(ofMillis(10).toNanos());
+        });
+        final String payload = "x".repeat(10_000);
+        for (int i = 0; i < count; i++)
+        {
+            publisher.hearsay().publish("slow", payload).thenRun(confirmed::incrementAndGet);
+            if (keepsPublishing ? i % 10 == 0 : i == 2_000)
+            {
+                node.hearsay().publish("other", "");
+            }
+            cluster.run(ofMillis(keepsPublishing || i < 2_500 ? 1 : 10));
+        }
+
+        cluster.run(ofMillis(10L * (count - received.get())));
+        cluster.run(ofSeconds(1));
+        assertEquals(0, cluster.counter("slow-clients-disconnected"));
+        assertEquals(confirmed.get(), received.get());
+        assertTrue(confirmed.get() > 0.99 * count, "Too many messages were refused: " + (count - confirmed.get()));
     }
 
     /** Makes a listener fall behind, although none of its calls is slow enough to be reported as blocked. */

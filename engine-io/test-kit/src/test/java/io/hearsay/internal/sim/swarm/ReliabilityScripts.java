@@ -7,6 +7,7 @@ import java.util.stream.IntStream;
 
 import io.hearsay.internal.sim.check.History;
 import io.hearsay.internal.sim.check.Operation;
+import io.hearsay.internal.sim.check.Responder;
 import io.hearsay.internal.sim.check.Subscriber;
 import io.hearsay.internal.simnet.LinkRate;
 import io.hearsay.internal.simnet.NetworkEvent;
@@ -241,6 +242,35 @@ final class ReliabilityScripts
         cluster.start(3).network().breakPath(0, 2, ofSeconds(20));
         cluster.network().breakPath(2, 0, ofSeconds(20));
         assertDeliveryThroughThirdNode(cluster);
+    }
+
+    /** Isolates a publisher for longer than its log lasts, so that both other members miss the same messages. */
+    static void isolatedPublisherReturns(final Cluster cluster)
+    {
+        final Duration partition = ofSeconds(10);
+        cluster.start(3);
+        publishAtRate(cluster, 1, OFFERED_RATE, partition.plusSeconds(7));
+        cluster.run(ofSeconds(1));
+        cluster.network().partition(partition, 1);
+        cluster.run(partition.plusSeconds(4));
+
+        final long fromNs = cluster.nowNs();
+        cluster.run(ofSeconds(1));
+        cluster.running().forEach(node -> assertRate(node, fromNs, cluster.nowNs(), 0.9 * OFFERED_RATE));
+    }
+
+    /** Sends more requests to a crashed member than the log retains. Broadcasts must resume once it has failed. */
+    static void requestsToCrashedMember(final Cluster cluster)
+    {
+        final Application crashed = cluster.start(3).node(2);
+        cluster.kill(2);
+        IntStream.range(0, 250).forEach(i -> cluster.node(0).request(crashed, Responder.values()[0], 20_000));
+        cluster.run(FAILURE_DETECTION);
+
+        final long startNs = cluster.nowNs();
+        cluster.node(0).publish(10, 100);
+        cluster.run(ofSeconds(1));
+        assertCompleteDelivery(cluster, startNs);
     }
 
     /** Starts a node that can reach a publisher, but receives the publisher's messages only through a third node. */

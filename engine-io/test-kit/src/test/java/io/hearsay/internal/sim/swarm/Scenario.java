@@ -50,6 +50,10 @@ enum Scenario
     JOIN_WHILE_LINK_FAILS_IN_ONE_DIRECTION(ReliabilityScripts::joinWhileLinkFailsInOneDirection),
     SLOW_MEMBER_CATCHES_UP(ReliabilityScripts::slowMemberCatchesUp),
 
+    ISOLATED_PUBLISHER_RETURNS(ReliabilityScripts::isolatedPublisherReturns),
+    REQUESTS_TO_CRASHED_MEMBER(ReliabilityScripts::requestsToCrashedMember),
+    SLOW_LISTENER_PUBLISHES_ONCE(cluster -> CallbackScripts.slowListenerOnPublishingNode(cluster, false)),
+    SLOW_LISTENER_KEEPS_PUBLISHING(cluster -> CallbackScripts.slowListenerOnPublishingNode(cluster, true)),
     SLOW_LISTENER(CallbackScripts::slowListener),
     LISTENER_FALLS_BEHIND(CallbackScripts::listenerFallsBehind),
     WATCHER_FALLS_BEHIND(CallbackScripts::watcherFallsBehind),
