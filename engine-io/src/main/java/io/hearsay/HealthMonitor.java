@@ -1,6 +1,8 @@
 package io.hearsay;
 
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -64,9 +66,10 @@ final class HealthMonitor
         final List<String> problems = deliveryProblems();
         counters.set(CounterDescriptor.DELIVERY_PROBLEMS, problems.size());
         counters.set(CounterDescriptor.DELIVERY_GAPS, gapCount);
-        for (final String problem : problems)
+        for (final String problem : new LinkedHashSet<>(problems))
         {
-            if (!reported.contains(problem))
+            // Two listeners of the same topic have the same description.
+            if (Collections.frequency(problems, problem) > Collections.frequency(reported, problem))
             {
                 errors.onError(new IllegalStateException("Delivery is impaired: " + problem + "."));
             }

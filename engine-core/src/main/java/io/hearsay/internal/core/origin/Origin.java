@@ -135,6 +135,13 @@ public final class Origin
         window.start(0);
     }
 
+    /** Sets the start position. Earlier time estimates may have described a lower sequence number. */
+    public void start(final long position, final long nowNs)
+    {
+        latestNs = nowNs;
+        window.start(position);
+    }
+
     /** Records that messages exist up to the given sequence number. */
     public void extendTo(final long sequence, final long nowNs)
     {

@@ -16,12 +16,17 @@ final class Availability
     private long advertiserFirst;
     private long advertiserHighest;
 
+    /** The advertiser that was displaced last, or null. It takes over if the current advertiser evicts messages. */
+    private Peer previous;
+    private long previousFirst;
+    private long previousHighest;
+
     void reset()
     {
         unavailableUpTo = 0;
         advertisedUpTo = 0;
         reportedUpTo = 0;
-        advertiser = null;
+        dropAdvertiser();
     }
 
     /** Applies a status from the publisher, which overrides whatever other peers have advertised beyond it. */
@@ -30,6 +35,7 @@ final class Availability
         unavailableUpTo = Math.max(unavailableUpTo, first - 1);
         advertisedUpTo = Math.min(advertisedUpTo, highest);
         advertiserHighest = Math.min(advertiserHighest, highest);
+        previousHighest = Math.min(previousHighest, highest);
     }
 
     /** Applies a status from any other peer. The parameter {@code next} is the first missing sequence number. */
@@ -39,10 +45,33 @@ final class Availability
         final boolean isUseful = first <= highest && highest >= next;
         if (peer == advertiser || isUseful && (!hasAdvertiser(next) || first <= Math.max(next, advertiserFirst)))
         {
+            if (peer != advertiser)
+            {
+                swapAdvertisers();
+            }
             advertiser = isUseful ? peer : null;
             advertiserFirst = first;
             advertiserHighest = highest;
         }
+        previous = peer == previous ? null : previous;
+        if (previous != null && previousHighest >= next &&
+            (advertiser == null || advertiserFirst > Math.max(next, previousFirst)))
+        {
+            swapAdvertisers();
+        }
+    }
+
+    private void swapAdvertisers()
+    {
+        final Peer peer = advertiser;
+        final long first = advertiserFirst;
+        final long highest = advertiserHighest;
+        advertiser = previous;
+        advertiserFirst = previousFirst;
+        advertiserHighest = previousHighest;
+        previous = peer;
+        previousFirst = first;
+        previousHighest = highest;
     }
 
     /** Returns the sequence number up to which the publisher no longer has the missing messages. */
@@ -95,5 +124,6 @@ final class Availability
     void dropAdvertiser()
     {
         advertiser = null;
+        previous = null;
     }
 }

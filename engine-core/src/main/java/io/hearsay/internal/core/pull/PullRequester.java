@@ -23,6 +23,7 @@ public final class PullRequester implements OriginHandler
 {
     private static final int MAX_STREAMS_PER_CYCLE = 64;
 
+    private final CycleClock clock;
     private final OriginTable origins;
     private final PeerTable peers;
     private final Supplier<StreamRepair> factory;
@@ -44,6 +45,7 @@ public final class PullRequester implements OriginHandler
         final EngineCounters counters,
         final AckSender ackSender)
     {
+        this.clock = clock;
         origins = store.origins();
         this.peers = peers;
         final RequestWriter writer = new RequestWriter(clock, peers, sender, counters);
@@ -79,7 +81,7 @@ public final class PullRequester implements OriginHandler
         // Only the publisher is trusted to prove that messages exist.
         if (peer.id() == origin.publisher())
         {
-            origin.window.extendTo(highest);
+            origin.extendTo(highest, clock.nowNs());
         }
         repairAt(origin.index()).onStatus(origin, peer, first, highest);
         activateIfNeeded(origin);

@@ -21,7 +21,7 @@ import org.agrona.collections.Int2ObjectHashMap;
  * that is every stream that the journal does not mention.</li>
  * <li>The publisher assigns the position, which precedes its oldest unconfirmed message.</li>
  * <li>If peers advertise new messages but the publisher makes no contact for {@code peerTimeout}, the stream starts
- * at the first position that a peer in contact with the publisher suggested, or else after the newest message.</li>
+ * after the messages that were first advertised by a peer in contact with the publisher, or else by any peer.</li>
  * </ol>
  * A stream that ended before this node started matches no rule, and none of its messages are received. If a start skips
  * messages that may have been published while this node was a member, clients are notified of a gap.
@@ -70,7 +70,7 @@ public final class StartPositions implements OriginHandler
     /**
      * Applies the rules to a stream without a position, after {@link Origin#onStatus} has been called.
      *
-     * @param start the position that the publisher assigned or another peer suggested, or
+     * @param start the position that the publisher assigned, another peer's position, or
      *     {@link StatusFlyweight#NO_START}.
      * @param latestNs the estimated publication time of the message {@code highest}.
      */
@@ -99,10 +99,10 @@ public final class StartPositions implements OriginHandler
                 pendingByIndex.put(origin.index(), pending);
                 journal(origin, highest);
             }
-            if (!pending.isSuggested)
+            if (!pending.isCurrent)
             {
-                pending.isSuggested = start != StatusFlyweight.NO_START;
-                pending.position = Math.max(pending.position, pending.isSuggested ? start : highest);
+                pending.isCurrent = start != StatusFlyweight.NO_START;
+                pending.position = Math.max(pending.position, highest);
             }
             if (latestNs < Math.max(tombstoneEvictedNs, CycleClock.START_NS) && highest > pending.predating)
             {
@@ -138,7 +138,7 @@ public final class StartPositions implements OriginHandler
             return;
         }
         counters.add(CounterDescriptor.GAPS_DECLARED, isGap ? position - predating : 0);
-        origin.window.start(position);
+        origin.start(position, clock.nowNs());
         // A provisional position in the journal must be replaced. The journal cannot store 0.
         journal(origin, pendingByIndex.remove(origin.index()) != null ? Math.max(1, position) : position);
         ackSender.onProgress(origin);
@@ -160,7 +160,9 @@ public final class StartPositions implements OriginHandler
     {
         /** The position to use if the publisher does not assign one. */
         private long position;
-        private boolean isSuggested;
+
+        /** True if the position is from a peer that was in contact with the publisher. */
+        private boolean isCurrent;
 
         /** The highest sequence number that counts as published before this node joined. */
         private long predating;

@@ -54,9 +54,6 @@ final class StreamRepair
     private int meanLength;
     private long lastContiguous;
 
-    /** The first missing sequence number at the time when the grace period was last extended. */
-    private long extendedAt;
-
     /** Holes up to {@code ripeUpTo} may be requested. Holes up to {@code ripeningUpTo} follow at {@code ripeNs}. */
     private long ripeUpTo;
     private long ripeningUpTo;
@@ -128,7 +125,6 @@ final class StreamRepair
     private void begin()
     {
         lastContiguous = -1;
-        extendedAt = 0;
         ripeUpTo = 0;
         ripeningUpTo = 0;
         ripeNs = 0;
@@ -177,12 +173,9 @@ final class StreamRepair
         }
         else
         {
-            if (peer == availability.advertiser() && first > next && (wasAdvertised || first > highest) &&
-                extendedAt != next)
+            if (peer == availability.advertiser() && first > next && (wasAdvertised || first > highest))
             {
-                // Only one advertiser is remembered, and an earlier one may have the messages. This extends the grace
-                // period only once, because peers that have the same hole keep advertising the range around it.
-                extendedAt = next;
+                // The advertiser has evicted messages that a peer that is no longer remembered may still have.
                 lossDetector.restartGrace();
             }
             availability.onPeerStatus(peer, first, highest, next);

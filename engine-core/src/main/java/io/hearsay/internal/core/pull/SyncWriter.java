@@ -106,12 +106,13 @@ public final class SyncWriter
      */
     public boolean add(final Origin origin)
     {
-        return add(origin, 1);
+        // A range that spans a recent gap would keep other nodes waiting for messages that this node does not have.
+        return add(origin, origin.gapCount() > 0 ? origin.window.highestSkipped() + 1 : 1);
     }
 
     /**
-     * Adds the status of a stream for a receiver that needs no message below {@code from}. A start position is
-     * suggested only while the publisher is live, because this node's view of the stream may otherwise be outdated.
+     * Adds the status of a stream for a receiver that needs no message below {@code from}. This node's position is
+     * included only while the publisher is live, because its view of the stream may otherwise be outdated.
      */
     boolean add(final Origin origin, final long from)
     {
@@ -120,7 +121,8 @@ public final class SyncWriter
             return false;
         }
         final Peer publisher = peers.find(origin.publisher());
-        put(origin, from, publisher != null && peers.isLive(publisher) ? highest(origin) : StatusFlyweight.NO_START);
+        final boolean isCurrent = publisher != null && peers.isLive(publisher);
+        put(origin, from, isCurrent ? origin.window.contiguous() : StatusFlyweight.NO_START);
         return true;
     }
 

@@ -114,18 +114,22 @@ public final class SyncReceiver
         if (origin != localNode.origin())
         {
             final long latestNs = clock.nowNs() - StatusFlyweight.messageAgeNs(buffer, at);
+            final long start = StatusFlyweight.start(buffer, at);
             final long ageNs = StatusFlyweight.streamAgeNs(buffer, at);
             final long createdNs = ageNs == StatusFlyweight.MAX_AGE_NS ? Origin.UNKNOWN_TIME : clock.nowNs() - ageNs;
             origin.onStatus(highest, createdNs, latestNs);
             if (!origin.window.isStarted())
             {
-                startPositions.onStatus(origin, peer.id() == id, highest, StatusFlyweight.start(buffer, at), latestNs);
+                startPositions.onStatus(origin, peer.id() == id, highest, start, latestNs);
             }
             if (!origin.window.isStarted() || !origin.window.isPlausible(highest))
             {
                 return !origin.window.isStarted();
             }
-            requester.onStatus(origin, peer, first, highest);
+            // A peer at the same position is missing the same message, although its range may span that message.
+            final boolean hasSameHole =
+                peer.id() != origin.publisher() && start == origin.window.contiguous() && start < highest;
+            requester.onStatus(origin, peer, hasSameHole ? highest + 1 : first, highest);
         }
         if (!isPointToPoint && peer.id() != id && SyncWriter.highest(origin) > highest)
         {

@@ -13,7 +13,7 @@ import static java.nio.ByteOrder.BIG_ENDIAN;
  *       0       8  origin
  *       8       8  first: the lowest retained sequence number that the receiver may need, or highest + 1
  *      16       8  highest: the highest sequence number known to exist
- *      24       8  start: the sequence number after which a new receiver starts, or -1
+ *      24       8  start: the position that the publisher assigns, another sender's position, or -1
  *      32       4  age of the stream in milliseconds, unsigned
  *      36       4  age of the highest message in milliseconds, unsigned
  * </pre>
@@ -29,7 +29,7 @@ public final class StatusFlyweight
     public static final int MESSAGE_AGE_OFFSET = STREAM_AGE_OFFSET + Integer.BYTES;
     public static final int LENGTH = MESSAGE_AGE_OFFSET + Integer.BYTES;
 
-    /** The start field of a status that neither assigns nor suggests a start position. */
+    /** The start field of a status that contains no position. */
     public static final long NO_START = -1;
 
     /** The largest age. As a stream age, it also means that the age is unknown. */

@@ -57,8 +57,10 @@ class SyncWriterTest
         writer.addLocalStreams(member);
         member.broadcastProgress().onAck(5, 0, 0);
         writer.addLocalStreams(member);
+        member.broadcastProgress().onAck(-1, 0, 0);
+        writer.addLocalStreams(member);
 
-        assertEquals(List.of("1000: 1-8, start 2", "1000: 1-8, start 5"), statuses());
+        assertEquals(List.of("1000: 1-8, start 2", "1000: 1-8, start -1", "1000: 1-8, start 5"), statuses());
     }
 
     @Test

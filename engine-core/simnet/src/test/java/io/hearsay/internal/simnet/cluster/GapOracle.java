@@ -222,7 +222,7 @@ final class GapOracle
     private int advertiserCount(final long origin, final long sequence, final long atNs)
     {
         final LongHashSet advertisers = new LongHashSet();
-        final LongHashSet deniers = new LongHashSet();
+        final LongHashSet excluded = new LongHashSet();
         for (final Sync sync : syncs)
         {
             view.wrap(sync.packet);
@@ -233,9 +233,10 @@ final class GapOracle
                 {
                     continue;
                 }
-                if (sequence < StatusFlyweight.first(view, at))
+                final long position = StatusFlyweight.start(view, at);
+                if (sequence < StatusFlyweight.first(view, at) || position >= 0 && sequence > position)
                 {
-                    deniers.add(sync.sender);
+                    excluded.add(sync.sender);
                 }
                 else if (sequence <= StatusFlyweight.highest(view, at) && atNs - sync.atNs < graceNs &&
                     respondedNs.get(sync.sender) < sync.atNs && isAvailableAt(sync.sender, origin, sequence))
@@ -244,7 +245,7 @@ final class GapOracle
                 }
             }
         }
-        advertisers.removeAll(deniers);
+        advertisers.removeAll(excluded);
         return advertisers.size();
     }
 

@@ -6,6 +6,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -37,6 +38,15 @@ class SwarmTest
     @ParameterizedTest
     @MethodSource("longSeeds")
     void shouldKeepGuaranteesWithMoreSeeds(final long seed)
+    {
+        Outcome.ofSeed(seed).assertNothingUnexpected();
+    }
+
+    /** Seeds that found a defect. They reproduce it only as long as {@link RandomScenario} is unchanged. */
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(longs = {30_040, 100_391, 105_729})
+    void shouldKeepGuaranteesWithSeedsThatOnceFailed(final long seed)
     {
         Outcome.ofSeed(seed).assertNothingUnexpected();
     }
