@@ -16,9 +16,10 @@ public enum GapCause
 
     /**
      * Indicates that the node had received the messages, but evicted them from its log before this client attached.
+     * That includes messages that were waiting for an earlier message when a node with a journal restarted.
      * This cause applies only to clients that require in-order delivery.
      */
-    ORDER(DeliveryDescriptor.GAP_CAUSE_ORDER, "the messages left the log before the client attached or the node restarted"),
+    ORDER(DeliveryDescriptor.GAP_CAUSE_ORDER, "the messages left the log before the client attached"),
 
     /**
      * The gap cause for messages that are missing from the journal because the disk was full. In

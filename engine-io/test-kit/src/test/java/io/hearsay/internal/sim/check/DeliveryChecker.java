@@ -1,5 +1,7 @@
 package io.hearsay.internal.sim.check;
 
+import io.hearsay.GapCause;
+
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -22,7 +24,9 @@ record DeliveryChecker(History history, Consumer<Violation> report)
                 stream.firstSilentLoss(stream::hasStartedBefore)
                     .ifPresent(message -> report(Rule.SILENT_LOSS, subscriber, message, "got no gap either"));
             }
+            // Only observers get SLOW_CONSUMER gaps. They cause no back pressure, so any burst can overtake them.
             subscriber.gaps().stream()
+                .filter(gap -> gap.cause() != GapCause.SLOW_CONSUMER)
                 .filter(gap -> !history.isDisrupted(gap.timeNs(), gap.timeNs()))
                 .findFirst()
                 .ifPresent(gap -> report(Rule.NEEDLESS_GAP, subscriber, null, "got " + gap + " without a fault"));
