@@ -30,6 +30,9 @@ public final class RttEstimator
     private long previousMinNs;
     private long periodStartNs;
 
+    /** The time at which a sample last exceeded its limit. */
+    private long outlierNs = Long.MIN_VALUE;
+
     /**
      * Adds a sample.
      *
@@ -38,7 +41,14 @@ public final class RttEstimator
      */
     public void onSample(final long sampleNs, final long ackDelayNs, final long nowNs)
     {
-        final long latestNs = Math.max(1, Math.min(sampleNs, MAX_SAMPLE_TIMEOUTS * timeoutNs() + ackDelayNs));
+        if (nowNs - sampleNs < outlierNs)
+        {
+            return; // The packet was delayed by the same pause, and its sample would raise the limit further.
+        }
+
+        final long limitNs = MAX_SAMPLE_TIMEOUTS * timeoutNs() + ackDelayNs;
+        outlierNs = sampleNs > limitNs ? nowNs : outlierNs;
+        final long latestNs = Math.max(1, Math.min(sampleNs, limitNs));
         if (!hasSample())
         {
             periodMinNs = latestNs;

@@ -84,6 +84,21 @@ class RttEstimatorTest
     }
 
     @Test
+    void shouldCountOnlyFirstOfTheSamplesThatOnePauseDelayed()
+    {
+        rtt.onSample(10 * MS_NS, 0, SECOND_NS);
+        rtt.onSample(40 * SECOND_NS, 0, 42 * SECOND_NS);
+        final long timeoutNs = rtt.timeoutNs();
+
+        rtt.onSample(39 * SECOND_NS, 0, 42 * SECOND_NS);
+        assertEquals(timeoutNs, rtt.timeoutNs());
+        assertTrue(timeoutNs < SECOND_NS);
+
+        rtt.onSample(SECOND_NS, 0, 43 * SECOND_NS);
+        assertTrue(rtt.timeoutNs() > timeoutNs, "A lasting increase must raise the timeout.");
+    }
+
+    @Test
     void shouldExpireMinimumAfterTwoPeriods()
     {
         rtt.onSample(300, 0, 0);

@@ -45,7 +45,7 @@ class SwarmTest
     /** Seeds that found a defect. They reproduce it only as long as {@link RandomScenario} is unchanged. */
     @Tag("long")
     @ParameterizedTest
-    @ValueSource(longs = {30_040, 100_391, 105_729, 205_108})
+    @ValueSource(longs = {30_040, 100_391, 105_729, 205_108, 206_745})
     void shouldKeepGuaranteesWithSeedsThatOnceFailed(final long seed)
     {
         Outcome.ofSeed(seed).assertNothingUnexpected();
