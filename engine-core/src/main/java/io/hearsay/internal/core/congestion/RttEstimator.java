@@ -58,7 +58,7 @@ public final class RttEstimator
             variationNs = latestNs / 2;
             return;
         }
-        if (nowNs - periodStartNs >= MIN_RTT_PERIOD_NS)
+        if (sampleNs <= limitNs && nowNs - periodStartNs >= MIN_RTT_PERIOD_NS)
         {
             previousMinNs = nowNs - periodStartNs < 2 * MIN_RTT_PERIOD_NS ? periodMinNs : latestNs;
             periodMinNs = latestNs;
