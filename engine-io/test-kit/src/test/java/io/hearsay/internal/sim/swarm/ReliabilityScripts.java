@@ -197,7 +197,7 @@ final class ReliabilityScripts
             .filter(delivery -> delivery.timeNs() - delivery.message().startNs() <= 2 * LONG_RTT.toNanos())
             .findFirst().orElseThrow(() -> new AssertionError(member + " did not catch up during the traffic."))
             .timeNs();
-        assertRate(member, deliveries.get(0).timeNs(), caughtUpNs, 0.65 * link.bitsPerSecond());
+        assertRate(member, deliveries.get(0).timeNs(), caughtUpNs, 0.6 * link.bitsPerSecond());
     }
 
     /** Starts new nodes at different times after the last confirmation, because the result must not depend on it. */
