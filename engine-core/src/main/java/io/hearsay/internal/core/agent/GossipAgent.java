@@ -18,6 +18,7 @@ import io.hearsay.internal.core.pull.PeriodicSync;
 import io.hearsay.internal.core.receive.IdRenewal;
 import io.hearsay.internal.core.receive.PacketReceiver;
 import io.hearsay.internal.core.replication.TablePublisher;
+import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.spi.PacketTransport;
@@ -111,6 +112,8 @@ public final class GossipAgent implements Agent
         final MembershipWiring membership =
             new MembershipWiring(node, transport, probes, pull, self, this::attachInternal, this::onMemberEvent);
         members = membership.members;
+        // Receipts stop waiting for the node at this point, so clients must no longer consider it live.
+        node.peers.expected().expiryHandler((id) -> onMemberEvent(id, DeliveryDescriptor.MEMBER_FAILED));
         push.monitor.describer(members::describe);
         memberLookup = membership.memberLookup;
         addressBook = membership.addressBook;
@@ -328,7 +331,12 @@ public final class GossipAgent implements Agent
 
     private int receive()
     {
-        return transport.poll(packetReceiver, RECEIVE_LIMIT);
+        final int count = transport.poll(packetReceiver, RECEIVE_LIMIT);
+        if (count < RECEIVE_LIMIT)
+        {
+            node.clock.onReceiveQueueDrained();
+        }
+        return count;
     }
 
     /**

@@ -134,13 +134,14 @@ final class ClientPublication implements ControlledMessageHandler
             return splitForAuthenticator(buffer, index, payload, payloadLength, flags);
         }
 
-        if (isPointToPoint && (topology.isAbsent(destination) ||
-            publisher.isBlockedByFailedPeer(publisher.streamTo(localNode.id(), destination))))
+        final boolean isAbsent = isPointToPoint && topology.isAbsent(destination);
+        final Origin stream =
+            isPointToPoint && !isAbsent ? publisher.streamTo(localNode.id(), destination) : localNode.origin();
+        if (isAbsent || isPointToPoint && publisher.isBlockedByFailedPeer(stream))
         {
             return publisher.reportUndeliverable(port.id(), destination) ? skip() : onBackPressure(false);
         }
 
-        final Origin stream = isPointToPoint ? publisher.streamTo(localNode.id(), destination) : localNode.origin();
         final boolean isBestEffort = !isPointToPoint && (flags & PublicationDescriptor.BEST_EFFORT) != 0;
         return append(stream, buffer, index, payload, payloadLength, isBestEffort) ?
             onAppended(payloadLength) : onBackPressure(isBestEffort);

@@ -17,12 +17,29 @@ public final class CycleClock
     private long nowNs;
     private long nowUs;
     private long nowMs;
+    private long receiveDelayNs;
 
     public void update(final long monotonicNs, final long epochUs)
     {
+        receiveDelayNs = nowNs == 0 ? 0 : Math.max(receiveDelayNs, monotonicNs - nowNs);
         nowNs = monotonicNs;
         nowUs = epochUs;
         nowMs = epochUs / 1_000;
+    }
+
+    /** Records that no more datagrams are waiting to be received. */
+    public void onReceiveQueueDrained()
+    {
+        receiveDelayNs = 0;
+    }
+
+    /**
+     * Returns the time for which a datagram may have waited because this node was paused: the longest interval between
+     * two duty cycles since the receive queue was last empty.
+     */
+    public long receiveDelayNs()
+    {
+        return receiveDelayNs;
     }
 
     /** Returns the monotonic time of the current duty cycle, in nanoseconds. */

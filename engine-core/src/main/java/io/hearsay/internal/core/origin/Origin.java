@@ -45,6 +45,10 @@ public final class Origin
     /** The estimated time at which the highest message was published. It is never earlier than the true time. */
     private long latestNs;
 
+    /** The latest sequence number that a peer advertised beyond the window, and its estimated publication time. */
+    private long advertised;
+    private long advertisedNs;
+
     /** The time at which this node last accepted a message of the stream. */
     private long lastSeenNs;
     /** Number of log records that report lost messages of this origin. */
@@ -91,6 +95,7 @@ public final class Origin
         sendWindow = null;
         createdNs = UNKNOWN_TIME;
         latestNs = nowNs;
+        advertised = 0;
         lastSeenNs = nowNs;
         retainedCount = 0;
         firstAcceptedMs = 0;
@@ -126,6 +131,11 @@ public final class Origin
     {
         createdNs = Math.min(createdNs, statusCreatedNs);
         latestNs = highest >= window.highest() ? Math.min(latestNs, statusLatestNs) : latestNs;
+        if (highest > window.highest())
+        {
+            advertisedNs = highest == advertised ? Math.min(advertisedNs, statusLatestNs) : statusLatestNs;
+            advertised = highest;
+        }
     }
 
     /** Starts a stream that is known to have just begun at its first message. */
@@ -138,15 +148,21 @@ public final class Origin
     /** Sets the start position. Earlier time estimates may have described a lower sequence number. */
     public void start(final long position, final long nowNs)
     {
-        latestNs = nowNs;
+        latestNs = publishedByNs(position, nowNs);
         window.start(position);
     }
 
     /** Records that messages exist up to the given sequence number. */
     public void extendTo(final long sequence, final long nowNs)
     {
-        latestNs = sequence > window.highest() ? nowNs : latestNs;
+        latestNs = sequence > window.highest() ? publishedByNs(sequence, nowNs) : latestNs;
         window.extendTo(sequence);
+    }
+
+    /** Returns an upper bound on a message's publication time, so that a repaired message does not appear to be new. */
+    private long publishedByNs(final long sequence, final long nowNs)
+    {
+        return sequence <= advertised && advertised > 0 ? advertisedNs : nowNs;
     }
 
     /**

@@ -29,6 +29,7 @@ public final class Peer extends Liveness<Peer>
     private long verificationNs;
     private boolean isVerified;
     private boolean hasDeparted;
+    private boolean isStreamOutdated;
     /** Anti-amplification limit: the number of bytes that may be sent to the peer while its address is unverified. */
     private long credit;
 
@@ -242,6 +243,20 @@ public final class Peer extends Liveness<Peer>
     public void releaseResponseSlot()
     {
         responseSlot = NONE;
+    }
+
+    /**
+     * Returns true if the peer has failed and has not reported the status of its broadcast stream since. It may have
+     * published and confirmed messages that this node does not know.
+     */
+    public boolean isStreamOutdated()
+    {
+        return isStreamOutdated;
+    }
+
+    public void isStreamOutdated(final boolean isOutdated)
+    {
+        isStreamOutdated = isOutdated;
     }
 
     public boolean isNew()

@@ -518,6 +518,7 @@ public final class PeerTable
 
     private void onNotLive(final Peer peer)
     {
+        peer.isStreamOutdated(true);
         if (handler != null)
         {
             handler.onNotLive(peer);

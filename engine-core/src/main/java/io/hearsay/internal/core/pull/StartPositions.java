@@ -82,7 +82,9 @@ public final class StartPositions implements OriginHandler
         final long joinedNs = Math.max(tombstoneEvictedNs, isRestored ? Long.MIN_VALUE : peers.firstContactNs());
         final boolean isJoining = nowNs - peers.firstContactNs() <= peerTimeoutNs;
         Pending pending = pendingByIndex.get(origin.index());
-        if (origin.createdNs() == Origin.UNKNOWN_TIME ? joinedNs == Long.MIN_VALUE : origin.createdNs() >= joinedNs)
+        // A status that waited in the socket during a pause makes its stream appear younger than it is.
+        if (origin.createdNs() == Origin.UNKNOWN_TIME ?
+            joinedNs == Long.MIN_VALUE : origin.createdNs() - clock.receiveDelayNs() >= joinedNs)
         {
             start(origin, 0, 0);
         }

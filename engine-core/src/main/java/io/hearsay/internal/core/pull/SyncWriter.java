@@ -112,7 +112,7 @@ public final class SyncWriter
 
     /**
      * Adds the status of a stream for a receiver that needs no message below {@code from}. This node's position is
-     * included only while the publisher is live, because its view of the stream may otherwise be outdated.
+     * included only if its view of the stream is current, which requires contact with the publisher.
      */
     boolean add(final Origin origin, final long from)
     {
@@ -121,7 +121,7 @@ public final class SyncWriter
             return false;
         }
         final Peer publisher = peers.find(origin.publisher());
-        final boolean isCurrent = publisher != null && peers.isLive(publisher);
+        final boolean isCurrent = publisher != null && peers.isLive(publisher) && !publisher.isStreamOutdated();
         put(origin, from, isCurrent ? origin.window.contiguous() : StatusFlyweight.NO_START);
         return true;
     }

@@ -118,6 +118,10 @@ public final class SyncReceiver
             final long ageNs = StatusFlyweight.streamAgeNs(buffer, at);
             final long createdNs = ageNs == StatusFlyweight.MAX_AGE_NS ? Origin.UNKNOWN_TIME : clock.nowNs() - ageNs;
             origin.onStatus(highest, createdNs, latestNs);
+            if (peer.id() == id)
+            {
+                peer.isStreamOutdated(false);
+            }
             if (!origin.window.isStarted())
             {
                 startPositions.onStatus(origin, peer.id() == id, highest, start, latestNs);

@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.EnumMap;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
@@ -14,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.hearsay.GossipEngine;
 import io.hearsay.Hearsay;
@@ -53,6 +55,7 @@ final class Application
     private final Hearsay hearsay;
     private final Hearsay.Table table;
     private long sampleNs;
+    private Application awaitedByResponder;
     private long blockedUntilNs;
     private boolean isClosed;
 
@@ -196,10 +199,29 @@ final class Application
         injected.put(callback, () -> LangUtil.rethrowUnchecked(factory.apply(Responder.THROWING.reason())));
     }
 
-    /** Makes the next call of a callback send a request and wait for its outcome. */
+    /**
+     * Makes the next call of a callback send a request and wait for its outcome. A request handler serves one request
+     * at a time, so handlers that wait for each other are a fault of the application that only a timeout resolves.
+     */
     void joinIn(final Callback callback, final Application target)
     {
-        injected.put(callback, () -> sendRequest(target, Responder.ECHO, 16).handle((result, error) -> result).join());
+        injected.put(callback, () ->
+        {
+            final boolean isResponder = callback == Callback.RESPONDER;
+            awaitedByResponder = isResponder ? target : awaitedByResponder;
+            if (isResponder && isResponderDeadlocked())
+            {
+                history.onDisruption(nowNs());
+            }
+            sendRequest(target, Responder.ECHO, 16).handle((result, error) -> result).join();
+            awaitedByResponder = isResponder ? null : awaitedByResponder;
+        });
+    }
+
+    private boolean isResponderDeadlocked()
+    {
+        return Stream.iterate(awaitedByResponder, Objects::nonNull, other -> other.awaitedByResponder)
+            .limit(history.nodes.size()).anyMatch(other -> other == this);
     }
 
     /** Discards the injected faults and the operations that have not begun. */

@@ -38,11 +38,15 @@ enum ExpectedFailure
     /** A write becomes visible only after the engine's next duty cycle. */
     OWN_WRITE_NOT_VISIBLE(Set.of(STALE_OWN_READ), (violation, cluster) -> true, Scenario.READ_AFTER_WRITE),
 
-    /** A full replica drops writes and member entries, and anti-entropy then never ends. */
+    /**
+     * A full replica drops writes and member entries, and anti-entropy then never ends. Receipts are delayed only if
+     * the missing member entries keep nodes out of contact.
+     */
     FULL_REPLICA(
         Set.of(REPLICAS_DIVERGED, WRITE_LOST, KEY_RESURRECTED, VIEW_DIVERGED, IDLE_TRAFFIC_NOT_RECOVERED,
-            HEALTH_NOT_RECOVERED),
-            (violation, cluster) -> cluster.counter("table-entries-rejected") > 0,
+            HEALTH_NOT_RECOVERED, THROUGHPUT_NOT_RECOVERED),
+            (violation, cluster) -> cluster.counter("table-entries-rejected") > 0 &&
+            (violation.rule() != THROUGHPUT_NOT_RECOVERED || cluster.hasViolated(VIEW_DIVERGED)),
         Scenario.TABLE_OVERFLOWS_ON_HEALING),
 
     /** Tombstones expire after a day, even if a partitioned replica still has the old value. */
