@@ -14,6 +14,9 @@ public final class CycleClock
      */
     public static final long START_NS = 86_400_000_000_000L;
 
+    /** A longer interval between two duty cycles is a pause. A shorter one is comparable to network delay. */
+    private static final long MIN_PAUSE_NS = 10 * MS_NS;
+
     private long nowNs;
     private long nowUs;
     private long nowMs;
@@ -21,7 +24,10 @@ public final class CycleClock
 
     public void update(final long monotonicNs, final long epochUs)
     {
-        receiveDelayNs = nowNs == 0 ? 0 : Math.max(receiveDelayNs, monotonicNs - nowNs);
+        if (nowNs != 0 && monotonicNs - nowNs > MIN_PAUSE_NS)
+        {
+            receiveDelayNs = Math.max(receiveDelayNs, monotonicNs - nowNs);
+        }
         nowNs = monotonicNs;
         nowUs = epochUs;
         nowMs = epochUs / 1_000;
@@ -34,8 +40,8 @@ public final class CycleClock
     }
 
     /**
-     * Returns the time for which a datagram may have waited because this node was paused: the longest interval between
-     * two duty cycles since the receive queue was last empty.
+     * Returns the time for which a datagram may have waited because this node was paused: the longest pause since the
+     * receive queue was last empty, or 0.
      */
     public long receiveDelayNs()
     {
