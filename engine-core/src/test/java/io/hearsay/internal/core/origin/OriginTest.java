@@ -37,6 +37,18 @@ class OriginTest
     }
 
     @Test
+    void shouldNotDateRepairedMessageLaterThanItsAdvertisement()
+    {
+        origin.window.start(0);
+        origin.onStatus(10, 500, 1_500);
+
+        origin.extendTo(10, 9_000);
+        assertEquals(1_500, origin.latestNs());
+        origin.extendTo(11, 9_000);
+        assertEquals(9_000, origin.latestNs());
+    }
+
+    @Test
     void shouldKeepEarliestEstimateOfStreamTimes()
     {
         origin.window.start(0);

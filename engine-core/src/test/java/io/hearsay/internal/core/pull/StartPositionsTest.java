@@ -53,6 +53,19 @@ class StartPositionsTest
     }
 
     @Test
+    void shouldNotTrustStreamAgeFromStatusThatWaitedDuringPause()
+    {
+        fixture.advance(MINUTE_NS);
+        status(fixture.nowNs() - WAIT_NS, 50, NO_START, fixture.nowNs());
+        assertFalse(origin.window.isStarted());
+
+        node.clock.onReceiveQueueDrained();
+        status(fixture.nowNs() - WAIT_NS, 50, NO_START, fixture.nowNs());
+
+        assertStart(0);
+    }
+
+    @Test
     void shouldStartUnknownStreamAtFirstMessageAfterRestore()
     {
         positions.onRestored();

@@ -145,6 +145,21 @@ class JoinEventOrderScenarioTest
     }
 
     @Test
+    void shouldReportFailureOfARelayedMemberBeforeConfirmingWithoutIt()
+    {
+        final SimulatedNode publisher = startRelayedPublisher();
+        awaitEvents(publisher.nodeId(), MEMBER_JOINED);
+        cluster.crash(2);
+        cluster.start(20); // The periodic check of the reported members then takes too long to report the failure.
+        cluster.node(0).client().offer("needs a receipt");
+
+        cluster.runUntil(cluster.node(0).client()::isConfirmed, 10 * SECOND_NS);
+
+        assertEquals(List.of(MEMBER_JOINED, MEMBER_FAILED),
+            events(publisher.nodeId()).map(MemberEvent::event).toList());
+    }
+
+    @Test
     void shouldReportJoinAfterIdRenewal()
     {
         final SimulatedNode publisher = startPublisher();
