@@ -33,6 +33,21 @@ public final class RttEstimator
     /** The time at which a sample last exceeded its limit. */
     private long outlierNs = Long.MIN_VALUE;
 
+    /** The send time of the newest packet that has provided a sample. */
+    private long sampledSentNs = Long.MIN_VALUE;
+
+    /**
+     * Adds the sample of a probe, unless a later packet has already provided a sample (RFC 9002, section 5.1). A peer
+     * that resumes after a pause may acknowledge its queued probes in any order.
+     */
+    public void onProbeAck(final long sentNs, final long nowNs)
+    {
+        if (sentNs >= sampledSentNs)
+        {
+            onSample(nowNs - sentNs, 0, nowNs);
+        }
+    }
+
     /**
      * Adds a sample.
      *
@@ -41,6 +56,7 @@ public final class RttEstimator
      */
     public void onSample(final long sampleNs, final long ackDelayNs, final long nowNs)
     {
+        sampledSentNs = Math.max(sampledSentNs, nowNs - sampleNs);
         if (nowNs - sampleNs < outlierNs)
         {
             return; // The packet was delayed by the same pause, and its sample would raise the limit further.

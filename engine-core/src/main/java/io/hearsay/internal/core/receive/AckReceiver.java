@@ -133,7 +133,7 @@ public final class AckReceiver
         }
         else if (sentNs != PeerTable.LATE)
         {
-            peer.path().rtt().onSample(clock.nowNs() - sentNs, 0, clock.nowNs());
+            peer.path().rtt().onProbeAck(sentNs, clock.nowNs());
             rtt.onAck(peer);
         }
         return true;

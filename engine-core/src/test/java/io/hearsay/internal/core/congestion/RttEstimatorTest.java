@@ -99,6 +99,18 @@ class RttEstimatorTest
     }
 
     @Test
+    void shouldIgnoreProbeThatIsOlderThanPreviousSample()
+    {
+        rtt.onSample(10 * MS_NS, 0, 40 * SECOND_NS);
+
+        rtt.onProbeAck(39 * SECOND_NS, 40 * SECOND_NS);
+        assertEquals(10 * MS_NS, rtt.smoothedNs());
+
+        rtt.onProbeAck(40 * SECOND_NS, 40 * SECOND_NS + 18 * MS_NS);
+        assertEquals(11 * MS_NS, rtt.smoothedNs());
+    }
+
+    @Test
     void shouldExpireMinimumAfterTwoPeriods()
     {
         rtt.onSample(300, 0, 0);

@@ -45,7 +45,8 @@ class SwarmTest
     /** Seeds that found a defect. They reproduce it only as long as {@link RandomScenario} is unchanged. */
     @Tag("long")
     @ParameterizedTest
-    @ValueSource(longs = {30_040, 100_391, 105_729, 205_108, 206_745, 300_674, 301_430, 302_501, 306_052, 307_838})
+    @ValueSource(longs = {
+        30_040, 100_391, 105_729, 205_108, 206_745, 300_674, 301_430, 302_501, 306_052, 307_838, 417_140})
     void shouldKeepGuaranteesWithSeedsThatOnceFailed(final long seed)
     {
         Outcome.ofSeed(seed).assertNothingUnexpected();
