@@ -18,7 +18,6 @@ import io.hearsay.internal.core.pull.PeriodicSync;
 import io.hearsay.internal.core.receive.IdRenewal;
 import io.hearsay.internal.core.receive.PacketReceiver;
 import io.hearsay.internal.core.replication.TablePublisher;
-import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.spi.PacketTransport;
@@ -112,8 +111,6 @@ public final class GossipAgent implements Agent
         final MembershipWiring membership =
             new MembershipWiring(node, transport, probes, pull, self, this::attachInternal, this::onMemberEvent);
         members = membership.members;
-        // Receipts stop waiting for the node at this point, so clients must no longer consider it live.
-        node.peers.expected().expiryHandler((id) -> onMemberEvent(id, DeliveryDescriptor.MEMBER_FAILED));
         push.monitor.describer(members::describe);
         memberLookup = membership.memberLookup;
         addressBook = membership.addressBook;

@@ -99,6 +99,7 @@ public final class Members
         peerTimeoutNs = settings.get(EngineOption.PEER_TIMEOUT);
         announcer = new MemberAnnouncer(clock, localNode, tablePublisher, sharedOptions.addTo(self));
         table.onMembers(this::onEntry);
+        peers.failureListener(this::onFailed);
     }
 
     /** Replaces the entry that describes this node, effective in the next duty cycle. Any thread may call this. */
@@ -295,6 +296,26 @@ public final class Members
         memberById.put(id, member);
         members.add(member);
         return member;
+    }
+
+    /**
+     * Reports a failure immediately, because receipts no longer wait for the node. The periodic scan would miss a node
+     * that recovers before its turn.
+     */
+    private void onFailed(final long id)
+    {
+        final Member member = memberById.get(id);
+        if (member != null && member.isPresent)
+        {
+            notifyListener(member, false, null);
+            urgent.add(member);
+        }
+        else
+        {
+            // Clients may know the node from its messages.
+            listener.onEvent(id, member != null && hasLeft(member, null) ?
+                DeliveryDescriptor.MEMBER_LEFT : DeliveryDescriptor.MEMBER_FAILED);
+        }
     }
 
     private void check(final Member member)

@@ -9,6 +9,7 @@ import io.hearsay.internal.core.failuredetection.ExpectedPeers;
 import io.hearsay.internal.core.failuredetection.FailureDetector;
 import io.hearsay.internal.core.spi.PacketTransport;
 
+import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import java.util.random.RandomGenerator;
 
@@ -51,6 +52,7 @@ public final class PeerTable
     private final SentPackets sentPackets;
     private final int maxPeers;
     private PeerHandler handler;
+    private LongConsumer failureListener = (id) -> {};
     private long firstContactNs = Long.MAX_VALUE;
 
     public PeerTable(
@@ -496,6 +498,10 @@ public final class PeerTable
     {
         addresses.removeCandidate(peer.address());
         onNotLive(peer);
+        if (!peer.hasDeparted())
+        {
+            failureListener.accept(peer.id());
+        }
     }
 
     private void onRemoved(final Peer peer)
@@ -529,6 +535,13 @@ public final class PeerTable
     public void handler(final PeerHandler newHandler)
     {
         handler = newHandler;
+    }
+
+    /** Sets the listener that receives a node's ID when a timeout ends the presumption that the node is live. */
+    public void failureListener(final LongConsumer listener)
+    {
+        failureListener = listener;
+        detector.expected().expiryHandler(listener);
     }
 
     /** Returns the pool of unacknowledged packets that the paths to all peers share. */
