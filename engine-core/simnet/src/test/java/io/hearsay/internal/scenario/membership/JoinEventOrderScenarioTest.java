@@ -160,6 +160,20 @@ class JoinEventOrderScenarioTest
     }
 
     @Test
+    void shouldReportFailureOfAPeerBeforeConfirmingWithoutIt()
+    {
+        final long peerId = startPublisher().nodeId();
+        cluster.start(20); // The periodic scan of the members then takes too long to report the failure.
+        cluster.run(SECOND_NS);
+        cluster.crash(2);
+        cluster.node(0).client().offer("needs a receipt");
+
+        cluster.runUntil(cluster.node(0).client()::isConfirmed, 10 * SECOND_NS);
+
+        assertEquals(List.of(MEMBER_JOINED, MEMBER_FAILED), events(peerId).map(MemberEvent::event).toList());
+    }
+
+    @Test
     void shouldReportJoinAfterIdRenewal()
     {
         final SimulatedNode publisher = startPublisher();
