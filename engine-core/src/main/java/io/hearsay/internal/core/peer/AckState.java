@@ -7,12 +7,16 @@ import io.hearsay.internal.core.wire.AckFlyweight;
  */
 public final class AckState
 {
+    /** The value of {@link #demandPeriod()} before the peer has sent any messages. */
+    public static final long NO_PERIOD = Long.MIN_VALUE / 2;
+
     private long largest = AckFlyweight.NONE;
     private long largestNs;
     private long newestAck;
     private int received;
     private int unackedCount;
-    private long dataNs;
+    private double demand;
+    private long demandPeriod = NO_PERIOD;
     private long sentNs;
     private int quickAcks;
     private boolean isQueued;
@@ -30,7 +34,6 @@ public final class AckState
         }
         received += length;
         unackedCount++;
-        dataNs = length > 0 ? nowNs : dataNs;
         isPending = true;
         isUrgent |= requestsAck;
     }
@@ -66,10 +69,22 @@ public final class AckState
         return received;
     }
 
-    /** Returns the time at which the last packet with messages arrived. */
-    public long dataNs()
+    /** Returns the peer's demand for receive window space, as of {@link #demandPeriod()}. */
+    public double demand()
     {
-        return dataNs;
+        return demand;
+    }
+
+    /** Returns the number of the period in which the last packet with messages arrived. */
+    public long demandPeriod()
+    {
+        return demandPeriod;
+    }
+
+    public void demand(final double value, final long period)
+    {
+        demand = value;
+        demandPeriod = period;
     }
 
     /** Returns true if an ACK must be sent now. The first ACK after a quiet interval is not delayed. */

@@ -30,11 +30,6 @@ public final class AckSender
 {
     private static final int QUICK_ACK_COUNT = 16;
 
-    /**
-     * The receive window is shared among the peers that sent messages in the current or previous period of this length.
-     */
-    private static final long SENDER_PERIOD_NS = 100 * CycleClock.MS_NS;
-
     private final CycleClock clock;
     private final LocalNode localNode;
     private final Topology topology;
@@ -48,10 +43,8 @@ public final class AckSender
     /** The peers that have a pending ACK or are waiting for the window to open. */
     private final ArrayList<Peer> queue = new ArrayList<>();
     private final UnknownPublishers unknownPublishers = new UnknownPublishers();
+    private final WindowShares shares = new WindowShares();
     private LongToIntFunction memberAddresses = (id) -> PacketTransport.NULL_ADDRESS;
-    private long periodStartNs;
-    private int senderCount;
-    private int previousSenderCount;
 
     /**
      * Creates the sender.
@@ -93,13 +86,10 @@ public final class AckSender
     public void onPacket(final Peer peer, final long packetNumber, final int length, final boolean requestsAck)
     {
         final long nowNs = clock.nowNs();
-        if (nowNs - periodStartNs >= SENDER_PERIOD_NS)
+        if (length > 0)
         {
-            previousSenderCount = nowNs - periodStartNs < 2 * SENDER_PERIOD_NS ? senderCount : 0;
-            senderCount = 0;
-            periodStartNs = nowNs;
+            shares.onData(peer.acks(), length, peer.path().rtt().smoothedNs() + topology.ackIntervalNs(), nowNs);
         }
-        senderCount += length > 0 && peer.acks().dataNs() < periodStartNs ? 1 : 0;
         peer.acks().onPacket(packetNumber, length, requestsAck, nowNs);
         enqueue(peer);
     }
@@ -150,6 +140,7 @@ public final class AckSender
 
     public int onCycle()
     {
+        shares.advance(clock.nowNs());
         int sent = 0;
         while (unknownPublishers.isDue(clock.nowNs()) && sender.isReady(clock.nowNs()))
         {
@@ -160,7 +151,7 @@ public final class AckSender
             final Peer peer = queue.get(i);
             final AckState acks = peer.acks();
             final boolean isDue = acks.isDue(topology.ackIntervalNs(), clock.nowNs()) ||
-                acks.isWindowClosed() && pushWindow(origins.find(peer.id()), inbound(peer), receiveWindow()) > 0;
+                acks.isWindowClosed() && pushWindow(origins.find(peer.id()), inbound(peer), receiveWindow(acks)) > 0;
             if (isDue && sender.isReady(clock.nowNs()) && peers.find(peer.id()) == peer)
             {
                 sendAck(peer);
@@ -181,7 +172,7 @@ public final class AckSender
         final AckState acks = peer.acks();
         final Origin broadcast = origins.find(peer.id());
         final Origin pointToPoint = inbound(peer);
-        final int receiveWindow = receiveWindow();
+        final int receiveWindow = receiveWindow(acks);
         final int pushWindow = pushWindow(broadcast, pointToPoint, receiveWindow);
         final int delayUs = (int)Math.min(Integer.MAX_VALUE, (clock.nowNs() - acks.largestNs()) / 1_000);
         final int body = PacketFlyweight.BODY_OFFSET;
@@ -205,7 +196,7 @@ public final class AckSender
         }
 
         final int body = PacketFlyweight.BODY_OFFSET;
-        final int window = receiveWindow();
+        final int window = shares.equalShare(receiveSpace());
         AckFlyweight.putHeader(sender.packet(), body, publisherId, AckFlyweight.NONE);
         AckFlyweight.putPath(sender.packet(), body, 0, 0, window, window);
         putStream(body + AckFlyweight.BROADCAST_OFFSET, origins.find(publisherId), publisherId);
@@ -232,11 +223,13 @@ public final class AckSender
         }
     }
 
-    /**
-     * Returns one sender's share of the log space and the socket buffer. Half of the log space allows for record
-     * headers.
-     */
-    private int receiveWindow()
+    private int receiveWindow(final AckState peer)
+    {
+        return shares.share(peer, receiveSpace());
+    }
+
+    /** Returns the space that all senders share. Half of the log space allows for record headers. */
+    private long receiveSpace()
     {
         final long space = store.budget().receiveSpace();
         if (space == 0)
@@ -244,7 +237,7 @@ public final class AckSender
             store.onShortage();
         }
         // A quarter of the socket buffer is left for ACKs, syncs and the kernel's rounding of large datagrams.
-        return share(Math.min(socketBufferLength.getAsInt() / 4 * 3, (space + 1) / 2));
+        return Math.min(socketBufferLength.getAsInt() / 4 * 3, (space + 1) / 2);
     }
 
     /**
@@ -256,14 +249,8 @@ public final class AckSender
         final boolean hasHoles = broadcast != null && broadcast.window.hasHoles() ||
             pointToPoint != null && pointToPoint.window.hasHoles();
         final long reserved = Math.max(MessageLog.MAX_RECORD_LENGTH, store.budget().reorderCapacity() / 4);
-        return hasHoles ?
-            Math.min(receiveWindow, share(Math.max(0, store.budget().reorderSpace() - reserved))) : receiveWindow;
-    }
-
-    private int share(final long space)
-    {
-        final int senders = Math.max(1, Math.max(senderCount, previousSenderCount));
-        return (int)((space + senders - 1) / senders);
+        final long space = Math.max(0, store.budget().reorderSpace() - reserved);
+        return hasHoles ? Math.min(receiveWindow, shares.equalShare(space)) : receiveWindow;
     }
 
     private void send(final int address, final int bodyLength)

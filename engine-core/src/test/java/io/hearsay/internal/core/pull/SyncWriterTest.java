@@ -9,6 +9,7 @@ import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.SendWindow;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.testing.TimeUnits;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.PacketValidator;
 import io.hearsay.internal.core.wire.StatusFlyweight;
@@ -61,6 +62,26 @@ class SyncWriterTest
         writer.addLocalStreams(member);
 
         assertEquals(List.of("1000: 1-8, start 2", "1000: 1-8, start -1", "1000: 1-8, start 5"), statuses());
+    }
+
+    @Test
+    void shouldWithholdPositionAfterPublisherReturnsFromFailure()
+    {
+        final Peer publisher = node.peers.onPacket(3, origin.publisher(), 100, 0);
+        origin.window.start(0);
+        retain(origin, 1, 5);
+        writer.begin();
+        writer.add(origin);
+        for (long nowNs = 0; node.peers.isLive(publisher); nowNs += TimeUnits.MS_NS)
+        {
+            node.peers.nextProbe(nowNs);
+        }
+        node.peers.onPacket(3, origin.publisher(), 100, TimeUnits.MINUTE_NS);
+        assertTrue(node.peers.isLive(publisher));
+
+        writer.add(origin);
+
+        assertEquals(List.of("9: 1-5, start 5", "9: 1-5, start -1"), statuses());
     }
 
     @Test

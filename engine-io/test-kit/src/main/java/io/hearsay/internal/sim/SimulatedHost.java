@@ -13,6 +13,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
+import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.EngineProperty;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.simnet.SimulatedClock;
@@ -39,8 +40,8 @@ public final class SimulatedHost implements Host
      * limit, which is far longer than Hearsay's default timeouts.
      */
     private static final long MAX_WAIT_NS = TimeUnit.MINUTES.toNanos(10);
-    /** The approximate capacity of the default socket receive buffer, in datagrams. */
-    private static final int SOCKET_DATAGRAMS = 1_024;
+    /** The capacity of the default socket receive buffer, in datagrams of the default length. */
+    private static final int SOCKET_DATAGRAMS = (int)(EngineOption.SOCKET_BUFFER_LENGTH.defaultValue() / 1_408);
     private static final List<EngineProperty> OVERRIDDEN = List.of(
         EngineProperty.DISCOVERY, EngineProperty.ADVERTISE, EngineProperty.KEY_FILE, EngineProperty.ALGORITHM,
         EngineProperty.ACCEPTED_ALGORITHMS, EngineProperty.IDENTITY, EngineProperty.TRUST);

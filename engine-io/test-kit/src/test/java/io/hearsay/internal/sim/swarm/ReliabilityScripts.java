@@ -197,9 +197,8 @@ final class ReliabilityScripts
             .filter(delivery -> delivery.timeNs() - delivery.message().startNs() <= 2 * LONG_RTT.toNanos())
             .findFirst().orElseThrow(() -> new AssertionError(member + " did not catch up during the traffic."))
             .timeNs();
-        // The member divides its receive window equally between its two peers. If only one of them serves the backlog,
-        // that half limits the rate, so the threshold is well below the target of 80%.
-        assertRate(member, deliveries.get(0).timeNs(), caughtUpNs, 0.45 * link.bitsPerSecond());
+        // The rate counts only payload bytes, and the period includes slow start.
+        assertRate(member, deliveries.get(0).timeNs(), caughtUpNs, 0.7 * link.bitsPerSecond());
     }
 
     /** Starts new nodes at different times after the last confirmation, because the result must not depend on it. */
