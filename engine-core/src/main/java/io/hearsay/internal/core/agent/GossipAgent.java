@@ -9,7 +9,6 @@ import io.hearsay.internal.core.membership.Departure;
 import io.hearsay.internal.core.membership.MemberLookup;
 import io.hearsay.internal.core.membership.Members;
 import io.hearsay.internal.core.membership.TrustListDistributor;
-import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.GossipContext;
 import io.hearsay.internal.core.probe.MulticastProber;
 import io.hearsay.internal.core.probe.PathMtuProber;
@@ -25,7 +24,6 @@ import io.hearsay.internal.core.table.MemberEntry;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.EpochMicroClock;
-import org.agrona.concurrent.NanoClock;
 
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -46,7 +44,6 @@ public final class GossipAgent implements Agent
     /** Maximum number of datagrams received in one duty cycle. */
     public static final int RECEIVE_LIMIT = 64;
 
-    private final NanoClock nanoClock;
     private final EpochMicroClock epochClock;
     private final PacketTransport transport;
     private final PacketProtection protection;
@@ -78,7 +75,6 @@ public final class GossipAgent implements Agent
     private final Gauges gauges;
     private final DutyStep[] steps;
 
-    private final long clockOffsetNs;
     private boolean isClosed;
     private boolean isRespondingFirst;
 
@@ -90,11 +86,9 @@ public final class GossipAgent implements Agent
      */
     public GossipAgent(final GossipContext context, final MemberEntry self)
     {
-        nanoClock = context.nanoClock();
         epochClock = context.epochClock();
         transport = context.transport();
         protection = context.protection();
-        clockOffsetNs = nanoClock.nanoTime() - CycleClock.START_NS;
         node = new NodeComponents(context);
 
         // Some constructors draw random numbers or register message log cursors. Reordering those constructors changes
@@ -116,7 +110,7 @@ public final class GossipAgent implements Agent
         addressBook = membership.addressBook;
         trustListDistributor = membership.trustListDistributor;
 
-        final long clockOffsetUs = epochClock.microTime() - nowNs() / 1_000;
+        final long clockOffsetUs = epochClock.microTime() - node.clock.readNs() / 1_000;
         final ReceiveWiring inbound =
             new ReceiveWiring(node, transport, protection, probes, pull, push, membership, clockOffsetUs);
         idRenewal = inbound.idRenewal;
@@ -124,7 +118,7 @@ public final class GossipAgent implements Agent
 
         final PeriodicSync periodicSync = new PeriodicSync(
             node.clock, node.store.origins(), node.peers, node.sender, node.table, node.random,
-            node.settings, node.counters, pull.syncWriter, nowNs());
+            node.settings, node.counters, pull.syncWriter, node.clock.readNs());
         journalCursor = node.store.journal() == null ? null :
             new JournalCursor(node.clock, node.store, node.settings, node.counters);
         clients = new ClientSessions(
@@ -293,7 +287,7 @@ public final class GossipAgent implements Agent
 
     private int onCycle()
     {
-        node.onCycle(nowNs(), epochClock.microTime());
+        node.onCycle(node.clock.readNs(), epochClock.microTime());
         protection.onCycle(node.clock.nowNs(), node.clock.nowUs());
         idRenewal.onCycle();
 
@@ -394,11 +388,6 @@ public final class GossipAgent implements Agent
     public NodeComponents state()
     {
         return node;
-    }
-
-    private long nowNs()
-    {
-        return nanoClock.nanoTime() - clockOffsetNs;
     }
 
     private int onTimers()

@@ -51,7 +51,7 @@ public final class NodeComponents
         random = context.random();
         authenticator = context.authenticator();
         keys = context.protection().senderKeys();
-        clock = new CycleClock();
+        clock = new CycleClock(context.nanoClock());
 
         final long nodeId = keys == null ? context.nodeId() : keys.nodeId(context.nodeId());
         store = new MessageStore(clock, context.journal(), settings, counters, context.logMemory());

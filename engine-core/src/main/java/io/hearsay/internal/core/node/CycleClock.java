@@ -1,8 +1,10 @@
 package io.hearsay.internal.core.node;
 
+import org.agrona.concurrent.NanoClock;
+
 /**
- * Caches the time of the current duty cycle. The agent reads the system clocks once per cycle, so all components see
- * the same time throughout a cycle.
+ * Caches the time of the current duty cycle. The agent updates it once per cycle, so all components see the same time
+ * throughout a cycle.
  */
 public final class CycleClock
 {
@@ -17,10 +19,27 @@ public final class CycleClock
     /** A longer interval between two duty cycles is a pause. A shorter one is comparable to network delay. */
     private static final long MIN_PAUSE_NS = 10 * MS_NS;
 
+    private final NanoClock source;
+    private final long offsetNs;
     private long nowNs;
     private long nowUs;
     private long nowMs;
     private long receiveDelayNs;
+
+    public CycleClock(final NanoClock source)
+    {
+        this.source = source;
+        offsetNs = source.nanoTime() - START_NS;
+    }
+
+    /**
+     * Reads the monotonic clock, bypassing the cache. RTT samples need this: if the thread is descheduled within a duty
+     * cycle, an ACK can arrive long after the cached time, and the sample would be shorter than the path allows.
+     */
+    public long readNs()
+    {
+        return source.nanoTime() - offsetNs;
+    }
 
     public void update(final long monotonicNs, final long epochUs)
     {

@@ -51,6 +51,27 @@ class GossipAgentTest
     }
 
     @Test
+    void shouldNotShortenRttSampleIfAckArrivesDuringPauseWithinDutyCycle()
+    {
+        discover(ADDRESS);
+        agent.doWork();
+        final long probe = PacketFlyweight.packetNumber(onlySent(PUSH), 0);
+        node.transport.beforeNextPoll(() -> node.advance(80 * MS_NS));
+        receive(node.from(PEER, ACK).to(NodeFixture.NODE_ID).ack(probe));
+        assertEquals(81 * MS_NS, agent.state().peers.find(PEER).rttNs());
+
+        node.transport.takeSent();
+        agent.describe(TestMembers.LOCAL.with("changed"));
+        node.advance(MS_NS);
+        agent.doWork();
+        final long push = PacketFlyweight.packetNumber(firstSent(PUSH, ADDRESS), 0);
+        node.transport.beforeNextPoll(() -> node.advance(50 * MS_NS));
+        receive(node.from(PEER, ACK).to(NodeFixture.NODE_ID).cumulativeAck(push, 0, 65_536, 0, AckFlyweight.NONE));
+
+        assertEquals(51 * MS_NS, agent.state().peers.find(PEER).rttNs());
+    }
+
+    @Test
     void shouldAcknowledgeContiguousMessages()
     {
         connectPeer();

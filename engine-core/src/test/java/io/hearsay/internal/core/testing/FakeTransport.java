@@ -30,6 +30,7 @@ public final class FakeTransport implements PacketTransport
     private final List<Packet> sent = new ArrayList<>();
     private final Map<Integer, Integer> retained = new HashMap<>();
     private final TreeSet<Integer> released = new TreeSet<>();
+    private Runnable beforeNextPoll = () -> {};
     private int maxDatagramLength = 1_432;
     private int sendResult;
     private boolean isClosed;
@@ -132,9 +133,19 @@ public final class FakeTransport implements PacketTransport
         return "x:" + address;
     }
 
+    /** Runs an action once at the start of the next poll, for example to simulate a pause within a duty cycle. */
+    public void beforeNextPoll(final Runnable action)
+    {
+        beforeNextPoll = action;
+    }
+
     @Override
     public int poll(final PacketHandler handler, final int limit)
     {
+        final Runnable action = beforeNextPoll;
+        beforeNextPoll = () -> {};
+        action.run();
+
         int count = 0;
         while (count < limit && !inbound.isEmpty())
         {
