@@ -113,8 +113,8 @@ public final class PullRequester implements OriginHandler
             }
             else
             {
+                active.addInt(index); // Requeue the stream first, so that an exception cannot end its repair.
                 work += repairs[index].onCycle(origin);
-                active.addInt(index);
             }
         }
         return work;

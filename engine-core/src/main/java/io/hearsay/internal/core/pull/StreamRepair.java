@@ -207,6 +207,12 @@ final class StreamRepair
         {
             availability.dropAdvertiser();
         }
+        if (source != null && peers.find(source.id()) != source)
+        {
+            // The peer has been removed, so its address handle may be invalid or belong to another node.
+            source = null;
+            roundEndNs = 0;
+        }
         if (store.budget().receiveSpace() == 0)
         {
             store.onShortage();

@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
+import io.hearsay.internal.simnet.SimulatedTransport;
+
 /**
  * Checks that a node reports a failure to deliver or store data in its health status and its log, and that it becomes
  * healthy again when the failure ends.
@@ -33,7 +35,15 @@ record HealthChecker(History history, Consumer<Violation> report)
     private static boolean isBug(final Throwable error)
     {
         return error != null && !Responder.THROWING.reason().equals(error.getMessage()) &&
-            (BUGS.stream().anyMatch(type -> type.isInstance(error)) || isBug(error.getCause()));
+            (BUGS.stream().anyMatch(type -> type.isInstance(error)) || isTransportMisuse(error) ||
+                isBug(error.getCause()));
+    }
+
+    /** The simulated transport throws only if the engine breaks its contract, for example with a released handle. */
+    private static boolean isTransportMisuse(final Throwable error)
+    {
+        return Arrays.stream(error.getStackTrace()).limit(1)
+            .anyMatch(frame -> frame.getClassName().equals(SimulatedTransport.class.getName()));
     }
 
     private void checkStall(final NodeHistory node, final Interval blocked)

@@ -11,6 +11,12 @@ import java.util.function.Predicate;
  */
 record StartPositionChecker(History history, Consumer<Violation> report)
 {
+    /**
+     * The longest one-way delay of a simulated link. Nodes do not share a clock, so a node cannot tell whether a
+     * publisher started before or after it if the two starts are closer together than the delay of a status.
+     */
+    private static final long MAX_DELAY_NS = 240_000_000L;
+
     void check()
     {
         for (final Subscriber subscriber : history.subscribers())
@@ -32,7 +38,8 @@ record StartPositionChecker(History history, Consumer<Violation> report)
         final NodeHistory node = subscriber.node();
         final NodeHistory predecessor = node.journalPredecessor();
         final Predicate<Operation> isOld = predecessor != null ? predecessor.listener()::hasReceived :
-            message -> message.isConfirmed() && message.endNs() < node.startNs();
+            message -> message.isConfirmed() && message.endNs() < node.startNs() &&
+                message.node().startNs() < node.startNs() - MAX_DELAY_NS;
         subscriber.events(Subscriber.Delivery.class).stream()
             .map(Subscriber.Delivery::message).filter(Objects::nonNull).filter(isOld).findFirst()
             .ifPresent(message -> report.accept(new Violation(
