@@ -154,6 +154,13 @@ public final class Journal implements MessageJournal, AutoCloseable
     }
 
     @Override
+    public long restoreLastAppendMs(final long origin)
+    {
+        final OriginRanges ranges = history.get(origin);
+        return ranges == null ? Long.MAX_VALUE : ranges.lastMs();
+    }
+
+    @Override
     public boolean appendStart(final long origin, final long sequence, final long timeMs)
     {
         if (sequence < 1)

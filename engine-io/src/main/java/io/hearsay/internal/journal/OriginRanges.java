@@ -21,10 +21,22 @@ final class OriginRanges
     private long[] bounds = new long[2];
     private int count;
     private long start;
+    private long lastMs;
 
     OriginRanges(final long origin)
     {
         this.origin = origin;
+    }
+
+    /** Returns an upper bound on the time at which the last message was appended, in epoch milliseconds. */
+    long lastMs()
+    {
+        return lastMs;
+    }
+
+    void onAppended(final long timeMs)
+    {
+        lastMs = Math.max(lastMs, timeMs);
     }
 
     OriginRanges older()

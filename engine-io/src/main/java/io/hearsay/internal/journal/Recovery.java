@@ -69,6 +69,7 @@ final class Recovery
             {
                 final StoredSegment segment = SegmentIndex.read(index.getValue(), index.getKey());
                 segment.index().readHistory(history);
+                history.byAge().forEach(ranges -> ranges.onAppended(segment.lastMs()));
                 nextFirst = segment.nextPosition();
                 return segment.firstPosition;
             }

@@ -155,6 +155,7 @@ final class StoredSegment
             if (history != null)
             {
                 history.add(cursor.origin(), cursor.firstSequence(), cursor.lastSequence());
+                history.get(cursor.origin()).onAppended(cursor.timeMs());
             }
             ranges.add(cursor.origin(), cursor.firstSequence(), cursor.lastSequence());
         }

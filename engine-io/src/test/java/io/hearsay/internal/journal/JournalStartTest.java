@@ -37,6 +37,27 @@ class JournalStartTest
     }
 
     @Test
+    void shouldRestoreUpperBoundOnTimeOfEachOriginsLastMessage()
+    {
+        fixture.nowMs = 1_000;
+        fixture.open();
+        fixture.append(2, 1, 1, 5);
+        fixture.nowMs = 2_000;
+        fixture.fill(3, 1, 200); // The first segment is completed, and its index has only the segment's last time.
+        fixture.nowMs = 3_000;
+        fixture.append(4, 1, 1, 5);
+        fixture.nowMs = 4_000;
+        fixture.append(3, 201, 1, 5);
+
+        fixture.reopen();
+
+        assertEquals(2_000, fixture.journal.restoreLastAppendMs(2));
+        assertEquals(3_000, fixture.journal.restoreLastAppendMs(4));
+        assertEquals(4_000, fixture.journal.restoreLastAppendMs(3));
+        assertEquals(Long.MAX_VALUE, fixture.journal.restoreLastAppendMs(5));
+    }
+
+    @Test
     void shouldRestoreLatestStartOfEachOrigin()
     {
         fixture.open();

@@ -182,7 +182,7 @@ public final class GossipAgent implements Agent
     private void restoreFromJournal()
     {
         if (node.store.journal() != null &&
-            new JournalRestore(node.localNode, node.store, node.counters).restore())
+            new JournalRestore(node.localNode, node.store, node.counters).restore(epochClock.microTime() / 1_000))
         {
             pull.startPositions.onRestored();
         }

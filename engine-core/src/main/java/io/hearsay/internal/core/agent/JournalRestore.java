@@ -9,10 +9,12 @@ import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.origin.ReceiveWindow;
 import io.hearsay.internal.core.spi.MessageJournal;
+import io.hearsay.internal.core.wire.StatusFlyweight;
 import org.agrona.collections.LongArrayList;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Rebuilds the receive window of each stream from the journal at startup. Messages between a stream's start position
@@ -39,8 +41,8 @@ public final class JournalRestore
         journal = store.journal();
     }
 
-    /** Restores the positions. Returns false if the journal contains none. */
-    public boolean restore()
+    /** Restores the positions, given the time in epoch milliseconds. Returns false if the journal contains none. */
+    public boolean restore(final long nowMs)
     {
         // The journal allows queries only after it has reported its contents, so they are collected first.
         final Map<Long, LongArrayList> rangesById = new LinkedHashMap<>();
@@ -57,7 +59,9 @@ public final class JournalRestore
             final LongArrayList ranges = entry.getValue();
             if (isStored(id) && excess-- <= 0)
             {
-                restore(origins.add(id, CycleClock.START_NS), startById.getOrDefault(id, 0L), ranges);
+                final Origin origin = origins.add(id, CycleClock.START_NS);
+                restore(origin, startById.getOrDefault(id, 0L), ranges);
+                restoreAge(origin, nowMs);
             }
             else
             {
@@ -103,6 +107,14 @@ public final class JournalRestore
     private void addTombstone(final long id, final long highest)
     {
         counters.add(CounterDescriptor.TOMBSTONES_EVICTED, origins.addTombstone(id, highest, CycleClock.START_NS));
+    }
+
+    /** Without its age, an old stream would look new to recent members, which would report its messages as a gap. */
+    private void restoreAge(final Origin origin, final long nowMs)
+    {
+        final long appendedMs = Math.max(0, Math.min(nowMs, journal.restoreLastAppendMs(origin.id())));
+        final long ageNs = Math.min(StatusFlyweight.MAX_AGE_NS, TimeUnit.MILLISECONDS.toNanos(nowMs - appendedMs));
+        origin.onStatus(origin.window.highest(), Origin.UNKNOWN_TIME, CycleClock.START_NS - ageNs);
     }
 
     /** Restores the newest ranges of a stream. Holes before them are too many to track, and are not requested again. */

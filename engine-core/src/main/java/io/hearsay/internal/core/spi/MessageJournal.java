@@ -34,6 +34,16 @@ public interface MessageJournal
     }
 
     /**
+     * Returns an upper bound on the time at which a publisher's last message was appended before this node restarted,
+     * in epoch milliseconds, or {@link Long#MAX_VALUE} if it is unknown. Called after {@link #restore} and before any
+     * append.
+     */
+    default long restoreLastAppendMs(final long origin)
+    {
+        return Long.MAX_VALUE;
+    }
+
+    /**
      * Records where this node starts a publisher's stream, so that a restarted node resumes there even if no message of
      * the stream was journaled. The latest call for a publisher wins. Must not be called after a message from that
      * publisher was appended.

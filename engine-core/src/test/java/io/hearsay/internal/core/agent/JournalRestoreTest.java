@@ -8,6 +8,7 @@ import java.util.Map;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.origin.ReceiveWindow;
@@ -22,11 +23,29 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class JournalRestoreTest
 {
     private static final int MAX_ORIGINS = 16;
+    private static final long NOW_MS = 1_700_000_000_000L;
     private static final long NOTHING_STORED = 999;
 
     private final NodeFixture fixture = new NodeFixture();
     private final List<long[]> ranges = new ArrayList<>();
     private final Map<Long, Long> starts = new HashMap<>();
+    private final Map<Long, Long> appendedMs = new HashMap<>();
+
+    @Test
+    void shouldRestoreAgeOfNewestMessageUnlessItIsUnknownOrInTheFuture()
+    {
+        add(7, 1, 5);
+        add(8, 1, 5);
+        add(9, 1, 5);
+        appendedMs.put(7L, NOW_MS - 60_000);
+        appendedMs.put(8L, NOW_MS + 60_000);
+
+        final OriginTable origins = restore().store.origins();
+
+        assertEquals(CycleClock.START_NS - 60_000 * CycleClock.MS_NS, origins.find(7).latestNs());
+        assertEquals(CycleClock.START_NS, origins.find(8).latestNs());
+        assertEquals(CycleClock.START_NS, origins.find(9).latestNs());
+    }
 
     @Test
     void shouldRestoreReceivedRangesAndHolesBetweenThem()
@@ -158,7 +177,7 @@ class JournalRestoreTest
     {
         final Settings settings = new Settings().set(EngineOption.MAX_ORIGINS, MAX_ORIGINS);
         final NodeComponents node = new NodeComponents(fixture.context(settings, new RangeJournal()));
-        new JournalRestore(node.localNode, node.store, node.counters).restore();
+        new JournalRestore(node.localNode, node.store, node.counters).restore(NOW_MS);
         return node;
     }
 
@@ -175,6 +194,12 @@ class JournalRestoreTest
         public void restoreStarts(final StartHandler handler)
         {
             starts.forEach(handler::onStart);
+        }
+
+        @Override
+        public long restoreLastAppendMs(final long origin)
+        {
+            return appendedMs.getOrDefault(origin, Long.MAX_VALUE);
         }
 
         @Override

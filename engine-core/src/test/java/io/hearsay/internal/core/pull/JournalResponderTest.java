@@ -46,7 +46,7 @@ class JournalResponderTest
 
     JournalResponderTest()
     {
-        new JournalRestore(node.localNode, node.store, node.counters).restore();
+        new JournalRestore(node.localNode, node.store, node.counters).restore(0);
     }
 
     @Test
