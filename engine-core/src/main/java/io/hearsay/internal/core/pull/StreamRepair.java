@@ -211,6 +211,7 @@ final class StreamRepair
         {
             // The peer has been removed, so its address handle may be invalid or belong to another node.
             source = null;
+            roundCount = 0;
             roundEndNs = 0;
         }
         if (store.budget().receiveSpace() == 0)
