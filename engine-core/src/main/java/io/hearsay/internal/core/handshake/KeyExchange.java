@@ -136,7 +136,12 @@ public final class KeyExchange
      */
     public int pollEstablished()
     {
-        return established.pollInt();
+        int address = established.pollInt();
+        while (address != PacketTransport.NULL_ADDRESS && !peers.contains(address))
+        {
+            address = established.pollInt(); // The address has left the peer table, and its handle was released.
+        }
+        return address;
     }
 
     /**
