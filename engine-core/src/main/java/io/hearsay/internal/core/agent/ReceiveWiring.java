@@ -1,11 +1,13 @@
 package io.hearsay.internal.core.agent;
 
+import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.receive.Acceptor;
 import io.hearsay.internal.core.receive.AckReceiver;
 import io.hearsay.internal.core.receive.IdRenewal;
 import io.hearsay.internal.core.receive.PacketDispatcher;
 import io.hearsay.internal.core.receive.PacketReceiver;
 import io.hearsay.internal.core.receive.Rejections;
+import io.hearsay.internal.core.receive.StreamLeases;
 import io.hearsay.internal.core.receive.SyncReceiver;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.spi.PacketTransport;
@@ -35,15 +37,16 @@ final class ReceiveWiring
         final Acceptor acceptor = new Acceptor(
             node.clock, node.localNode, node.store, node.entryReceiver, node.authenticator, node.counters,
             pull.lifecycle, pull.startPositions, pull.requester, pull.ackSender);
+        final StreamLeases leases = new StreamLeases(node.clock, node.settings.get(EngineOption.PEER_TIMEOUT));
         final SyncReceiver syncReceiver = new SyncReceiver(
             node.clock, node.localNode, node.rtt, node.store.origins(), node.sender, node.table, node.counters,
-            pull.lifecycle, pull.startPositions, pull.requester, pull.syncWriter, membership.tableSync);
+            pull.lifecycle, pull.startPositions, pull.requester, pull.syncWriter, membership.tableSync, leases);
         final AckReceiver ackReceiver = new AckReceiver(
             node.clock, node.localNode, node.rtt, node.peers, node.sender, node.settings, node.counters,
             push.ackWindows, push.streams, probes.pathMtuProber, probes.multicastProber);
         final PacketDispatcher dispatcher = new PacketDispatcher(
             node.localNode, node.peers, node.counters, acceptor, pull.ackSender, ackReceiver, syncReceiver,
-            pull.responder, membership.tableSync);
+            pull.responder, membership.tableSync, leases);
         final Rejections rejections =
             new Rejections(node.peers, node.counters, node.errorHandler, transport, protection);
         packetReceiver = new PacketReceiver(

@@ -29,7 +29,8 @@ public final class Peer extends Liveness<Peer>
     private long verificationNs;
     private boolean isVerified;
     private boolean hasDeparted;
-    private boolean isStreamOutdated;
+    private boolean isRemoved;
+    private long streamLeaseEndNs;
     /** Anti-amplification limit: the number of bytes that may be sent to the peer while its address is unverified. */
     private long credit;
 
@@ -109,6 +110,16 @@ public final class Peer extends Liveness<Peer>
     public boolean hasDeparted()
     {
         return hasDeparted;
+    }
+
+    /**
+     * Returns true if the peer is no longer in the peer table. Its address handle may then be invalid or belong to
+     * another node, so a component that keeps a peer across duty cycles must check this before it sends to the peer.
+     * A removed peer is never live.
+     */
+    public boolean isRemoved()
+    {
+        return isRemoved;
     }
 
     /**
@@ -246,17 +257,17 @@ public final class Peer extends Liveness<Peer>
     }
 
     /**
-     * Returns true if the peer has failed and has not reported the status of its broadcast stream since. It may have
+     * Returns true if this node's view of the peer's broadcast stream is current. Otherwise, the peer may have
      * published and confirmed messages that this node does not know.
      */
-    public boolean isStreamOutdated()
+    public boolean hasStreamLease(final long nowNs)
     {
-        return isStreamOutdated;
+        return nowNs < streamLeaseEndNs;
     }
 
-    public void isStreamOutdated(final boolean isOutdated)
+    public void extendStreamLease(final long endNs)
     {
-        isStreamOutdated = isOutdated;
+        streamLeaseEndNs = Math.max(streamLeaseEndNs, endNs);
     }
 
     public boolean isNew()
@@ -332,6 +343,11 @@ public final class Peer extends Liveness<Peer>
     void markVerified()
     {
         isVerified = true;
+    }
+
+    void markRemoved()
+    {
+        isRemoved = true;
     }
 
     void markDeparted()

@@ -175,6 +175,7 @@ final class PeerRegistry
         removalHandler.accept(peer);
         detector.remove(peer);
         peerById.remove(SecretHash.mix(peer.id()));
+        peer.markRemoved();
         addresses.remove(peer);
     }
 

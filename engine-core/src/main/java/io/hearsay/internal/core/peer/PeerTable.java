@@ -408,7 +408,7 @@ public final class PeerTable
     public boolean isAlias(final int address)
     {
         final Peer peer = addresses.aliases.get(address);
-        return peer != null && find(peer.id()) == peer;
+        return peer != null && !peer.isRemoved();
     }
 
     /**
@@ -524,7 +524,6 @@ public final class PeerTable
 
     private void onNotLive(final Peer peer)
     {
-        peer.isStreamOutdated(true);
         if (handler != null)
         {
             handler.onNotLive(peer);

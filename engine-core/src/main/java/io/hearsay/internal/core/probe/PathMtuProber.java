@@ -114,7 +114,7 @@ public final class PathMtuProber
     private int check(final Peer peer)
     {
         final PathMtu path = peer.pathMtu();
-        if (peers.find(peer.id()) != peer || !path.isSearching() && !path.isReduced())
+        if (peer.isRemoved() || !path.isSearching() && !path.isReduced())
         {
             final int last = watched.size() - 1;
             watched.set(next, watched.get(last));

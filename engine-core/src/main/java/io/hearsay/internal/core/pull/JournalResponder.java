@@ -7,7 +7,6 @@ import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.peer.Peer;
-import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketValidator;
@@ -49,7 +48,6 @@ final class JournalResponder implements MessageJournal.ReadHandler
 
     private final CycleClock clock;
     private final MessageJournal journal;
-    private final PeerTable peers;
     private final PacketSender sender;
     private final EngineCounters counters;
     private final ResponseWriter writer;
@@ -78,7 +76,6 @@ final class JournalResponder implements MessageJournal.ReadHandler
     JournalResponder(
         final CycleClock clock,
         final MessageJournal journal,
-        final PeerTable peers,
         final PacketSender sender,
         final Settings settings,
         final EngineCounters counters,
@@ -86,7 +83,6 @@ final class JournalResponder implements MessageJournal.ReadHandler
     {
         this.clock = clock;
         this.journal = journal;
-        this.peers = peers;
         this.sender = sender;
         this.counters = counters;
         this.writer = writer;
@@ -309,7 +305,7 @@ final class JournalResponder implements MessageJournal.ReadHandler
     private boolean isWaitedFor(final Read read)
     {
         final Peer peer = read.response == null ? null : read.response.peer;
-        return peer != null && peers.find(peer.id()) == peer;
+        return peer != null && !peer.isRemoved();
     }
 
     /** Validates a batch from the journal, because the file may be corrupt. */

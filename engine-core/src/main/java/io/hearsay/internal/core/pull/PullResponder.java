@@ -77,7 +77,7 @@ public final class PullResponder
         this.writer = writer;
         responseWriter = new ResponseWriter(clock, peers, sender, counters);
         journalResponder =
-            new JournalResponder(clock, store.journal(), peers, sender, settings, counters, responseWriter);
+            new JournalResponder(clock, store.journal(), sender, settings, counters, responseWriter);
     }
 
     /**

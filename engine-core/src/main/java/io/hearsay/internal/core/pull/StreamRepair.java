@@ -207,9 +207,8 @@ final class StreamRepair
         {
             availability.dropAdvertiser();
         }
-        if (source != null && peers.find(source.id()) != source)
+        if (source != null && source.isRemoved())
         {
-            // The peer has been removed, so its address handle may be invalid or belong to another node.
             source = null;
             roundCount = 0;
             roundEndNs = 0;

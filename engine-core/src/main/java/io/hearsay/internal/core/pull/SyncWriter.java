@@ -121,7 +121,7 @@ public final class SyncWriter
             return false;
         }
         final Peer publisher = peers.find(origin.publisher());
-        final boolean isCurrent = publisher != null && peers.isLive(publisher) && !publisher.isStreamOutdated();
+        final boolean isCurrent = publisher != null && publisher.hasStreamLease(clock.nowNs());
         put(origin, from, isCurrent ? origin.window.contiguous() : StatusFlyweight.NO_START);
         return true;
     }

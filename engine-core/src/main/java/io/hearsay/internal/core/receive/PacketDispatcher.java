@@ -26,6 +26,7 @@ public final class PacketDispatcher
     private final SyncReceiver syncReceiver;
     private final PullResponder responder;
     private final TableSync tableSync;
+    private final StreamLeases leases;
 
     public PacketDispatcher(
         final LocalNode localNode,
@@ -36,7 +37,8 @@ public final class PacketDispatcher
         final AckReceiver ackReceiver,
         final SyncReceiver syncReceiver,
         final PullResponder responder,
-        final TableSync tableSync)
+        final TableSync tableSync,
+        final StreamLeases leases)
     {
         this.localNode = localNode;
         this.peers = peers;
@@ -47,10 +49,15 @@ public final class PacketDispatcher
         this.syncReceiver = syncReceiver;
         this.responder = responder;
         this.tableSync = tableSync;
+        this.leases = leases;
     }
 
     void onPacket(final Packet packet)
     {
+        if (packet.peer != null)
+        {
+            leases.onPacket(packet.peer);
+        }
         switch (packet.type)
         {
             case PacketFlyweight.PUSH_ACK -> ackReceiver.onAck(packet);

@@ -38,6 +38,7 @@ public final class SyncReceiver
     private final PullRequester requester;
     private final SyncWriter writer;
     private final TableSync tableSync;
+    private final StreamLeases leases;
     private final IntArrayList replyOrigins = new IntArrayList(16, Origin.NONE);
 
     public SyncReceiver(
@@ -52,7 +53,8 @@ public final class SyncReceiver
         final StartPositions startPositions,
         final PullRequester requester,
         final SyncWriter writer,
-        final TableSync tableSync)
+        final TableSync tableSync,
+        final StreamLeases leases)
     {
         this.clock = clock;
         this.localNode = localNode;
@@ -66,6 +68,7 @@ public final class SyncReceiver
         this.requester = requester;
         this.writer = writer;
         this.tableSync = tableSync;
+        this.leases = leases;
     }
 
     void onSync(final Peer peer, final DirectBuffer buffer, final int offset, final int length)
@@ -120,7 +123,7 @@ public final class SyncReceiver
             origin.onStatus(highest, createdNs, latestNs);
             if (peer.id() == id)
             {
-                peer.isStreamOutdated(false);
+                leases.onStatus(peer);
             }
             if (!origin.window.isStarted())
             {

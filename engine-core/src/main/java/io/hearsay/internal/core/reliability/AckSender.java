@@ -152,13 +152,12 @@ public final class AckSender
             final AckState acks = peer.acks();
             final boolean isDue = acks.isDue(topology.ackIntervalNs(), clock.nowNs()) ||
                 acks.isWindowClosed() && pushWindow(origins.find(peer.id()), inbound(peer), receiveWindow(acks)) > 0;
-            if (isDue && sender.isReady(clock.nowNs()) && peers.find(peer.id()) == peer)
+            if (isDue && sender.isReady(clock.nowNs()) && !peer.isRemoved())
             {
                 sendAck(peer);
                 sent++;
             }
-            if (acks.isPending() ?
-                isDue && peers.find(peer.id()) != peer : !acks.isWindowClosed() || !peers.isLive(peer))
+            if (acks.isPending() ? isDue && peer.isRemoved() : !acks.isWindowClosed() || !peers.isLive(peer))
             {
                 acks.isQueued(false);
                 ArrayListUtil.fastUnorderedRemove(queue, i);

@@ -177,7 +177,7 @@ public final class OutboundStreams implements PeerHandler
         {
             final OutboundStream stream = streams.get(i);
             final Peer destination = stream.members().isEmpty() ? null : stream.members().get(0);
-            if (destination != null && (destination.hasDeparted() || peers.find(destination.id()) != destination))
+            if (destination != null && (destination.hasDeparted() || destination.isRemoved()))
             {
                 stream.members().clear();
             }

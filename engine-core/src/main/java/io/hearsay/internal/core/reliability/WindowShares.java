@@ -8,8 +8,9 @@ import io.hearsay.internal.core.peer.AckState;
  * <p>
  * Half of the space is divided equally, so that no sender starves. The other half follows each sender's
  * <em>demand</em>, which is its recent rate multiplied by its RTT. This product estimates the bytes that the sender has
- * in flight, as in TCP receive buffer tuning (Fisk and Feng, "Dynamic Right-Sizing in TCP", 2001). Space that one
- * sender leaves unused therefore goes to the others, and senders that all fill their windows converge to equal shares.
+ * in flight, as in TCP receive buffer tuning (Fisk and Feng, "Dynamic Right-Sizing in TCP", 2001). A slow
+ * sender thus leaves most of the second half to the others. Senders that all fill their windows converge to equal
+ * shares.
  */
 final class WindowShares
 {

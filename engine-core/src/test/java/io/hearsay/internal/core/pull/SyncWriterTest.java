@@ -65,22 +65,19 @@ class SyncWriterTest
     }
 
     @Test
-    void shouldWithholdPositionAfterPublisherReturnsFromFailure()
+    void shouldWithholdPositionAfterStreamLeaseExpires()
     {
         final Peer publisher = node.peers.onPacket(3, origin.publisher(), 100, 0);
+        publisher.extendStreamLease(node.clock.nowNs() + TimeUnits.MS_NS);
         origin.window.start(0);
         retain(origin, 1, 5);
         writer.begin();
         writer.add(origin);
-        for (long nowNs = 0; node.peers.isLive(publisher); nowNs += TimeUnits.MS_NS)
-        {
-            node.peers.nextProbe(nowNs);
-        }
-        node.peers.onPacket(3, origin.publisher(), 100, TimeUnits.MINUTE_NS);
-        assertTrue(node.peers.isLive(publisher));
+        node.clock.update(node.clock.nowNs() + TimeUnits.MS_NS, 0);
 
         writer.add(origin);
 
+        assertTrue(node.peers.isLive(publisher));
         assertEquals(List.of("9: 1-5, start 5", "9: 1-5, start -1"), statuses());
     }
 

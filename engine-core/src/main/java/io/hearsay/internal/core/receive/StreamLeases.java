@@ -1,0 +1,40 @@
+package io.hearsay.internal.core.receive;
+
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.peer.Peer;
+
+/**
+ * Decides for how long this node's view of a peer's broadcast stream is current. A publisher stops waiting for a member
+ * after {@code peerTimeout} without contact, and can then confirm messages that the member does not know. The view is
+ * therefore covered by a lease (Gray and Cheriton, 1989), which a status from the publisher grants and any packet from
+ * the publisher renews.
+ * <p>
+ * A lease runs in real time, from the earliest time at which the packet can have arrived. The failure detector is not
+ * suitable for this purpose, because it discounts local pauses and the publisher does not.
+ */
+public final class StreamLeases
+{
+    private final CycleClock clock;
+    private final long durationNs;
+
+    public StreamLeases(final CycleClock clock, final long peerTimeoutNs)
+    {
+        this.clock = clock;
+        durationNs = peerTimeoutNs;
+    }
+
+    /** Grants the lease, because the publisher has sent the status of its broadcast stream. */
+    void onStatus(final Peer publisher)
+    {
+        publisher.extendStreamLease(clock.nowNs() - clock.receiveDelayNs() + durationNs);
+    }
+
+    /** Renews the lease unless it has expired. */
+    void onPacket(final Peer publisher)
+    {
+        if (publisher.hasStreamLease(clock.nowNs()))
+        {
+            onStatus(publisher);
+        }
+    }
+}
