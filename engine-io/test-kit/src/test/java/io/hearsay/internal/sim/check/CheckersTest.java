@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Shows that a correct history passes, and that every rule rejects a history that breaks it. */
@@ -23,6 +24,7 @@ class CheckersTest
 {
     private static final long A = 1;
     private static final long B = 2;
+    private static final long RENEWED_A = 3;
 
     private final History history = new History();
     private final NodeHistory a = join("a", A, 0, null);
@@ -72,6 +74,41 @@ class CheckersTest
         gap(2);
 
         assertEquals(Set.of(Rule.SILENT_LOSS), brokenRules());
+    }
+
+    @Test
+    void shouldAcceptGapOfPreviousNodeIdThatFollowsMessagesOfNewId()
+    {
+        loseTwoMessages();
+        loseMessageOfNewId(RENEWED_A);
+        gap(2);
+
+        assertFalse(brokenRules().contains(Rule.SILENT_LOSS));
+    }
+
+    @Test
+    void shouldRejectGapThatNamesPreviousNodeId()
+    {
+        loseMessageOfNewId(A);
+
+        assertTrue(brokenRules().contains(Rule.SILENT_LOSS));
+    }
+
+    private void loseMessageOfNewId(final long gapNodeId)
+    {
+        publishWithNewId(a, b);
+        publishWithNewId(a);
+        b.listener().add(new Subscriber.GapNotice(nowNs, gapNodeId, 1, GapCause.LOST));
+        publishWithNewId(a, b);
+    }
+
+    private void publishWithNewId(final NodeHistory... receivers)
+    {
+        final Operation message = write(Operation.Type.PUBLISH);
+        for (final NodeHistory node : receivers)
+        {
+            node.listener().add(new Subscriber.Delivery(nowNs, message, RENEWED_A, true));
+        }
     }
 
     @ParameterizedTest

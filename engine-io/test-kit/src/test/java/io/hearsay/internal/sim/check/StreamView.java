@@ -2,6 +2,7 @@ package io.hearsay.internal.sim.check;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -68,7 +69,7 @@ final class StreamView
     /** Returns the first message among the required ones that was neither delivered nor covered by a gap. */
     Optional<Operation> firstSilentLoss(final Predicate<Operation> isRequired)
     {
-        long missingCount = 0;
+        final Map<Long, Long> missingByNodeId = new HashMap<>();
         for (final Operation message : publisher.publications)
         {
             if (subscriber.hasReceived(message) || !isRequired.test(message))
@@ -78,13 +79,26 @@ final class StreamView
 
             final Integer successorId = indexByMessageId.higherKey(message.id());
             final boolean wasSkipped = subscriber.isOrdered() && isSameStream(message, successorId);
-            if (isDetectable(message, wasSkipped) &&
-                !isCovered(message, ++missingCount, wasSkipped ? indexByMessageId.get(successorId) : Integer.MAX_VALUE))
+            if (!isDetectable(message, wasSkipped))
+            {
+                continue;
+            }
+
+            missingByNodeId.merge(message.nodeId(), 1L, Long::sum);
+            final long missingCount = missingByNodeId.entrySet().stream()
+                .filter(entry -> mayBeInStream(message, entry.getKey())).mapToLong(Map.Entry::getValue).sum();
+            if (!isCovered(message, missingCount, wasSkipped ? indexByMessageId.get(successorId) : Integer.MAX_VALUE))
             {
                 return Optional.of(message);
             }
         }
         return Optional.empty();
+    }
+
+    /** A process that changes its node ID starts a new stream with its own gaps. An ID of 0 is unknown. */
+    private static boolean mayBeInStream(final Operation message, final long nodeId)
+    {
+        return nodeId == 0 || message.nodeId() == 0 || nodeId == message.nodeId();
     }
 
     private boolean isSameStream(final Operation message, final Integer otherId)
@@ -120,7 +134,7 @@ final class StreamView
         long reportedCount = 0;
         for (final IndexedGap gap : gaps)
         {
-            if (gap.index < successorIndex)
+            if (gap.index < successorIndex && mayBeInStream(message, gap.notice.nodeId()))
             {
                 isNotified |= gap.notice.timeNs() >= message.startNs();
                 reportedCount += gap.notice.count() == 0 ? missingCount : gap.notice.count();
