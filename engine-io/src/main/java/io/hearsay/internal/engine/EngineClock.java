@@ -6,7 +6,7 @@ import org.agrona.concurrent.EpochMicroClock;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * A cached, allocation-free clock that is updated at the start of each duty cycle.
+ * An allocation-free monotonic clock with a matching wall clock.
  * <p>
  * To get microsecond resolution, wall-clock time is computed as the monotonic time plus an offset. The offset is
  * sampled by subtracting the monotonic time from the system time. The system time is rounded down to whole
@@ -26,7 +26,6 @@ public final class EngineClock implements NanoClock, EpochMicroClock
 
     private final LongSupplier nanoSource;
     private final LongSupplier milliSource;
-    private long nowNs;
     private long nowUs;
     private long offsetUs;
     private long bestOffsetUs = Long.MIN_VALUE;
@@ -37,13 +36,12 @@ public final class EngineClock implements NanoClock, EpochMicroClock
     {
         this.nanoSource = nanoSource;
         this.milliSource = milliSource;
-        nowNs = nanoSource.getAsLong();
-        sampledNs = nowNs;
+        sampledNs = nanoSource.getAsLong();
         offsetUs = firstOffsetUs();
-        nowUs = offsetUs + nowNs / 1_000;
+        nowUs = offsetUs + sampledNs / 1_000;
     }
 
-    /** Updates the cached time at the start of a duty cycle. Returns the monotonic time in nanoseconds. */
+    /** Checks the wall clock at the start of a duty cycle. Returns the monotonic time in nanoseconds. */
     long update()
     {
         final long ns = nanoSource.getAsLong();
@@ -59,7 +57,6 @@ public final class EngineClock implements NanoClock, EpochMicroClock
             }
         }
 
-        nowNs = ns;
         nowUs = offsetUs + ns / 1_000;
         if (Math.abs(milliSource.getAsLong() - nowUs / 1_000) > MAX_DRIFT_MS)
         {
@@ -97,12 +94,16 @@ public final class EngineClock implements NanoClock, EpochMicroClock
         return milliseconds * 1_000 - nanoSource.getAsLong() / 1_000;
     }
 
+    /** Reads the monotonic clock. The result is not cached, because the engine must notice a pause within a cycle. */
     @Override
     public long nanoTime()
     {
-        return nowNs;
+        final long ns = nanoSource.getAsLong();
+        nowUs = offsetUs + ns / 1_000;
+        return ns;
     }
 
+    /** Returns the wall-clock time at the latest reading of the monotonic clock. */
     @Override
     public long microTime()
     {

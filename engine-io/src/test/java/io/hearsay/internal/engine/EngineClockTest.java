@@ -38,6 +38,17 @@ class EngineClockTest
     }
 
     @Test
+    void shouldShowPauseWithinDutyCycleOnBothClocks()
+    {
+        clock.update();
+        final long beforeUs = clock.microTime();
+        ns += 30 * SECOND_NS;
+
+        assertEquals(ns, clock.nanoTime());
+        assertEquals(beforeUs + 30 * SECOND_NS / 1_000, clock.microTime());
+    }
+
+    @Test
     void shouldToleratePausesBetweenClockReads()
     {
         pauseUs = 20_000;

@@ -323,7 +323,8 @@ public final class GossipAgent implements Agent
     private int receive()
     {
         final int count = transport.poll(packetReceiver, RECEIVE_LIMIT);
-        if (count < RECEIVE_LIMIT)
+        // The queue of a busy node may never be empty, but it cannot hold more than the kernel's doubled buffer.
+        if (count < RECEIVE_LIMIT || node.clock.lengthSincePause() > 2L * transport.receiveBufferLength())
         {
             node.clock.onReceiveQueueDrained();
         }

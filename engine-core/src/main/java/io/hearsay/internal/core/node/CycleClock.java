@@ -3,8 +3,8 @@ package io.hearsay.internal.core.node;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Caches the time of the current duty cycle. The agent updates it once per cycle, so all components see the same time
- * throughout a cycle.
+ * Caches the time of the current duty cycle. The agent updates it once per cycle. It advances within a cycle only if
+ * the node was paused before it received a datagram, because the datagram would otherwise appear to be much older.
  */
 public final class CycleClock
 {
@@ -24,7 +24,9 @@ public final class CycleClock
     private long nowNs;
     private long nowUs;
     private long nowMs;
+    private long receivedNs;
     private long receiveDelayNs;
+    private long lengthSincePause;
 
     public CycleClock(final NanoClock source)
     {
@@ -32,10 +34,7 @@ public final class CycleClock
         offsetNs = source.nanoTime() - START_NS;
     }
 
-    /**
-     * Reads the monotonic clock, bypassing the cache. RTT samples need this: if the thread is descheduled within a duty
-     * cycle, an ACK can arrive long after the cached time, and the sample would be shorter than the path allows.
-     */
+    /** Reads the monotonic clock, bypassing the cache. */
     public long readNs()
     {
         return source.nanoTime() - offsetNs;
@@ -43,16 +42,43 @@ public final class CycleClock
 
     public void update(final long monotonicNs, final long epochUs)
     {
-        if (nowNs != 0 && monotonicNs - nowNs > MIN_PAUSE_NS)
+        if (nowNs != 0 && monotonicNs - nowNs > Math.max(MIN_PAUSE_NS, receiveDelayNs))
         {
-            receiveDelayNs = Math.max(receiveDelayNs, monotonicNs - nowNs);
+            receiveDelayNs = monotonicNs - nowNs;
+            lengthSincePause = 0;
         }
         nowNs = monotonicNs;
         nowUs = epochUs;
         nowMs = epochUs / 1_000;
     }
 
-    /** Records that no more datagrams are waiting to be received. */
+    /** Records that a datagram has just been read from the transport. */
+    public void onDatagram(final int length)
+    {
+        receivedNs = readNs();
+        if (receivedNs - nowNs > MIN_PAUSE_NS)
+        {
+            update(receivedNs, nowUs + receivedNs / 1_000 - nowNs / 1_000);
+        }
+        lengthSincePause += length;
+    }
+
+    /**
+     * Returns the exact time at which the current datagram was read. An RTT sample that used the time of the duty cycle
+     * could be shorter than the path allows.
+     */
+    public long receivedNs()
+    {
+        return receivedNs;
+    }
+
+    /** Returns the number of bytes received since the pause that determines {@link #receiveDelayNs()}. */
+    public long lengthSincePause()
+    {
+        return lengthSincePause;
+    }
+
+    /** Records that the datagrams that arrived during a pause have all been received. */
     public void onReceiveQueueDrained()
     {
         receiveDelayNs = 0;

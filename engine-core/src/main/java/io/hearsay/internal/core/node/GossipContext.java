@@ -20,7 +20,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * @param nodeId a random 64-bit node ID, which must be different at every start.
  * @param transport the datagram transport, which the agent closes.
  * @param protection the packet encryption, which the agent closes.
- * @param nanoClock the monotonic clock, read once per duty cycle.
+ * @param nanoClock the monotonic clock, read once per duty cycle and per received datagram. It must not be cached.
  * @param epochClock the wall clock, read once per duty cycle.
  * @param random a random generator for the exclusive use of the agent.
  * @param settings the engine options, on which <code>conclude()</code> must have been called.

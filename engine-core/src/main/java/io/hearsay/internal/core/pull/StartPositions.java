@@ -82,11 +82,15 @@ public final class StartPositions implements OriginHandler
         final long joinedNs = Math.max(tombstoneEvictedNs, isRestored ? Long.MIN_VALUE : peers.firstContactNs());
         final boolean isJoining = nowNs - peers.firstContactNs() <= peerTimeoutNs;
         Pending pending = pendingByIndex.get(origin.index());
-        // A status that waited in the socket during a pause makes its stream appear younger than it is.
-        if (origin.createdNs() == Origin.UNKNOWN_TIME ?
-            joinedNs == Long.MIN_VALUE : origin.createdNs() - clock.receiveDelayNs() >= joinedNs)
+        final long createdNs = origin.createdNs();
+        if (createdNs == Origin.UNKNOWN_TIME ? joinedNs == Long.MIN_VALUE : createdNs >= joinedNs)
         {
-            start(origin, 0, 0);
+            // A status that waited in the socket during a pause makes its stream appear younger than it is. If that
+            // could change the outcome, a later status decides.
+            if (createdNs - clock.receiveDelayNs() >= joinedNs)
+            {
+                start(origin, 0, 0);
+            }
         }
         else if (isFromPublisher && start != StatusFlyweight.NO_START)
         {

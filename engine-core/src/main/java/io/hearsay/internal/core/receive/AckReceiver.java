@@ -100,7 +100,7 @@ public final class AckReceiver
         final long delayNs = Math.min(ackTimeoutNs, Integer.toUnsignedLong(AckFlyweight.delayUs(buffer, body)) * 1_000);
         path.onWindowUpdate(
             AckFlyweight.receiveWindow(buffer, body), AckFlyweight.pushWindow(buffer, body), clock.nowNs());
-        path.onAck(largest, AckFlyweight.received(buffer, body), delayNs, onPacketResolved, clock.readNs());
+        path.onAck(largest, AckFlyweight.received(buffer, body), delayNs, onPacketResolved, clock.receivedNs());
         if (path.inFlight() < inFlight)
         {
             final boolean areAllLost = path.delivered() == delivered;
@@ -133,7 +133,7 @@ public final class AckReceiver
         }
         else if (sentNs != PeerTable.LATE)
         {
-            peer.path().rtt().onProbeAck(sentNs, clock.readNs());
+            peer.path().rtt().onProbeAck(sentNs, clock.receivedNs());
             rtt.onAck(peer);
         }
         return true;

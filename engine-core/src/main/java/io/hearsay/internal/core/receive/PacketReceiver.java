@@ -96,6 +96,7 @@ public final class PacketReceiver implements PacketHandler
     @Override
     public void onPacket(final int address, final MutableDirectBuffer buffer, final int offset, final int length)
     {
+        clock.onDatagram(length);
         counters.increment(CounterDescriptor.PACKETS_RECEIVED);
         counters.add(CounterDescriptor.BYTES_RECEIVED, length);
         final CounterDescriptor violation = checkHeader(buffer, offset, length);

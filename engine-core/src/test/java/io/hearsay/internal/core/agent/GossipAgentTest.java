@@ -72,6 +72,19 @@ class GossipAgentTest
     }
 
     @Test
+    void shouldNotBackdateStreamIfStatusArrivesDuringPauseWithinDutyCycle()
+    {
+        connectPeer();
+        node.transport.beforeNextPoll(() -> node.advance(30_000 * MS_NS));
+
+        receive(node.from(PEER, SYNC).status(9, 1, 20, -1, 10_000 * MS_NS, 0));
+        receive(node.from(PEER, SYNC).status(9, 1, 20, -1, 10_000 * MS_NS, 0));
+
+        assertTrue(agent.state().store.origins().find(9).window.isStarted());
+        assertEquals(0, agent.state().store.origins().find(9).window.base());
+    }
+
+    @Test
     void shouldAcknowledgeContiguousMessages()
     {
         connectPeer();

@@ -66,6 +66,19 @@ class StartPositionsTest
     }
 
     @Test
+    void shouldNotAcceptAssignedStartWhileStreamAgeIsUncertain()
+    {
+        fixture.advance(MINUTE_NS);
+        status(fixture.nowNs() - WAIT_NS, 50, 50, fixture.nowNs());
+        assertFalse(origin.window.isStarted());
+
+        node.clock.onReceiveQueueDrained();
+        status(fixture.nowNs() - WAIT_NS, 50, 50, fixture.nowNs());
+
+        assertStart(0);
+    }
+
+    @Test
     void shouldStartUnknownStreamAtFirstMessageAfterRestore()
     {
         positions.onRestored();
