@@ -296,7 +296,12 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
         }
 
         final long origin = buffer.getLong(index + GAP_ORIGIN_OFFSET);
+        final long first = buffer.getLong(index + GAP_FIRST_OFFSET);
         final int cause = buffer.getInt(index + GAP_CAUSE_OFFSET);
+        if (cause == DeliveryDescriptor.GAP_CAUSE_INCOMPLETE && assembler.hasFirstFragment(origin, first))
+        {
+            return Action.CONTINUE; // This client has replayed the earlier fragments from the journal.
+        }
         try
         {
             if (cause == GAP_CAUSE_UNDELIVERABLE && requests != null)
@@ -305,11 +310,7 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
             }
             if (gapHandler != null)
             {
-                gapHandler.onGap(
-                    origin,
-                    buffer.getLong(index + GAP_FIRST_OFFSET),
-                    buffer.getLong(index + GAP_LAST_OFFSET),
-                    GapCause.of(cause));
+                gapHandler.onGap(origin, first, buffer.getLong(index + GAP_LAST_OFFSET), GapCause.of(cause));
             }
             return Action.CONTINUE;
         }

@@ -56,9 +56,9 @@ public enum GapCause
     UNDELIVERABLE(DeliveryDescriptor.GAP_CAUSE_UNDELIVERABLE, "the destination node did not acknowledge the messages"),
 
     /**
-     * Gap cause: this client could not reassemble a fragmented message, because it reached a memory limit or the
-     * fragments were inconsistent. The {@link GapHandler} receives the sequence number range of the fragments that
-     * arrived.
+     * Gap cause: this client could not reassemble a fragmented message, because it reached a memory limit, the
+     * fragments were inconsistent, or its node restarted after journaling some of them. The {@link GapHandler} receives
+     * the sequence number range of the fragments that arrived.
      */
     INCOMPLETE(DeliveryDescriptor.GAP_CAUSE_INCOMPLETE, "a fragmented message could not be reassembled"),
 

@@ -191,6 +191,23 @@ class DeliveryWalkerTest
     }
 
     @Test
+    void shouldIgnoreIncompleteReportIfFirstFragmentWasReplayed()
+    {
+        final String text = "0123456789".repeat(100);
+        writeFragment(5, 5, 0, text);
+        for (final long first : new long[]{2, 5})
+        {
+            DeliveryDescriptor.putGap(scratch, 0, ORIGIN, first, 6, DeliveryDescriptor.GAP_CAUSE_INCOMPLETE);
+            assertTrue(ring.write(DeliveryDescriptor.GAP_TYPE_ID, scratch, 0, DeliveryDescriptor.GAP_LENGTH));
+        }
+        writeFragment(5, 6, 300, text);
+        writeFragment(5, 7, 600, text);
+
+        assertEquals(1, poll(this::record, 100));
+        assertEquals(List.of("7:2-6/INCOMPLETE"), gaps);
+    }
+
+    @Test
     void shouldDeliverFragmentedMessageOnceComplete()
     {
         final String text = "0123456789".repeat(100);

@@ -127,6 +127,14 @@ final class FragmentedPublication
         publisher.markFragment(
             FragmentFlyweight.HEADER_LENGTH + bytesLength, (int)(sequence - firstSequence), offset, messageLength);
         onConsumed(offset, bytesLength, messageLength, false);
+        if (!isPointToPoint && isOpen())
+        {
+            localNode.origin().sendWindow().beginFragmented(firstSequence);
+        }
+        else if (!isPointToPoint)
+        {
+            localNode.origin().sendWindow().endFragmented(sequence);
+        }
     }
 
     /**
@@ -156,6 +164,10 @@ final class FragmentedPublication
      */
     void end()
     {
+        if (isOpen() && !isPointToPoint)
+        {
+            localNode.origin().sendWindow().endFragmented(0);
+        }
         length = 0;
         waitingSinceNs = NOT_WAITING;
     }

@@ -99,8 +99,8 @@ public enum CounterDescriptor
         "Delivery attempts postponed because a client's delivery ring was full."),
     GAPS_DECLARED(
         42, "gaps-declared", "messages",
-        "Messages declared lost because no peer supplied them. Counts each fragment and internal member or table " +
-        "record."),
+        "Messages declared lost because no peer supplied them or a restart interrupted them. Counts each fragment " +
+        "and internal member or table record."),
     GAPS_ORDER(43, "gaps-order", "messages",
         "Messages that ordered delivery skipped because they were evicted before the client attached."),
     BEST_EFFORT_DROPPED(44, "best-effort-dropped", "messages",

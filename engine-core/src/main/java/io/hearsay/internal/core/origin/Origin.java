@@ -55,8 +55,8 @@ public final class Origin
     private int gapCount;
     private long duplicateCount;
     /**
-     * The sequence number that identifies the message most recently reported as undeliverable. A fragmented message is
-     * identified by its first fragment, so that it is reported once instead of once per fragment.
+     * The sequence number that identifies the message most recently reported as undeliverable or incomplete. A
+     * fragmented message is identified by its first fragment, so that it is reported once instead of once per fragment.
      */
     private long reportedMessage;
 

@@ -18,12 +18,18 @@ public final class SendWindow
     private long retainedFootprint;
     private long unsentLength;
 
+    /** The range of the most recent fragmented message. It has no end while the message is being published. */
+    private long fragmentedFirst;
+    private long fragmentedLast;
+
     /** Starts with nothing retained and nothing to send. */
     public void reset(final long highest)
     {
         released = highest;
         sent = highest;
         unsentLength = 0;
+        fragmentedFirst = 0;
+        fragmentedLast = 0;
     }
 
     public long released()
@@ -58,6 +64,29 @@ public final class SendWindow
     {
         sent = last;
         unsentLength -= length;
+    }
+
+    /** Returns the sequence number of the first fragment of the most recent fragmented message. */
+    public long fragmentedFirst()
+    {
+        return fragmentedFirst;
+    }
+
+    /** Returns true if a fragment follows the given sequence number, or has yet to be published. */
+    public boolean hasFragmentAfter(final long sequence)
+    {
+        return fragmentedLast > sequence;
+    }
+
+    public void beginFragmented(final long first)
+    {
+        fragmentedFirst = first;
+        fragmentedLast = Long.MAX_VALUE;
+    }
+
+    public void endFragmented(final long last)
+    {
+        fragmentedLast = last;
     }
 
     /** Moves the retention boundary in either direction. */

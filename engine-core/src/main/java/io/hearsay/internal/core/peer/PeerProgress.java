@@ -33,9 +33,9 @@ public final class PeerProgress
     /**
      * Starts waiting for the member's ACKs. The sequence number becomes its start position, unless it already has one.
      */
-    public void onLive(final long settled, final long nowNs)
+    public void onLive(final long position, final long nowNs)
     {
-        start = start == UNKNOWN ? settled : start;
+        start = start == UNKNOWN ? position : start;
         waitingSinceNs = nowNs;
     }
 

@@ -14,9 +14,11 @@ import io.hearsay.internal.core.pull.OriginLifecycle;
 import io.hearsay.internal.core.pull.PullRequester;
 import io.hearsay.internal.core.pull.StartPositions;
 import io.hearsay.internal.core.reliability.AckSender;
+import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.spi.OriginAuthenticator;
 import io.hearsay.internal.core.table.EntryReceiver;
 import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.FragmentFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -218,7 +220,8 @@ public final class Acceptor
     {
         final int length = RecordDescriptor.BODY_OFFSET + BatchFlyweight.HEADER_LENGTH + entriesLength;
         final boolean isNext = first == origin.window.contiguous() + 1;
-        final int offset = isNext ? store.claim(length, count) : store.claimReordered(length, count);
+        final int offset = !reportInterrupted(origin, first, count, batch, entries) ? MessageLog.FULL :
+            isNext ? store.claim(length, count) : store.claimReordered(length, count);
         if (offset == MessageLog.FULL)
         {
             origin.extendTo(first + count - 1, clock.nowNs());
@@ -246,6 +249,39 @@ public final class Acceptor
             entryReceiver.onMessages(origin.id(), first, count, logBuffer, body + BatchFlyweight.HEADER_LENGTH,
                 origin.isPointToPoint(), clock.nowUs());
         }
+    }
+
+    /**
+     * Notifies clients of fragmented messages that began before this node restarted. The journaled fragments are not
+     * delivered again, so clients cannot reassemble such a message. Returns false if the log is full.
+     */
+    private boolean reportInterrupted(
+        final Origin origin, final long first, final int count, final int batch, final int entries)
+    {
+        final DirectBuffer buffer = packet.buffer;
+        final long restoredEnd = origin.window.restoredEnd();
+        if (restoredEnd == 0 || BatchFlyweight.topic(buffer, batch) == BatchFlyweight.TABLE_TOPIC)
+        {
+            return true;
+        }
+        int entry = entries;
+        for (long sequence = first; sequence < first + count; sequence++)
+        {
+            final long message = !BatchFlyweight.isFragment(buffer, entry) ? Long.MAX_VALUE :
+                sequence - FragmentFlyweight.distance(buffer, entry + BatchFlyweight.ENTRY_HEADER_LENGTH);
+            if (message <= restoredEnd && message != origin.reportedMessage())
+            {
+                if (!store.appendReport(RecordDescriptor.ALL_CLIENTS, origin.publisher(), message, sequence,
+                    DeliveryDescriptor.GAP_CAUSE_INCOMPLETE))
+                {
+                    return false;
+                }
+                origin.markReported(message);
+                counters.increment(CounterDescriptor.GAPS_DECLARED);
+            }
+            entry = BatchFlyweight.skipEntries(buffer, entry, 1);
+        }
+        return true;
     }
 
     private Origin reject(final CounterDescriptor cause, final int count)

@@ -4,13 +4,18 @@ import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.origin.SendWindow;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerProgress;
 import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.FragmentFlyweight;
 import org.agrona.ErrorHandler;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * This node's broadcasts. The members are the peers that the failure detector considers live.
@@ -23,6 +28,7 @@ public final class BroadcastStream extends OutboundStream
     static final String NO_ACK_ERROR = "No other node acknowledged the latest messages, so they may be lost (counter " +
         "delivery-timeouts). Check that other nodes are running, reachable, and listed in hearsay.discovery.";
 
+    private final MessageStore store;
     private final PeerTable peers;
     private final EngineCounters counters;
     private final ErrorHandler errorHandler;
@@ -47,6 +53,7 @@ public final class BroadcastStream extends OutboundStream
         final ErrorHandler errorHandler)
     {
         super(clock, store, settings);
+        this.store = store;
         this.peers = peers;
         this.counters = counters;
         this.errorHandler = errorHandler;
@@ -90,6 +97,40 @@ public final class BroadcastStream extends OutboundStream
     long unconfirmedCount()
     {
         return unsettledCount() + (peers.expectsOtherNodes() ? isolatedCount : 0);
+    }
+
+    /**
+     * Returns the position after which a new member starts. It precedes the oldest unsettled message, even if some
+     * fragments of that message have already settled.
+     */
+    long startPosition()
+    {
+        final SendWindow window = origin().sendWindow();
+        if (!window.hasFragmentAfter(settled()))
+        {
+            return settled();
+        }
+
+        // Fragmented messages are published one at a time, so only the next fragment can continue an earlier message.
+        final UnsafeBuffer buffer = store.log().buffer();
+        long sequence = store.index().next(origin().index(), settled() + 1, window.fragmentedFirst());
+        while (sequence < window.fragmentedFirst())
+        {
+            final int record = store.index().get(origin().index(), sequence);
+            final long last = RecordDescriptor.last(buffer, record);
+            int entry = record + RecordDescriptor.BODY_OFFSET + BatchFlyweight.HEADER_LENGTH;
+            for (sequence = RecordDescriptor.first(buffer, record); sequence <= last; sequence++)
+            {
+                if (BatchFlyweight.isFragment(buffer, entry))
+                {
+                    final int distance = FragmentFlyweight.distance(buffer, entry + BatchFlyweight.ENTRY_HEADER_LENGTH);
+                    return Math.min(settled(), sequence - distance - 1);
+                }
+                entry = BatchFlyweight.skipEntries(buffer, entry, 1);
+            }
+            sequence = store.index().next(origin().index(), sequence, window.fragmentedFirst());
+        }
+        return Math.min(settled(), window.fragmentedFirst() - 1);
     }
 
     void onAck(final long contiguous)

@@ -94,8 +94,9 @@ public final class DeliveryDescriptor
     public static final int GAP_CAUSE_UNDELIVERABLE = 7;
 
     /**
-     * Gap cause: the client's {@link MessageAssembler} dropped a partially received message. The gap covers the
-     * sequence numbers from the message's first fragment to its highest received fragment.
+     * Gap cause: the client's {@link MessageAssembler} dropped a partially received message, or the node restarted
+     * while it was receiving one. The gap covers the sequence numbers from the message's first fragment to its highest
+     * received fragment.
      */
     public static final int GAP_CAUSE_INCOMPLETE = 8;
 

@@ -182,6 +182,19 @@ public final class MessageAssembler
         return lowest == Long.MAX_VALUE ? otherwise : lowest;
     }
 
+    /** Returns true if a message is being reassembled and its first fragment has been added. */
+    public boolean hasFirstFragment(final long origin, final long first)
+    {
+        final OriginUsage usage = usage(origin);
+        PartialMessage message = usage == null ? null : usage.newest;
+        while (message != null && message.firstSequence != first)
+        {
+            message = message.older;
+        }
+
+        return message != null && message.hasFirst;
+    }
+
     /** Returns the reassembled message. The capacity of the buffer equals the message length. */
     public UnsafeBuffer message()
     {

@@ -5,11 +5,13 @@ import java.util.SplittableRandom;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.wire.FragmentFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.scenario.support.WireTap;
 import io.hearsay.internal.simnet.SimulatedLink;
+import io.hearsay.internal.simnet.cluster.ReceivedGap;
 import io.hearsay.internal.simnet.cluster.ReceivedMessage;
 import io.hearsay.internal.simnet.cluster.SimulatedClient;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
@@ -293,6 +295,50 @@ class FragmentationScenarioTest
         assertTrue(cluster.node(0).client().offer(0, 0, message(2, 30_000)));
         cluster.runUntil(() -> !cluster.node(1).client().messages().isEmpty(), SECOND_NS);
         assertArrayEquals(message(2, 30_000), cluster.node(1).client().messages().get(0).payload());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void shouldStartJoinerAtFirstFragmentOfPendingMessage(final int messageCount)
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(6).rings(8 * MIB, 4 * MIB)
+            .link(SimulatedLink.LAN.withDelay(5 * MS_NS, 5 * MS_NS)).start(2);
+        cluster.run(300 * MS_NS);
+        for (int i = 0; i < messageCount; i++)
+        {
+            assertTrue(cluster.node(0).client().offer(0, PublicationDescriptor.RELIABLE, message(i, MIB)));
+        }
+        cluster.runUntil(() -> cluster.node(0).messages(CounterDescriptor.MESSAGES_CONFIRMED) > 10, SECOND_NS);
+
+        final SimulatedClient joiner = cluster.add().attach(new SimulatedClient().rings(2 * MIB, 4 * MIB));
+        cluster.discoverAll();
+        cluster.runUntil(cluster.node(0).client()::isConfirmed, 10 * SECOND_NS);
+        cluster.run(SECOND_NS);
+
+        assertEquals(messageCount, joiner.messages().size());
+        assertArrayEquals(message(0, MIB), joiner.messages().get(0).payload());
+        assertEquals(List.of(), joiner.gaps());
+    }
+
+    @Test
+    void shouldReportMessageThatWasPartlyJournaledBeforeRestart()
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(7).rings(4 * MIB, 4 * MIB).journals()
+            .link(SimulatedLink.LAN.withDelay(5 * MS_NS, 5 * MS_NS)).start(3);
+        cluster.run(300 * MS_NS);
+        assertTrue(cluster.node(0).client().offer(0, PublicationDescriptor.RELIABLE, message(1, MIB)));
+        assertTrue(cluster.node(0).client().offer(0, PublicationDescriptor.RELIABLE, message(2, 10_000)));
+        cluster.runUntil(() -> cluster.journal(2).appendedCount() > 100, SECOND_NS);
+        cluster.crash(2);
+
+        final SimulatedClient restarted = cluster.restart(2).client();
+        cluster.run(10 * SECOND_NS);
+
+        assertEquals(1, restarted.messages().size());
+        assertArrayEquals(message(2, 10_000), restarted.messages().get(0).payload());
+        assertEquals(
+            List.of(DeliveryDescriptor.GAP_CAUSE_INCOMPLETE),
+            restarted.gaps().stream().map(ReceivedGap::cause).toList());
     }
 
     private static SimulatedCluster start(final long seed, final int nodes, final SimulatedLink link)

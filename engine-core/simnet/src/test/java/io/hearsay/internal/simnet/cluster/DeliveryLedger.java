@@ -276,6 +276,14 @@ public final class DeliveryLedger
 
         final Account account = account(client, origin);
         require(first >= 1 && first <= last, client, "received an invalid gap", origin, first);
+        final boolean isPublishOnly = client.topics() != null && client.topics().length == 0;
+        require(!isPublishOnly, client, "is publish-only but received a gap", origin, first);
+        if (gap.cause() == DeliveryDescriptor.GAP_CAUSE_INCOMPLETE)
+        {
+            // The gap identifies a message whose remaining fragments are still delivered.
+            require(!account.received.overlaps(first, first), client, "has the first fragment of a gap", origin, first);
+            return;
+        }
         require(
             !account.received.overlaps(first, last), client, "received a gap for a delivered message", origin, first);
         require(account.gaps.add(first, last), client, "received a duplicate gap", origin, first);
@@ -289,8 +297,6 @@ public final class DeliveryLedger
             requireOrder(client, order, origin, first);
             order.advance(first, last);
         }
-        final boolean isPublishOnly = client.topics() != null && client.topics().length == 0;
-        require(!isPublishOnly, client, "is publish-only but received a gap", origin, first);
     }
 
     /**

@@ -67,7 +67,7 @@ public final class SimulatedClient implements PublishingClient
     private long budgetNs;
     private long offeredCount;
     private long receivedCount;
-    private final long[] lostCounts = new long[DeliveryDescriptor.GAP_CAUSE_UNDELIVERABLE + 1];
+    private final long[] lostCounts = new long[DeliveryDescriptor.GAP_CAUSE_INCOMPLETE + 1];
     private final Map<Long, Long> undeliverable = new HashMap<>();
     private long attachedNs;
     private boolean keepsMessages = true;
