@@ -267,16 +267,16 @@ public final class Acceptor
         int entry = entries;
         for (long sequence = first; sequence < first + count; sequence++)
         {
-            final long message = !BatchFlyweight.isFragment(buffer, entry) ? Long.MAX_VALUE :
+            final long firstFragment = !BatchFlyweight.isFragment(buffer, entry) ? Long.MAX_VALUE :
                 sequence - FragmentFlyweight.distance(buffer, entry + BatchFlyweight.ENTRY_HEADER_LENGTH);
-            if (message <= restoredEnd && message != origin.reportedMessage())
+            if (firstFragment <= restoredEnd && firstFragment != origin.reportedMessage())
             {
-                if (!store.appendReport(RecordDescriptor.ALL_CLIENTS, origin.publisher(), message, sequence,
+                if (!store.appendReport(RecordDescriptor.ALL_CLIENTS, origin.publisher(), firstFragment, sequence,
                     DeliveryDescriptor.GAP_CAUSE_INCOMPLETE))
                 {
                     return false;
                 }
-                origin.markReported(message);
+                origin.markReported(firstFragment);
                 counters.increment(CounterDescriptor.GAPS_DECLARED);
             }
             entry = BatchFlyweight.skipEntries(buffer, entry, 1);
