@@ -3,6 +3,7 @@ package io.hearsay.internal.sim.swarm;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Objects;
@@ -52,6 +53,7 @@ final class Application
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private final Map<Callback, Runnable> injected = new EnumMap<>(Callback.class);
     private final Map<String, String> watchedTable = new TreeMap<>();
+    private final Set<Long> addressedIds = new HashSet<>();
     private final Hearsay hearsay;
     private final Hearsay.Table table;
     private long sampleNs;
@@ -76,7 +78,13 @@ final class Application
     private void registerListeners(final Subscriber subscriber)
     {
         hearsay.onMember((event, member) ->
-            subscriber.add(new Subscriber.MemberChange(nowNs(), event, member.nodeId())));
+        {
+            subscriber.add(new Subscriber.MemberChange(nowNs(), event, member.nodeId()));
+            if (isAddressKnown(member))
+            {
+                addressedIds.add(member.nodeId());
+            }
+        });
         hearsay.onGap(gap -> subscriber.add(new Subscriber.GapNotice(nowNs(), gap.nodeId(), gap.count(), gap.cause())));
         hearsay.subscribe(TOPIC, message ->
         {
@@ -133,6 +141,19 @@ final class Application
     boolean hasMoved()
     {
         return !host.address().equals(host.transport().address());
+    }
+
+    /** Returns true if this process has learned the address of another one, directly or from its member entry. */
+    boolean hasAddressOf(final Application other)
+    {
+        return addressedIds.stream().anyMatch(other.node::hasNodeId) || node.isRunning() &&
+            hearsay.members().stream().filter(Application::isAddressKnown).map(Member::nodeId)
+            .anyMatch(other.node::hasNodeId);
+    }
+
+    private static boolean isAddressKnown(final Member member)
+    {
+        return !member.address().isEmpty() || member.lastSeenMs() != 0;
     }
 
     boolean isIdle()

@@ -322,7 +322,8 @@ final class Cluster implements AutoCloseable
         final boolean startedTogether = Math.max(
             history.nodes.indexOf(process.node()), history.nodes.indexOf(other.node())) < size();
         return hasAsSeed(process, other) ||
-            !other.hasMoved() && (startedTogether || !process.node().presenceOf(other.node()).isEmpty());
+            !other.hasMoved() &&
+            (startedTogether || !process.node().presenceOf(other.node()).isEmpty() && process.hasAddressOf(other));
     }
 
     private Optional<Application> oldest()
