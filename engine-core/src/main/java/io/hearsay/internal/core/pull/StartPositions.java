@@ -80,7 +80,6 @@ public final class StartPositions implements OriginHandler
         final long nowNs = clock.nowNs();
         final long tombstoneEvictedNs = store.origins().tombstoneEvictedNs();
         final long joinedNs = Math.max(tombstoneEvictedNs, isRestored ? Long.MIN_VALUE : peers.firstContactNs());
-        final boolean isJoining = nowNs - peers.firstContactNs() <= peerTimeoutNs;
         Pending pending = pendingByIndex.get(origin.index());
         final long createdNs = origin.createdNs();
         if (createdNs == Origin.UNKNOWN_TIME ? joinedNs == Long.MIN_VALUE : createdNs >= joinedNs)
@@ -94,14 +93,14 @@ public final class StartPositions implements OriginHandler
         }
         else if (isFromPublisher && start != StatusFlyweight.NO_START)
         {
-            final boolean wasOutOfContact = !isJoining && latestNs > joinedNs;
+            final boolean wasOutOfContact = nowNs - peers.firstContactNs() > peerTimeoutNs && latestNs > joinedNs;
             start(origin, start, !wasOutOfContact ? start : pending == null ? 0 : pending.predating);
         }
         else
         {
             if (pending == null)
             {
-                pending = new Pending(highest, isJoining ? highest : 0);
+                pending = new Pending(highest);
                 pendingByIndex.put(origin.index(), pending);
                 journal(origin, highest);
             }
@@ -170,14 +169,13 @@ public final class StartPositions implements OriginHandler
         /** True if the position is from a peer that was in contact with the publisher. */
         private boolean isCurrent;
 
-        /** The highest sequence number that counts as published before this node joined. */
+        /** The highest sequence number that is known to have been published before this node started. */
         private long predating;
         private long newerSinceNs = Long.MAX_VALUE;
 
-        private Pending(final long position, final long predating)
+        private Pending(final long position)
         {
             this.position = position;
-            this.predating = predating;
         }
     }
 }

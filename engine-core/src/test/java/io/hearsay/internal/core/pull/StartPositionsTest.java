@@ -143,6 +143,17 @@ class StartPositionsTest
     }
 
     @Test
+    void shouldReportGapIfJoinerSkipsNewMessagesWithoutAssignedStart()
+    {
+        suggest(45, fixture.nowNs());
+        fixture.advance(WAIT_NS);
+
+        suggest(45, fixture.nowNs() - WAIT_NS);
+
+        assertStart(45, "1-45");
+    }
+
+    @Test
     void shouldNeverStartStreamThatEndedEarlier()
     {
         for (final long highest : new long[]{40, 50, 45, 50})

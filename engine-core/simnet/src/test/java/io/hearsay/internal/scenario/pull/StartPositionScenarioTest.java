@@ -8,6 +8,7 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.scenario.support.QuiescenceCheck;
 import io.hearsay.internal.simnet.SimulatedLink;
+import io.hearsay.internal.simnet.cluster.ReceivedGap;
 import io.hearsay.internal.simnet.cluster.ReceivedMessage;
 import io.hearsay.internal.simnet.cluster.SimulatedClient;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
@@ -199,8 +200,9 @@ class StartPositionScenarioTest
         assertReceivedOrReported(expected, cluster.node(0), joiner);
     }
 
+    /** The new node cannot tell whether the publisher has received its packets and counts it as a member. */
     @Test
-    void shouldNotReportHistoryAsGapWhenNewNodeCannotReachBusyPublisher()
+    void shouldReportSkippedMessagesWhenNewNodeCannotReachBusyPublisher()
     {
         final SimulatedCluster cluster = new SimulatedCluster(42).start(3);
         final List<Long> history = publishConfirmed(cluster, 0);
@@ -211,7 +213,7 @@ class StartPositionScenarioTest
         cluster.runIdle(QUIET_NS);
 
         final List<Long> received = joiner.messages().stream().map(ReceivedMessage::sequence).toList();
-        assertEquals(List.of(), joiner.gaps());
+        assertEquals(List.of(received.get(0) - 1), joiner.gaps().stream().map(ReceivedGap::last).toList());
         assertTrue(received.containsAll(later), "The new node should receive the messages through other nodes.");
         assertTrue(received.get(0) > history.get(history.size() - 1), "First message: " + received.get(0));
     }
