@@ -298,12 +298,12 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
         final long origin = buffer.getLong(index + GAP_ORIGIN_OFFSET);
         final long first = buffer.getLong(index + GAP_FIRST_OFFSET);
         final int cause = buffer.getInt(index + GAP_CAUSE_OFFSET);
-        if (cause == DeliveryDescriptor.GAP_CAUSE_INCOMPLETE && assembler.hasFirstFragment(origin, first))
-        {
-            return Action.CONTINUE; // This client has replayed the earlier fragments from the journal.
-        }
         try
         {
+            if (cause == DeliveryDescriptor.GAP_CAUSE_INCOMPLETE && !assembler.abandon(origin, first))
+            {
+                return Action.CONTINUE; // This client has replayed the earlier fragments, or has reported the gap.
+            }
             if (cause == GAP_CAUSE_UNDELIVERABLE && requests != null)
             {
                 requests.onUndeliverable(origin);

@@ -182,17 +182,28 @@ public final class MessageAssembler
         return lowest == Long.MAX_VALUE ? otherwise : lowest;
     }
 
-    /** Returns true if a message is being reassembled and its first fragment has been added. */
-    public boolean hasFirstFragment(final long origin, final long first)
+    /**
+     * Drops a message whose earlier fragments will not arrive, unless its first fragment has already been added. The
+     * remaining fragments are then neither stored nor reported to the {@link GapConsumer}.
+     *
+     * @return true if the caller must report the message.
+     */
+    public boolean abandon(final long origin, final long first)
     {
-        final OriginUsage usage = usage(origin);
-        PartialMessage message = usage == null ? null : usage.newest;
-        while (message != null && message.firstSequence != first)
+        final PartialMessage message = findOrOpen(origin, first, FragmentFlyweight.MAX_MESSAGE_LENGTH);
+        if (message == null)
         {
-            message = message.older;
+            return true;
+        }
+        if (message.hasFirst || message.isDropped)
+        {
+            return false;
         }
 
-        return message != null && message.hasFirst;
+        releasePages(message);
+        message.isDropped = true;
+        message.activeNs = clock.nanoTime();
+        return true;
     }
 
     /** Returns the reassembled message. The capacity of the buffer equals the message length. */

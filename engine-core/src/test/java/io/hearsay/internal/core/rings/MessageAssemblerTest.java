@@ -90,6 +90,18 @@ class MessageAssemblerTest
     }
 
     @Test
+    void shouldNotReportAbandonedMessageAgain()
+    {
+        assertTrue(assembler.abandon(1, 5));
+        assertFalse(add(1, 5, 6, 100, LENGTH - 100, (byte)0));
+        assertFalse(assembler.abandon(1, 5));
+
+        assembler.dropIncomplete();
+
+        assertEquals(List.of(), gaps);
+    }
+
+    @Test
     void shouldIgnoreAFragmentWithAnInvalidDistance()
     {
         add(1, 5, 5, 0, 100, (byte)0);
