@@ -85,6 +85,26 @@ class GossipAgentTest
     }
 
     @Test
+    void shouldStopAssumingReceiveDelayIfQueueOfBusyNodeIsNeverEmpty()
+    {
+        final byte[] datagram = new byte[node.transport.maxDatagramLength()];
+        node.transport.receiveBufferLength(GossipAgent.RECEIVE_LIMIT * datagram.length);
+        agent.doWork();
+        node.advance(SECOND_NS);
+
+        for (int cycle = 1; cycle <= 3; cycle++)
+        {
+            for (int i = 0; i < GossipAgent.RECEIVE_LIMIT; i++)
+            {
+                node.transport.receive(ADDRESS, datagram);
+            }
+            agent.doWork();
+
+            assertEquals(cycle < 3 ? SECOND_NS : 0, agent.state().clock.receiveDelayNs(), "Cycle " + cycle);
+        }
+    }
+
+    @Test
     void shouldAcknowledgeContiguousMessages()
     {
         connectPeer();

@@ -32,6 +32,7 @@ public final class FakeTransport implements PacketTransport
     private final TreeSet<Integer> released = new TreeSet<>();
     private Runnable beforeNextPoll = () -> {};
     private int maxDatagramLength = 1_432;
+    private int receiveBufferLength = Integer.MAX_VALUE;
     private int sendResult;
     private boolean isClosed;
     private RuntimeException closeFailure;
@@ -101,6 +102,18 @@ public final class FakeTransport implements PacketTransport
     public int maxDatagramLength()
     {
         return maxDatagramLength;
+    }
+
+    /** Sets the length of the socket's receive buffer, in bytes, that this transport reports. */
+    public void receiveBufferLength(final int length)
+    {
+        receiveBufferLength = length;
+    }
+
+    @Override
+    public int receiveBufferLength()
+    {
+        return receiveBufferLength;
     }
 
     @Override
