@@ -216,7 +216,7 @@ public final class ClientSessions implements OriginHandler
             {
                 sessions.remove(i);
                 internal = session == internal ? null : internal;
-                fragmentedPublications.remove(session.fragmented());
+                session.fragmented().close();
                 session.close(session.closeReason());
             }
         }
@@ -245,7 +245,7 @@ public final class ClientSessions implements OriginHandler
             // those entries from other nodes.
             internal.discard();
             sessions.remove(internal);
-            fragmentedPublications.remove(internal.fragmented());
+            internal.fragmented().close();
             internal = null;
         }
         for (int i = 0; i < sessions.size(); i++)

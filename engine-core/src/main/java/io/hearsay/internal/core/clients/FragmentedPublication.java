@@ -70,11 +70,11 @@ final class FragmentedPublication
      */
     boolean begin(final boolean hasDestination, final long receiver)
     {
+        abandon();
         isPointToPoint = hasDestination;
         destination = hasDestination ? receiver : 0;
         sourceId = localNode.id();
         isUndeliverable = false;
-        length = 0;
         for (int i = 0; i < all.size(); i++)
         {
             final FragmentedPublication other = all.get(i);
@@ -127,13 +127,9 @@ final class FragmentedPublication
         publisher.markFragment(
             FragmentFlyweight.HEADER_LENGTH + bytesLength, (int)(sequence - firstSequence), offset, messageLength);
         onConsumed(offset, bytesLength, messageLength, false);
-        if (!isPointToPoint && isOpen())
+        if (!isPointToPoint)
         {
-            localNode.origin().sendWindow().beginFragmented(firstSequence);
-        }
-        else if (!isPointToPoint)
-        {
-            localNode.origin().sendWindow().endFragmented(sequence);
+            localNode.origin().sendWindow().onFragment(firstSequence, sequence, !isOpen());
         }
     }
 
@@ -164,11 +160,23 @@ final class FragmentedPublication
      */
     void end()
     {
-        if (isOpen() && !isPointToPoint)
+        abandon();
+        waitingSinceNs = NOT_WAITING;
+    }
+
+    /** Ends the current message, and removes this instance when its client is closed. */
+    void close()
+    {
+        end();
+        all.remove(this);
+    }
+
+    private void abandon()
+    {
+        if (isOpen() && !isPointToPoint && sourceId == localNode.id())
         {
-            localNode.origin().sendWindow().endFragmented(0);
+            localNode.origin().sendWindow().onFragmentsAbandoned(firstSequence);
         }
         length = 0;
-        waitingSinceNs = NOT_WAITING;
     }
 }

@@ -18,9 +18,10 @@ public final class SendWindow
     private long retainedFootprint;
     private long unsentLength;
 
-    /** The range of the most recent fragmented message. It has no end while the message is being published. */
+    /** The range of the fragments that have been published of the most recent fragmented message. */
     private long fragmentedFirst;
     private long fragmentedLast;
+    private boolean expectsFragments;
 
     /** Starts with nothing retained and nothing to send. */
     public void reset(final long highest)
@@ -30,6 +31,7 @@ public final class SendWindow
         unsentLength = 0;
         fragmentedFirst = 0;
         fragmentedLast = 0;
+        expectsFragments = false;
     }
 
     public long released()
@@ -75,18 +77,21 @@ public final class SendWindow
     /** Returns true if a fragment follows the given sequence number, or has yet to be published. */
     public boolean hasFragmentAfter(final long sequence)
     {
-        return fragmentedLast > sequence;
+        return expectsFragments || fragmentedLast > sequence;
     }
 
-    public void beginFragmented(final long first)
+    /** Records a published fragment of the message that began at {@code first}. */
+    public void onFragment(final long first, final long sequence, final boolean isLast)
     {
         fragmentedFirst = first;
-        fragmentedLast = Long.MAX_VALUE;
+        fragmentedLast = sequence;
+        expectsFragments = !isLast;
     }
 
-    public void endFragmented(final long last)
+    /** Records that the rest of the message that began at {@code first} will never be published. */
+    public void onFragmentsAbandoned(final long first)
     {
-        fragmentedLast = last;
+        expectsFragments &= first != fragmentedFirst;
     }
 
     /** Moves the retention boundary in either direction. */

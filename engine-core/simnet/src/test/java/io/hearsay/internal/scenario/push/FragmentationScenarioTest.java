@@ -321,6 +321,31 @@ class FragmentationScenarioTest
     }
 
     @Test
+    void shouldNotStartJoinerAtMessageThatItsClientAbandoned()
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(8).start(2);
+        cluster.ledger().expectForgeries(cluster.node(0).nodeId());
+        final SimulatedClient abandoning = cluster.node(0).attach(new SimulatedClient());
+        final UnsafeBuffer buffer =
+            new UnsafeBuffer(new byte[PublicationDescriptor.PAYLOAD_OFFSET + FragmentFlyweight.HEADER_LENGTH + 100]);
+        buffer.putInt(PublicationDescriptor.FLAGS_OFFSET, PublicationDescriptor.FRAGMENT);
+        FragmentFlyweight.putHeader(buffer, PublicationDescriptor.PAYLOAD_OFFSET, 0, 0, 1_000);
+        assertTrue(abandoning.publication().write(PublicationDescriptor.MESSAGE_TYPE_ID, buffer, 0, buffer.capacity()));
+        cluster.node(0).wake();
+        cluster.run(300 * MS_NS);
+        abandoning.detach();
+        assertTrue(cluster.node(0).client().offer(0, PublicationDescriptor.RELIABLE, message(1, 100)));
+        cluster.run(SECOND_NS);
+        assertEquals(1, cluster.node(1).client().messages().size());
+
+        final SimulatedClient joiner = cluster.add().attach(new SimulatedClient());
+        cluster.discoverAll();
+        cluster.run(SECOND_NS);
+
+        assertEquals(List.of(), joiner.messages());
+    }
+
+    @Test
     void shouldReportMessageThatWasPartlyJournaledBeforeRestart()
     {
         final SimulatedCluster cluster = new SimulatedCluster(7).rings(4 * MIB, 4 * MIB).journals()
