@@ -5,7 +5,7 @@ import java.util.function.IntUnaryOperator;
 /** The configurable bounded structures, each with a size that just suffices for a fault-free cluster of n nodes. */
 enum Capacity
 {
-    LOG("logLength", n -> 256 << 10),
+    LOG("logLength", n -> n <= 100 ? 256 << 10 : 1 << 20),
     TABLE("tableLength", n -> n <= 16 ? 128 << 10 : 512 << 10),
     PUBLICATION_RING("publicationRingLength", n -> 64 << 10),
     DELIVERY_RING("deliveryRingLength", n -> 64 << 10),
