@@ -43,6 +43,9 @@ class EngineAllocationTest
     private static final long IDLE_CYCLE_NS = 10_000_000;
     private static final int IDLE_SECONDS = 125;
 
+    /** A member entry that precedes the start position arrives by anti-entropy, which takes a random time. */
+    private static final int START_SECONDS = 10;
+
     private ManualHost host;
     private final List<Throwable> errors = new ArrayList<>();
     private final List<GossipEngine> engines = new ArrayList<>();
@@ -230,7 +233,10 @@ class EngineAllocationTest
         {
             engine.discover();
         }
-        idleForOneSecond();
+        for (int i = 0; i < START_SECONDS; i++)
+        {
+            idleForOneSecond();
+        }
         engines.forEach(engine -> assertEquals(NODES, engine.counter("members")));
     }
 
