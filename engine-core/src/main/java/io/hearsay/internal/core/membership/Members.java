@@ -412,9 +412,13 @@ public final class Members
 
     private void writeStatus(final Member member, final Peer peer)
     {
+        // A member is listed as present only while receipts wait for it. Until first contact, it is not listed at all.
+        final boolean isExpected = peers.expected().contains(member.id);
+        final boolean isAwaited = !member.wasPresent && clock.nowNs() - member.presentNs < peerTimeoutNs;
         if (member.row == CounterTable.NO_ROW)
         {
-            member.row = memberRows.firstFree();
+            member.row =
+                isAwaited && !isExpected && !hasLeft(member, peer) ? CounterTable.NO_ROW : memberRows.firstFree();
             if (member.row == CounterTable.NO_ROW)
             {
                 return;
@@ -426,7 +430,6 @@ public final class Members
             member.id == localNode.id() ? clock.nowNs() : peer == null ? member.lastSeenNs : peer.lastSeenNs();
         final long sinceLastSeenNs = clock.nowNs() - member.lastSeenNs;
         final boolean isSuspect = sinceLastSeenNs >= peerTimeoutNs / 2 + peerTimeoutNs / 10;
-        final boolean isExpected = !member.wasPresent && clock.nowNs() - member.presentNs < peerTimeoutNs;
         final boolean hasLeft = !member.isPresent && hasLeft(member, peer);
         memberRows.begin(member.row, member.id);
         memberRows.set(member.row, CounterDescriptor.MEMBER_STATE,

@@ -3,6 +3,7 @@ package io.hearsay.internal.sim.swarm;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 
+import io.hearsay.Member;
 import io.hearsay.internal.sim.Simulation;
 import io.hearsay.internal.sim.check.Responder;
 
@@ -10,6 +11,8 @@ import static java.time.Duration.ofDays;
 import static java.time.Duration.ofHours;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Scripts in which nodes join, stop and lose contact. */
 final class MembershipScripts
@@ -51,6 +54,19 @@ final class MembershipScripts
             cluster.replace(4).publish(3, 1_000);
             cluster.run(ofSeconds(2));
         }
+    }
+
+    /** Receipts do not wait for a member that is known only from other nodes, so it must not be listed as present. */
+    static void memberIsKnownBeforeFirstContact(final Cluster cluster)
+    {
+        cluster.start(3).stop(2);
+        assertTrue(cluster.runUntil(cluster.node(2)::hasEnded), "The node did not close.");
+        cluster.replace(2);
+        cluster.network().breakPath(1, 2, ofSeconds(3));
+        cluster.network().breakPath(2, 1, ofSeconds(3));
+        cluster.run(ofSeconds(2));
+
+        assertEquals(2, cluster.node(1).hearsay().members().stream().filter(Member::isPresent).count());
     }
 
     static void hundredsOfReplacements(final Cluster cluster)

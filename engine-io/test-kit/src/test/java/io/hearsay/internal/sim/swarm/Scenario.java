@@ -14,6 +14,7 @@ enum Scenario
     SEED_STOPS(MembershipScripts::seedStops),
     SEED_IS_DOWN_AT_START(MembershipScripts::seedIsDownAtStart),
     PUBLISH_WHILE_JOINING(MembershipScripts::publishWhileJoining),
+    MEMBER_IS_KNOWN_BEFORE_FIRST_CONTACT(MembershipScripts::memberIsKnownBeforeFirstContact),
     HUNDREDS_OF_REPLACEMENTS(MembershipScripts::hundredsOfReplacements),
     PARTITION_FOR_DAYS(MembershipScripts::partitionForDays),
     PARTITION_FOR_HOURS_WITHOUT_SEED(MembershipScripts::partitionForHoursWithoutSeed),
