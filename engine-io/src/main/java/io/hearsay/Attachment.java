@@ -98,13 +98,7 @@ final class Attachment
 
         try
         {
-            if (length > ClientConnection.MAX_CLAIM_LENGTH)
-            {
-                return connection.offerFragmented(buffer, offset, length, topic, flags);
-            }
-
-            final long index = connection.claim(length, topic, flags);
-            return index < 0 ? index : connection.putAndCommit((int)index, buffer, offset, length);
+            return connection.offer(buffer, offset, length, topic, flags);
         }
         finally
         {

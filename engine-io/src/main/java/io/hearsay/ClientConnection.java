@@ -63,7 +63,7 @@ final class ClientConnection
         this.engine = engine;
         link = new EngineLink(host, engine, file.id());
         publication = file.publication();
-        pendingWrites = new PendingWrites(publication);
+        pendingWrites = new PendingWrites(() -> firstPosition + publication.consumerPosition());
         view = new EngineView(connector.directory, engine, uses, this::isConnected);
         reader = new MessageReader(connector, file, view, replay);
         reattaches = connector.context.reattaches;
@@ -123,6 +123,18 @@ final class ClientConnection
         return index;
     }
 
+    /** Publishes a message of any length. Returns the position after the message, or a negative result code. */
+    long offer(final DirectBuffer buffer, final int offset, final int length, final int topic, final int flags)
+    {
+        if (length > MAX_CLAIM_LENGTH)
+        {
+            return offerFragmented(buffer, offset, length, topic, flags);
+        }
+
+        final long index = claim(length, topic, flags);
+        return index < 0 ? index : putAndCommit((int)index, buffer, offset, length);
+    }
+
     private boolean isAttached()
     {
         return file.state() == ClientFileDescriptor.STATE_ATTACHED && isEngineAlive;
@@ -132,7 +144,7 @@ final class ClientConnection
      * Publishes a message as several fragments. Returns the stream position after the message, or a negative result
      * code.
      */
-    long offerFragmented(
+    private long offerFragmented(
         final DirectBuffer buffer, final int offset, final int length, final int topic, final int flags)
     {
         if (length > maxMessageLength())
@@ -206,7 +218,7 @@ final class ClientConnection
         return release((int)index, true) ? position : disconnectedResult();
     }
 
-    private long disconnectedResult()
+    long disconnectedResult()
     {
         return isRejected() || closeReason() != 0 ? ResultCodes.CLOSED : ResultCodes.NOT_CONNECTED;
     }

@@ -45,8 +45,7 @@ final class Connector
         this.context = context;
         this.host = host;
         requests = new Requests(context.requestHandler, host);
-        memberHandler = context.reattaches && context.memberHandler != null ?
-            new MemberView(context.memberHandler) : context.memberHandler;
+        memberHandler = context.memberHandler == null ? null : new MemberView(context.memberHandler);
     }
 
     /**

@@ -19,7 +19,7 @@ import io.hearsay.internal.core.spi.OriginAuthenticator;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.spi.SenderKeys;
 import io.hearsay.internal.core.table.MemberEntry;
-import io.hearsay.internal.core.table.TableReader;
+import io.hearsay.internal.core.table.MemberTags;
 import io.hearsay.internal.crypto.protection.Keyring;
 import io.hearsay.internal.engine.CounterReader;
 import io.hearsay.internal.engine.EngineAgent;
@@ -175,7 +175,7 @@ final class EngineLauncher
         return new GossipEngine(
             inputs.host,
             agent,
-            member::metadata,
+            member,
             start(agent, resources),
             discovery,
             resources.counterReader(),
@@ -220,6 +220,7 @@ final class EngineLauncher
                 MemberEntry.NAME, name,
                 MemberEntry.ADDRESS, "",
                 MemberEntry.VERSION, version == null ? "" : version,
+                MemberEntry.TAGS, MemberTags.encode(MemberTags.parse(inputs.get(EngineProperty.TAGS))),
                 MemberEntry.STARTED, Long.toString(inputs.host.time()))),
             new byte[0]).with(inputs.get(EngineProperty.METADATA));
     }
@@ -290,7 +291,6 @@ final class EngineLauncher
             inputs.settings.getInt(EngineOption.TABLE_LENGTH),
             counters,
             errors));
-        counterReader.table(new TableReader(table.memory(), table.tableLength()));
         return new EngineResources(
             directory,
             file,

@@ -66,7 +66,7 @@ final class EngineView implements AutoCloseable
      */
     synchronized List<Member> members(final long nodeId)
     {
-        return readStatus((current, id) -> Member.listOf(current.members(newTableReader(), id)), nodeId, List.of());
+        return readStatus((current, id) -> Member.listOf(current.members(id)), nodeId, List.of());
     }
 
     private <A, T> T readStatus(final BiFunction<EngineStatus, A, T> query, final A argument, final T ifDisconnected)

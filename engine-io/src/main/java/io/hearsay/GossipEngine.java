@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ThreadFactory;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
@@ -15,6 +14,7 @@ import io.hearsay.internal.core.config.EngineProperty;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.spi.PacketTransport;
+import io.hearsay.internal.core.table.MemberTags;
 import io.hearsay.internal.engine.CounterReader;
 import io.hearsay.internal.engine.EngineAgent;
 import io.hearsay.internal.host.Host;
@@ -37,7 +37,7 @@ public final class GossipEngine implements AutoCloseable
 {
     final Host host;
     private final EngineAgent agent;
-    private final Consumer<String> metadata;
+    private final LocalMember member;
     private final EngineThread thread;
     private final DiscoveryRefresh discovery;
     final CounterReader counters;
@@ -49,7 +49,7 @@ public final class GossipEngine implements AutoCloseable
     GossipEngine(
         final Host host,
         final EngineAgent agent,
-        final Consumer<String> metadata,
+        final LocalMember member,
         final EngineThread thread,
         final DiscoveryRefresh discovery,
         final CounterReader counters,
@@ -59,7 +59,7 @@ public final class GossipEngine implements AutoCloseable
     {
         this.host = host;
         this.agent = agent;
-        this.metadata = metadata;
+        this.member = member;
         this.thread = thread;
         this.discovery = discovery;
         this.counters = counters;
@@ -216,15 +216,27 @@ public final class GossipEngine implements AutoCloseable
     }
 
     /**
-     * Replaces the {@linkplain Member#metadata() metadata} that this node advertises, such as its role, zone or service
-     * address. The option <code>hearsay.metadata</code> sets the initial value.
+     * Replaces the {@linkplain Member#metadata() metadata} that this node advertises. The option
+     * <code>hearsay.metadata</code> sets the initial value.
      *
      * @param text the new metadata.
      * @throws IllegalArgumentException if the text exceeds 1,024 bytes in UTF-8.
      */
     public void metadata(final String text)
     {
-        metadata.accept(text);
+        member.metadata(text);
+    }
+
+    /**
+     * Replaces the {@linkplain Member#tags() tags} that this node advertises. Every member then reports an
+     * {@link Member.Event#UPDATED} event.
+     *
+     * @param tags the new tags, as described for {@link Context#tags}.
+     * @throws IllegalArgumentException if a tag is invalid or the tags are too long.
+     */
+    public void tags(final Map<String, String> tags)
+    {
+        member.tags(tags);
     }
 
     /**
@@ -367,6 +379,19 @@ public final class GossipEngine implements AutoCloseable
         public Context nodeName(final String name)
         {
             return option(EngineProperty.NODE_NAME.key(), name);
+        }
+
+        /**
+         * Sets the initial {@linkplain Member#tags() tags} of this node, such as its role or zone.
+         *
+         * @param tags keys of letters, digits or the characters <code>_./-</code>, and values without commas or
+         *     control characters. Written as <code>key=value,key=value</code>, they may have up to 512 bytes in UTF-8.
+         * @return this context.
+         * @throws IllegalArgumentException if a tag is invalid or the tags are too long.
+         */
+        public Context tags(final Map<String, String> tags)
+        {
+            return option(EngineProperty.TAGS.key(), MemberTags.encode(tags));
         }
 
         /**

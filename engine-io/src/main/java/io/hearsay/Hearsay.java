@@ -3,7 +3,9 @@ package io.hearsay;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -118,15 +120,15 @@ public final class Hearsay implements AutoCloseable
      * Sends a request to a member's {@linkplain #onRequest responder}. Blocks for at most a second during back
      * pressure.
      *
-     * @param node    the member's name, address, or ID in 16 hexadecimal digits.
+     * @param node    the member's name, address, or ID in 16 hexadecimal digits; see {@link Member#find}.
      * @param topic   the topic name, which selects the responder.
      * @param text    the request.
      * @param timeout the maximum time from this call to the response.
      * @return a stage that completes with the response, or fails with an {@link IllegalStateException} that states the
      *     reason. The request fails immediately if the responder is missing, throws, returns null or returns a response
      *     that is too long.
-     * @throws IllegalArgumentException if <code>node</code> does not match exactly one current member, or if the topic
-     *     name has the same hash as another topic name.
+     * @throws IllegalArgumentException if <code>node</code> matches no current member, or if the topic name has the
+     *     same hash as another topic name.
      */
     public CompletionStage<String> request(
         final String node, final String topic, final String text, final Duration timeout)
@@ -257,6 +259,9 @@ public final class Hearsay implements AutoCloseable
         private final SharedTable table;
         private final String name;
 
+        /** Idle views for readers, so that concurrent readers do not wait for each other or for a writer. */
+        private final Queue<SharedTable> readers = new ConcurrentLinkedQueue<>();
+
         private Table(final String name)
         {
             this.name = name;
@@ -289,17 +294,18 @@ public final class Hearsay implements AutoCloseable
         }
 
         /**
-         * Reads a value from this node's replica.
+         * Reads a value from this node's replica. The result reflects every earlier write through this node.
          *
          * @param key the key to read.
          * @return the value, or null if there is none.
          */
         public String get(final String key)
         {
-            synchronized (table)
-            {
-                return table.get(key);
-            }
+            final SharedTable idle = readers.poll();
+            final SharedTable reader = idle == null ? client.table(name) : idle;
+            final String value = reader.get(key);
+            readers.add(reader);
+            return value;
         }
 
         /**

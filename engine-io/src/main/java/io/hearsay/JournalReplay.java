@@ -216,7 +216,7 @@ final class JournalReplay implements JournalHandler, AutoCloseable
         final int length)
     {
         final int topic = BatchFlyweight.topic(buffer, offset);
-        final boolean isWanted = (deliversLocal || !isLocal) && topic != BatchFlyweight.TABLE_TOPIC &&
+        final boolean isWanted = (deliversLocal || !isLocal) && !BatchFlyweight.isInternalTopic(topic) &&
             (topics == null || Arrays.binarySearch(topics, topic) >= 0);
         if (isWanted && !isDeliveredLive(position))
         {

@@ -2,10 +2,12 @@ package io.hearsay;
 
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 
 import io.hearsay.internal.core.table.MemberEntry;
+import io.hearsay.internal.core.table.MemberTags;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.net.AddressLiteral;
 import io.hearsay.internal.net.AdvertisedAddress;
@@ -42,6 +44,12 @@ final class LocalMember
     synchronized void metadata(final String text)
     {
         entry = entry.with(text);
+        entryListener.accept(entry);
+    }
+
+    synchronized void tags(final Map<String, String> tags)
+    {
+        entry = entry.with(MemberEntry.TAGS, MemberTags.encode(tags));
         entryListener.accept(entry);
     }
 

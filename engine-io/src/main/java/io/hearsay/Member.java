@@ -1,6 +1,10 @@
 package io.hearsay;
 
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 import io.hearsay.internal.core.table.MemberEntry;
@@ -12,13 +16,14 @@ import io.hearsay.internal.status.MemberStatus;
  * about a member's state during a network fault.
  * <p>
  * If a member's attributes are unavailable, for example because it crashed immediately after starting, the name is its
- * {@link #id()}, the other strings are empty and the start time is 0.
+ * {@link #id()}, the other strings and the tags are empty, and the start time is 0.
  *
  * @param nodeId the ID of this incarnation of the member, which is also the origin of its messages.
  * @param name the member's <code>hearsay.nodeName</code>, or its address if that option is not set.
  * @param address the advertised address as <code>host:port</code>.
  * @param version the member's Hearsay version, or an empty string if it does not run from a packaged jar.
  * @param metadata the application-defined text set with {@link GossipEngine#metadata}.
+ * @param tags the key-value pairs set with {@link GossipEngine#tags}. The map is immutable and sorted by key.
  * @param startedMs the start time in milliseconds since the epoch, according to the member's clock.
  * @param state the member's state according to the local node.
  * @param lastSeenMs the time of the last packet from the member in milliseconds since the epoch, or 0 if there was
@@ -30,10 +35,22 @@ public record Member(
     String address,
     String version,
     String metadata,
+    Map<String, String> tags,
     long startedMs,
     State state,
     long lastSeenMs)
 {
+    /** Orders the members that share a name. The last member in this order holds the name. */
+    static final Comparator<Member> NAME_PRECEDENCE =
+        Comparator.comparing((Member member) -> member.state == State.ALIVE)
+        .thenComparingLong(Member::startedMs).thenComparingLong(Member::nodeId);
+
+    /** Creates a snapshot with a copy of the tags. */
+    public Member
+    {
+        tags = Collections.unmodifiableMap(new TreeMap<>(tags));
+    }
+
     /** The state of a member according to the local failure detector. */
     public enum State
     {
@@ -66,8 +83,8 @@ public record Member(
         JOINED,
 
         /**
-         * Membership event: a member's details have been updated. Either its metadata or address changed, or this node
-         * received the member's attributes only after reporting that the member joined.
+         * The event reported when a member's address, tags or metadata change, or when its attributes arrive after it
+         * has joined. The event also follows the departure of another member with the same name.
          */
         UPDATED,
 
@@ -93,28 +110,24 @@ public record Member(
 
     /**
      * Finds a {@linkplain #isPresent() present} member by name, address or node ID.
+     * <p>
+     * Names need not be unique, because a restarted node joins before its previous process has timed out. If several
+     * members match, a responsive member takes precedence over a suspect member, and then the member that started last.
      *
      * @param text a name, an address, or a node ID as 16 hexadecimal digits.
      * @param members the members to search.
-     * @return the only matching member.
-     * @throws IllegalArgumentException if no present member matches, or several members match. The message lists the
-     *     candidates.
+     * @return the matching member.
+     * @throws IllegalArgumentException if no present member matches. The message lists the present members.
      */
     public static Member find(final String text, final List<Member> members)
     {
         final List<Member> present = members.stream().filter(Member::isPresent).toList();
-        final List<Member> matches = present.stream().filter(member ->
-            text.equals(member.name) || text.equals(member.address) || text.equals(member.id())).toList();
-        if (matches.size() != 1)
-        {
-            throw new IllegalArgumentException(
-                (matches.isEmpty() ? "No member matches " : "Several members match ") + text +
-                ". Candidates: " + (matches.isEmpty() ? present : matches).stream()
-                    .map(member -> member.name + ", " + member.id() + ", at " + member.address)
-                    .collect(Collectors.joining("; ")));
-        }
-
-        return matches.get(0);
+        return present.stream()
+            .filter(member -> text.equals(member.name) || text.equals(member.address) || text.equals(member.id()))
+            .max(NAME_PRECEDENCE)
+            .orElseThrow(() -> new IllegalArgumentException("No member matches " + text + ". Candidates: " +
+                present.stream().map(member -> member.name + ", " + member.id() + ", at " + member.address)
+                    .collect(Collectors.joining("; "))));
     }
 
     /**
@@ -129,7 +142,14 @@ public record Member(
 
     Member withState(final State newState)
     {
-        return new Member(nodeId, name, address, version, metadata, startedMs, newState, lastSeenMs);
+        return new Member(nodeId, name, address, version, metadata, tags, startedMs, newState, lastSeenMs);
+    }
+
+    /** Returns true if the name, address, tags or metadata differ from those in an earlier snapshot. */
+    boolean isUpdateOf(final Member earlier)
+    {
+        return !name.equals(earlier.name) || !address.equals(earlier.address) || !tags.equals(earlier.tags) ||
+            !metadata.equals(earlier.metadata);
     }
 
     static Member of(final MemberStatus status)
@@ -152,6 +172,7 @@ public record Member(
             entry.get(MemberEntry.ADDRESS),
             entry.get(MemberEntry.VERSION),
             entry.text(),
+            entry.tags(),
             entry.startedMs(),
             state,
             lastSeenMs);

@@ -139,8 +139,7 @@ final class MemberDirectory
             handler.onMember(member.isPresent() ? Member.Event.JOINED :
                 member.state() == Member.State.LEFT ? Member.Event.LEFT : Member.Event.FAILED, member);
         }
-        else if (wasPresent && !(member.name().equals(before.name()) && member.address().equals(before.address()) &&
-            member.metadata().equals(before.metadata())))
+        else if (wasPresent && member.isUpdateOf(before))
         {
             handler.onMember(Member.Event.UPDATED, member);
         }

@@ -28,16 +28,29 @@ final class MemberView implements MemberHandler
         {
             if (present.remove(member.nodeId()) != null)
             {
-                handler.onMember(event, member);
+                onDeparture(event, member);
             }
             return;
         }
 
         final Member previous = present.put(member.nodeId(), member);
-        if (previous == null || !previous.metadata().equals(member.metadata()) ||
-            !previous.name().equals(member.name()) || !previous.address().equals(member.address()))
+        if (previous == null || member.isUpdateOf(previous))
         {
             handler.onMember(previous == null ? Member.Event.JOINED : Member.Event.UPDATED, member);
+        }
+    }
+
+    /** Reports a departure, and then any member that keeps the name, so that a registry keyed by name is correct. */
+    private void onDeparture(final Member.Event event, final Member member)
+    {
+        try
+        {
+            handler.onMember(event, member);
+        }
+        finally
+        {
+            present.values().stream().filter(other -> other.name().equals(member.name())).max(Member.NAME_PRECEDENCE)
+                .ifPresent(successor -> handler.onMember(Member.Event.UPDATED, successor));
         }
     }
 

@@ -41,6 +41,7 @@ public final class SharedTable
     private final Wait wait;
     private final byte[] name;
     private final ExpandableArrayBuffer entry = new ExpandableArrayBuffer(1_024);
+    private final ExpandableArrayBuffer pendingValue = new ExpandableArrayBuffer();
     private final TableReader.EntryHandler entryHandler = this::onEntry;
 
     /**
@@ -66,8 +67,8 @@ public final class SharedTable
     }
 
     /**
-     * Sets the value of a key on all nodes. The write is asynchronous, and becomes visible locally once the engine has
-     * processed it.
+     * Sets the value of a key on all nodes. The write is asynchronous. This client's reads see it immediately, and
+     * other clients and {@link #poll} see it once the engine has processed it.
      *
      * @param key the buffer that contains the key.
      * @param keyOffset the offset of the key in its buffer, in bytes.
@@ -124,22 +125,10 @@ public final class SharedTable
             {
                 return ResultCodes.TOO_LONG;
             }
-            if (reader.mayOverflow(connection.pendingWrites.update()))
+            synchronized (connection.pendingWrites)
             {
-                return ResultCodes.BACK_PRESSURED;
+                return offer(connection.pendingWrites, length);
             }
-            if (!reader.hasCapacity(entry, 0, length))
-            {
-                return ResultCodes.TABLE_FULL;
-            }
-
-            final long result =
-                attachment.offer(entry, 0, length, BatchFlyweight.TABLE_TOPIC, PublicationDescriptor.RELIABLE);
-            if (result > 0)
-            {
-                connection.pendingWrites.onOffered(TableReader.storedLength(length));
-            }
-            return result;
         }
         finally
         {
@@ -147,8 +136,29 @@ public final class SharedTable
         }
     }
 
+    private long offer(final PendingWrites pendingWrites, final int length)
+    {
+        if (reader.mayOverflow(pendingWrites.update()) || !pendingWrites.hasCapacity(length))
+        {
+            return connection.isConnected() ? ResultCodes.BACK_PRESSURED : connection.disconnectedResult();
+        }
+        if (!reader.hasCapacity(entry, 0, length))
+        {
+            return ResultCodes.TABLE_FULL;
+        }
+
+        final long position =
+            connection.offer(entry, 0, length, BatchFlyweight.TABLE_TOPIC, PublicationDescriptor.RELIABLE);
+        if (position > 0)
+        {
+            pendingWrites.add(entry, length, position);
+        }
+        return position;
+    }
+
     /**
-     * Copies the value of a key from the local replica.
+     * Copies the value of a key from the local replica. The result reflects every earlier write of this client, through
+     * any of its <code>SharedTable</code> instances.
      *
      * @param key the buffer that contains the key.
      * @param keyOffset the offset of the key in its buffer, in bytes.
@@ -172,7 +182,12 @@ public final class SharedTable
         try
         {
             EntryFlyweight.put(entry, 0, 0, name, key, keyOffset, keyLength);
-            return reader.get(entry, 0, value, valueOffset);
+            final int length = connection.pendingWrites.get(entry, pendingValue);
+            if (length > 0)
+            {
+                value.putBytes(valueOffset, pendingValue, 0, length);
+            }
+            return length == PendingWrites.NOT_PENDING ? reader.get(entry, 0, value, valueOffset) : length;
         }
         finally
         {
@@ -238,9 +253,9 @@ public final class SharedTable
 
     /**
      * Waits for the initial sync, which copies the existing table entries from other nodes when this node starts. The
-     * sync also finishes if this node determines that it is the only member. The sync usually takes less than a second,
-     * but cannot finish while all discovered nodes are unreachable. Until the sync has finished, {@link #get} may miss
-     * existing keys.
+     * sync usually takes less than a second, but cannot finish while all discovered nodes are unreachable. The first
+     * nodes of a cluster finish after twice <code>hearsay.probeInterval</code>, which is the time that members need to
+     * contact a restarted seed. Until the sync has finished, {@link #get} may miss existing keys.
      *
      * @param timeoutNs the maximum time to wait in nanoseconds, or 0 to check without waiting.
      * @return true if the initial sync has finished, or false on timeout, interrupt or close. The interrupt flag is

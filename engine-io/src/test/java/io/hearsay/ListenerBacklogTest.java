@@ -2,6 +2,7 @@ package io.hearsay;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
@@ -160,6 +161,6 @@ class ListenerBacklogTest extends HearsayFixture
 
     private static Member member(final long nodeId)
     {
-        return new Member(nodeId, "", "", "", "", 0, Member.State.ALIVE, 0);
+        return new Member(nodeId, "node-" + nodeId, "", "", "", Map.of(), 0, Member.State.ALIVE, 0);
     }
 }

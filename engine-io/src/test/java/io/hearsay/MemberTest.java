@@ -1,11 +1,12 @@
 package io.hearsay;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-
 import java.util.List;
+import java.util.Map;
 
 import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 class MemberTest
 {
@@ -18,7 +19,7 @@ class MemberTest
 
     private static Member member(final long id, final String name, final String address, final Member.State state)
     {
-        return new Member(id, name, address, "", "", 1, state, 1);
+        return new Member(id, name, address, "", "", Map.of(), 1, state, 1);
     }
 
     @Test
@@ -39,10 +40,21 @@ class MemberTest
                 "No member matches " + unknown + ". Candidates: pricing-3, 0000000000000abc, at 10.0.0.5:7400",
                 failure(unknown, members.subList(0, 2)));
         }
-        assertEquals(
-            "Several members match twin. Candidates: twin, 0000000000000007, at 10.0.0.7:7400; " +
-                "twin, 0000000000000008, at 10.0.0.8:7400",
-            failure("twin", members));
+    }
+
+    @Test
+    void shouldResolveSharedNameToResponsiveMemberThatStartedLast()
+    {
+        final Member older = twin(9, 1, Member.State.ALIVE);
+
+        assertEquals(2, Member.find("twin", List.of(twin(2, 5, Member.State.ALIVE), older)).nodeId());
+        assertEquals(9, Member.find("twin", List.of(twin(2, 5, Member.State.SUSPECT), older)).nodeId());
+        assertEquals(9, Member.find("twin", List.of(older, twin(2, 1, Member.State.ALIVE))).nodeId());
+    }
+
+    private static Member twin(final long id, final long startedMs, final Member.State state)
+    {
+        return new Member(id, "twin", "10.0.0." + id + ":7400", "", "", Map.of(), startedMs, state, 1);
     }
 
     private static String failure(final String text, final List<Member> members)

@@ -9,6 +9,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -100,6 +101,55 @@ class MembersTest
         Await.until(() -> find(a.members(), b.nodeId()).state() == Member.State.LEFT, "the LEFT state");
         assertFalse(b.awaitMembers(0, LONG_TIMEOUT_NS), "a closed engine has no members");
         assertEquals(List.of(), b.members());
+    }
+
+    @Test
+    void shouldReportTagsAndTheirChanges()
+    {
+        final GossipEngine a = launch("a", false);
+        final GossipEngine b = opened(GossipEngine.launch(
+            TestEngines.context(parent.resolve("b")).tags(Map.of("zone", "a")).discovery(a.localAddress())));
+        final List<String> events = new ArrayList<>();
+        final GossipClient client = connect(a, new ClientContext().memberHandler((event, member) ->
+            events.addAll(member.nodeId() == b.nodeId() ? List.of(event + " " + member.tags()) : List.of())));
+        pollUntil(client, events, 1);
+
+        b.tags(Map.of("zone", "b", "role", "web"));
+        pollUntil(client, events, 2);
+
+        assertEquals(List.of("JOINED {zone=a}", "UPDATED {role=web, zone=b}"), events);
+        assertEquals(Map.of("zone", "b", "role", "web"), find(a.members(), b.nodeId()).tags());
+    }
+
+    @Test
+    void shouldReportSuccessorLastWhenMemberWithSameNameDeparts()
+    {
+        final GossipEngine a = launch("a", false);
+        final List<Long> holders = new ArrayList<>();
+        final GossipClient client = connect(a, new ClientContext().memberHandler((event, member) ->
+        {
+            if (member.name().equals("twin"))
+            {
+                holders.add(member.isPresent() ? member.nodeId() : 0);
+            }
+        }));
+        final GossipEngine older = launch("twin", false, a.localAddress());
+        pollUntil(client, holders, 1);
+        final GossipEngine newer = opened(GossipEngine.launch(
+            TestEngines.context(parent.resolve("b")).nodeName("twin").discovery(a.localAddress())));
+        pollUntil(client, holders, 2);
+        assertTrue(older.awaitMembers(3, LONG_TIMEOUT_NS));
+
+        older.close();
+        pollUntil(client, holders, 4);
+
+        assertEquals(List.of(older.nodeId(), newer.nodeId(), 0L, newer.nodeId()), holders);
+    }
+
+    private static void pollUntil(final GossipClient client, final List<?> events, final int count)
+    {
+        Await.until(
+            () -> client.poll((buffer, offset, length, header) -> {}, 1) == 0 && events.size() >= count, "the event");
     }
 
     private static Member find(final List<Member> members, final long nodeId)

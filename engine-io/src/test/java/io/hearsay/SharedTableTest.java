@@ -1,9 +1,5 @@
 package io.hearsay;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -19,6 +15,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Tests replicated tables over shared memory and real sockets.
@@ -81,24 +82,43 @@ class SharedTableTest
     }
 
     @Test
+    void shouldReadOwnWritesThroughAnyViewOfClient()
+    {
+        final GossipClient client = opened(GossipClient.connect(launch("a").directory(), new ClientContext()));
+        final SharedTable writer = client.table("limits");
+        final SharedTable reader = client.table("limits");
+
+        for (int i = 0; i < 2_000; i++)
+        {
+            final String value = "v".repeat(i % 50 * 100) + i;
+            Await.until(() -> writer.put("EURUSD", value) > 0, "the write");
+            assertEquals(value, reader.get("EURUSD"));
+            assertNull(client.table("other").get("EURUSD"));
+            Await.until(() -> writer.remove("EURUSD") > 0, "the removal");
+            assertNull(reader.get("EURUSD"));
+        }
+    }
+
+    @Test
     void shouldDeliverCurrentValuesThenChanges()
     {
         final GossipEngine engine = launch("a");
         final SharedTable earlier = table(engine, "limits");
+        final SharedTable observer = table(engine, "limits");
         earlier.put("c", "0");
-        Await.until(() -> earlier.get("c") != null, "the table update");
+        Await.until(() -> observer.get("c") != null, "the table update");
         earlier.remove("c"); // A reader that is created later must not see this removal.
-        Await.until(() -> earlier.get("c") == null, "the table update");
+        Await.until(() -> observer.get("c") == null, "the table update");
         final SharedTable table = table(engine, "limits");
         table.put("a", "1");
         table.put("b", "2");
-        Await.until(() -> "2".equals(table.get("b")), "the table update");
+        Await.until(() -> "2".equals(observer.get("b")), "the table update");
 
         final List<String> changes = new ArrayList<>();
         assertEquals(2, poll(table, changes));
         table.put("a", "3");
         table.remove("b");
-        Await.until(() -> table.get("b") == null, "the table update");
+        Await.until(() -> observer.get("b") == null, "the table update");
         assertEquals(2, poll(table, changes));
         assertEquals(0, poll(table, changes));
 
@@ -121,6 +141,7 @@ class SharedTableTest
         final GossipEngine engine = opened(GossipEngine.launch(TestEngines.context(parent.resolve("a"))
             .option(EngineOption.TABLE_LENGTH.key(), 64 * 1024).errorHandler(errors::add)));
         final SharedTable table = table(engine, "limits");
+        final SharedTable observer = table(engine, "limits");
         assertEquals(GossipClient.TOO_LONG, table.put("k".repeat(SharedTable.MAX_KEY_LENGTH + 1), ""));
         assertEquals(GossipClient.TOO_LONG, table.put("k", "v".repeat(2_048)));
 
@@ -129,16 +150,16 @@ class SharedTableTest
         while (result > 0)
         {
             final String key = Integer.toString(count++);
-            Await.until(() -> table.get(key) != null, "the table update");
+            Await.until(() -> observer.get(key) != null, "the table update");
             result = table.put(Integer.toString(count), "v".repeat(1_000));
         }
 
         assertEquals(GossipClient.TABLE_FULL, result);
         assertTrue(count > 20, "only " + count);
         assertTrue(table.put("1", "w".repeat(1_000)) > 0); // A full table still allows a value to be replaced.
-        Await.until(() -> table.get("1").startsWith("w"), "the new value");
+        Await.until(() -> observer.get("1").startsWith("w"), "the new value");
         assertTrue(table.remove("0") > 0);
-        Await.until(() -> table.get("0") == null, "the table update");
+        Await.until(() -> observer.get("0") == null, "the table update");
         assertTrue(table.put("0", "v".repeat(500)) > 0);
     }
 

@@ -228,8 +228,8 @@ class StarterTest
     private static Status status(final boolean isSynced, final Map<Long, Member.State> others)
     {
         final List<Member> members = new ArrayList<>();
-        members.add(new Member(1, "local", "", "", "", 0, Member.State.ALIVE, 0));
-        others.forEach((id, state) -> members.add(new Member(id, "node-" + id, "", "", "", 0, state, 0)));
+        members.add(new Member(1, "local", "", "", "", Map.of(), 0, Member.State.ALIVE, 0));
+        others.forEach((id, state) -> members.add(new Member(id, "node-" + id, "", "", "", Map.of(), 0, state, 0)));
         return HearsayAutoConfiguration.HealthConfiguration.health(members, 1, isSynced, List.of()).getStatus();
     }
 

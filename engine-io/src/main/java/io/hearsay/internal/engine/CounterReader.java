@@ -5,7 +5,6 @@ import java.util.List;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.counters.EngineCounters;
-import io.hearsay.internal.core.table.TableReader;
 import io.hearsay.internal.status.EngineStatus;
 import io.hearsay.internal.status.MemberStatus;
 import io.hearsay.internal.status.StatusRow;
@@ -17,19 +16,12 @@ public final class CounterReader implements AutoCloseable
 {
     private EngineCounters counters;
     private EngineStatus status;
-    private TableReader table;
     private long[] last;
 
     public CounterReader(final EngineCounters counters, final EngineStatus status)
     {
         this.counters = counters;
         this.status = status;
-    }
-
-    /** Sets the table reader that {@link #members()} uses to look up the cluster members. */
-    public synchronized void table(final TableReader reader)
-    {
-        table = reader;
     }
 
     /** Returns a counter's current value, or its final value if the engine is closed. */
@@ -47,7 +39,7 @@ public final class CounterReader implements AutoCloseable
     /** Returns the known cluster members, or an empty list if the engine is closed. */
     public synchronized List<MemberStatus> members()
     {
-        return last == null ? status.members(table, 0) : List.of();
+        return last == null ? status.members() : List.of();
     }
 
     /**
@@ -89,7 +81,6 @@ public final class CounterReader implements AutoCloseable
             last = values;
             counters = null;
             status = null;
-            table = null;
         }
     }
 }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -13,14 +14,12 @@ import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.counters.LatencyDescriptor;
 import io.hearsay.internal.core.counters.LatencyHistogramDescriptor;
+import io.hearsay.internal.core.counters.MemberDescriptions;
 import io.hearsay.internal.core.counters.StatusDescriptor;
 import io.hearsay.internal.core.table.MemberEntry;
-import io.hearsay.internal.core.table.TableReader;
 import io.hearsay.internal.shm.EngineFile;
 import io.hearsay.internal.shm.EngineFileDescriptor;
 import io.hearsay.internal.shm.EngineInfo;
-import io.hearsay.internal.shm.TableFile;
-import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.errors.ErrorLogReader;
 import org.agrona.concurrent.status.CountersReader;
@@ -37,16 +36,18 @@ public final class EngineStatus implements AutoCloseable
     private static final long MAX_HEARTBEAT_AGE_MS = 1_000;
 
     private final EngineFile file;
-    private final Path directory;
     private final EngineInfo info;
     private final Map<CounterDescriptor, Integer> counterIds = new EnumMap<>(CounterDescriptor.class);
     private final Map<CounterScope, StatusTableReader> tables = new EnumMap<>(CounterScope.class);
     private final int histogramsOffset;
+    private final MemberDescriptions descriptions;
 
-    private EngineStatus(final EngineFile file, final Path directory)
+    /** The entries from the last call that listed all members, in case the engine is paused while it updates one. */
+    private Map<Long, MemberEntry> lastEntries = Map.of();
+
+    private EngineStatus(final EngineFile file)
     {
         this.file = file;
-        this.directory = directory;
         info = file.info();
         findCounters();
         int offset = 0;
@@ -60,18 +61,22 @@ public final class EngineStatus implements AutoCloseable
             offset += table.length();
         }
         histogramsOffset = offset;
+        descriptions = new MemberDescriptions(
+            file.status(),
+            offset + StatusDescriptor.histogramOffset(LatencyDescriptor.values().length),
+            info.statusRows());
     }
 
     /** Maps the status file in an engine directory. The engine does not have to be running. */
     public static EngineStatus open(final Path directory) throws IOException
     {
-        return new EngineStatus(EngineFile.openReadOnly(directory), directory);
+        return new EngineStatus(EngineFile.openReadOnly(directory));
     }
 
     /** Creates a view of a mapped engine file. The caller remains responsible for closing the file. */
     public static EngineStatus of(final EngineFile file)
     {
-        return new EngineStatus(file, null);
+        return new EngineStatus(file);
     }
 
     private void findCounters()
@@ -146,39 +151,36 @@ public final class EngineStatus implements AutoCloseable
         return tables.get(scope).read();
     }
 
-    /** Returns the engine's member list. This view must have been created by {@link #open}. */
-    public List<MemberStatus> members() throws IOException
+    /** Returns the engine's member list. */
+    public List<MemberStatus> members()
     {
-        try (TableFile table = TableFile.ofEngine(directory))
-        {
-            return members(new TableReader(table.memory(), table.tableLength()), 0);
-        }
+        return members(0);
     }
 
     /**
      * Returns the engine's member list or a single member.
      *
-     * @param table the engine's table store, which contains the member entries.
      * @param nodeId the ID of the member to return, or 0 for all members.
      */
-    public List<MemberStatus> members(final TableReader table, final long nodeId)
+    public List<MemberStatus> members(final long nodeId)
     {
-        final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
-        final List<MemberStatus> members = new ArrayList<>();
-        for (final StatusRow row : rows(CounterScope.MEMBER))
+        // The engine writes a member's description before its row, so the rows must be read first.
+        final List<StatusRow> rows = rows(CounterScope.MEMBER);
+        final Map<Long, MemberEntry> entries = new HashMap<>();
+        for (int slot = 0; slot < descriptions.slotCount(); slot++)
         {
-            if (nodeId == 0 || nodeId == row.key())
+            final long id = descriptions.nodeId(slot);
+            if (id != 0 && (nodeId == 0 || nodeId == id))
             {
-                MemberEntry.putKey(buffer, 0, row.key(), 0);
-                final int length = table.get(buffer, 0, buffer, 0);
-                if (length != TableReader.NO_VALUE)
-                {
-                    members.add(new MemberStatus(row, MemberEntry.read(buffer, 0, length)));
-                }
+                final byte[] description = descriptions.get(slot, id);
+                entries.put(id, description == null ?
+                    lastEntries.get(id) : MemberEntry.read(new UnsafeBuffer(description), 0, description.length));
             }
         }
+        lastEntries = nodeId == 0 ? entries : lastEntries;
 
-        return members;
+        return rows.stream().filter(row -> entries.get(row.key()) != null)
+            .map(row -> new MemberStatus(row, entries.get(row.key()))).toList();
     }
 
     public LatencySnapshot latency(final LatencyDescriptor descriptor)

@@ -52,7 +52,8 @@ class TableFileGoldenTest
         try (TableFile file = TableFile.open(directory, TABLE_LENGTH, counters, LangUtil::rethrowUnchecked))
         {
             final TableStore store = new TableStore(TABLE_LENGTH, file.memory(), counters, LangUtil::rethrowUnchecked);
-            store.storeUnpublished(entry, length, NOW_US, 42, NOW_US);
+            EntryFlyweight.stamp(entry, 0, NOW_US, 42);
+            store.apply(entry, 0, length, NOW_US);
             // Exclude the metadata and the index, which depend on a random hash seed and are rebuilt at startup.
             final int logEnd = TABLE_LENGTH + MessageLog.TRAILER_LENGTH;
             file.memory().setMemory(logEnd, file.memory().capacity() - logEnd, (byte)0);

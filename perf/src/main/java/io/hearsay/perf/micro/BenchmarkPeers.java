@@ -270,7 +270,7 @@ final class BenchmarkPeers implements InMemoryTransport.Link
             {
                 peer.contiguous = BatchFlyweight.firstSequence(packet, at) + count - 1;
             }
-            if (BatchFlyweight.topic(packet, at) == BatchFlyweight.TABLE_TOPIC)
+            if (BatchFlyweight.isInternalTopic(BatchFlyweight.topic(packet, at)))
             {
                 at = BatchFlyweight.skipEntries(packet, at + BatchFlyweight.HEADER_LENGTH, count);
             }

@@ -1,5 +1,8 @@
 package io.hearsay.internal.core.agent;
 
+import java.util.Objects;
+import java.util.stream.Stream;
+
 import io.hearsay.internal.core.clients.ClientSessions;
 import io.hearsay.internal.core.clients.JournalCursor;
 import io.hearsay.internal.core.counters.CounterDescriptor;
@@ -16,7 +19,7 @@ import io.hearsay.internal.core.probe.Prober;
 import io.hearsay.internal.core.pull.PeriodicSync;
 import io.hearsay.internal.core.receive.IdRenewal;
 import io.hearsay.internal.core.receive.PacketReceiver;
-import io.hearsay.internal.core.replication.TablePublisher;
+import io.hearsay.internal.core.replication.TableSync;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.spi.PacketTransport;
@@ -24,9 +27,6 @@ import io.hearsay.internal.core.table.MemberEntry;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.EpochMicroClock;
-
-import java.util.Objects;
-import java.util.stream.Stream;
 
 /**
  * The agent that runs the gossip protocol for one node. Each call to {@link #doWork()} is one duty cycle. A cycle
@@ -52,6 +52,7 @@ public final class GossipAgent implements Agent
     private final AddressBook addressBook;
     private final Members members;
     private final MemberLookup memberLookup;
+    private final TableSync tableSync;
     private final PacketReceiver packetReceiver;
     private final IdRenewal idRenewal;
     private final PullWiring pull;
@@ -107,6 +108,7 @@ public final class GossipAgent implements Agent
         members = membership.members;
         push.monitor.describer(members::describe);
         memberLookup = membership.memberLookup;
+        tableSync = membership.tableSync;
         addressBook = membership.addressBook;
         trustListDistributor = membership.trustListDistributor;
 
@@ -129,7 +131,7 @@ public final class GossipAgent implements Agent
             node.clock, node.peers, node.sender, node.settings, node.counters, clients, push.streams, pull.ackSender);
 
         gauges = newGauges();
-        steps = dutyCycle(membership.tablePublisher, periodicSync);
+        steps = dutyCycle(membership, periodicSync);
         restoreFromJournal();
     }
 
@@ -143,7 +145,7 @@ public final class GossipAgent implements Agent
     }
 
     /** Returns the steps of the duty cycle in execution order. */
-    private DutyStep[] dutyCycle(final TablePublisher tablePublisher, final PeriodicSync periodicSync)
+    private DutyStep[] dutyCycle(final MembershipWiring membership, final PeriodicSync periodicSync)
     {
         return Stream.of(
             // Add newly discovered addresses before publishing, so that even the first messages are retained for them.
@@ -159,7 +161,8 @@ public final class GossipAgent implements Agent
             this::onTimers,
             // A node that is leaving no longer requests missing messages.
             () -> departure.hasStarted() ? 0 : pull.requester.onCycle(),
-            tablePublisher::onCycle,
+            membership.memberSync::onCycle,
+            membership.tablePublisher::onCycle,
             pull.hotOrigins::onCycle,
             // Append messages to the journal before delivering them.
             journalCursor == null ? null : (DutyStep)journalCursor::onCycle,
@@ -391,6 +394,12 @@ public final class GossipAgent implements Agent
         return node;
     }
 
+    /** Returns the member list, for inspection by tests. */
+    public Members members()
+    {
+        return members;
+    }
+
     private int onTimers()
     {
         int work = push.ackWindows.onCycle(node.clock.nowNs());
@@ -404,6 +413,7 @@ public final class GossipAgent implements Agent
         }
         work += prober.onCycle();
         members.onCycle();
+        tableSync.onCycle();
         work += departure.onCycle();
         work += pathMtuProber.onCycle();
         work += multicastProber.onCycle();

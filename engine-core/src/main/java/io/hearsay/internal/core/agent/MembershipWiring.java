@@ -1,7 +1,10 @@
 package io.hearsay.internal.core.agent;
 
+import java.util.function.Predicate;
+
 import io.hearsay.internal.core.membership.AddressBook;
 import io.hearsay.internal.core.membership.MemberLookup;
+import io.hearsay.internal.core.membership.MemberSync;
 import io.hearsay.internal.core.membership.Members;
 import io.hearsay.internal.core.membership.TrustListDistributor;
 import io.hearsay.internal.core.replication.TablePublisher;
@@ -10,17 +13,13 @@ import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.table.MemberEntry;
 
-import java.util.function.Predicate;
-
-/**
- * Creates the components that replicate the shared key-value table and maintain the cluster membership stored in that
- * table.
- */
+/** Creates the components that replicate the tables and maintain the cluster membership. */
 final class MembershipWiring
 {
     final TablePublisher tablePublisher;
     final TableSync tableSync;
     final Members members;
+    final MemberSync memberSync;
     final MemberLookup memberLookup;
     final AddressBook addressBook;
     /** This component is null if all nodes encrypt with the shared cluster key. */
@@ -37,15 +36,17 @@ final class MembershipWiring
     {
         tablePublisher = new TablePublisher(node.topology, node.table, node.counters, attachInternal);
         tableSync = new TableSync(
-            node.clock, node.localNode, node.peers, node.sender, node.table, node.entryReceiver, node.counters,
-            pull.syncWriter, tablePublisher);
+            node.clock, node.localNode, node.peers, node.sender, node.table, node.entryReceiver, node.settings,
+            node.counters, pull.syncWriter, tablePublisher);
         members = new Members(
-            node.clock, node.localNode, node.peers, node.table, node.keys, node.settings,
-            node.counters, node.errorHandler, transport, tablePublisher, self, onMemberEvent);
-        memberLookup = new MemberLookup(
-            node.clock, node.localNode, node.store, node.peers, node.table, members, tableSync);
+            node.clock, node.localNode, node.peers, node.keys, node.settings, node.counters, node.errorHandler,
+            transport, tablePublisher, self, onMemberEvent);
+        memberSync = new MemberSync(node.clock, node.sender, node.settings, node.counters, members, tablePublisher);
+        pull.syncWriter.memberDigestWriter(memberSync::putDigest);
+        memberLookup = new MemberLookup(node.clock, node.localNode, node.store, node.peers, members, memberSync);
         addressBook = new AddressBook(
-            node.clock, node.localNode, node.peers, node.counters, node.errorHandler, transport, members);
+            node.clock, node.localNode, node.peers, node.settings, node.counters, node.errorHandler, transport,
+            members);
         if (probes.keyExchange == null)
         {
             // With identities, a publisher cannot open packets from this node until packets have passed both ways.

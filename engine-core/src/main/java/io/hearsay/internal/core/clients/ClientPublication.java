@@ -42,6 +42,9 @@ final class ClientPublication implements ControlledMessageHandler
     /** Destination node ID of the current message, if it is point-to-point. */
     private long destination;
 
+    /** The topic of the current message, which is read from shared memory only once. */
+    private int topic;
+
     /** True if the current message was split in two and only its first fragment has been published. */
     private boolean isHalfPublished;
     private boolean isTableWrite;
@@ -124,14 +127,20 @@ final class ClientPublication implements ControlledMessageHandler
             return reject();
         }
 
+        topic = buffer.getInt(index + PublicationDescriptor.TOPIC_OFFSET);
+        if (topic == BatchFlyweight.MEMBER_TOPIC && port.id() != TablePublisher.ID)
+        {
+            return reject();
+        }
+
         destination = isPointToPoint ? buffer.getLong(payload - PublicationDescriptor.TO_LENGTH) : localNode.id();
         if ((flags & PublicationDescriptor.FRAGMENT) != 0)
         {
-            return onFragment(buffer, index, payload, payloadLength, flags);
+            return onFragment(buffer, payload, payloadLength, flags);
         }
         if (payloadLength > BatchFlyweight.MAX_PAYLOAD_LENGTH - publisher.authenticatorLength())
         {
-            return splitForAuthenticator(buffer, index, payload, payloadLength, flags);
+            return splitForAuthenticator(buffer, payload, payloadLength, flags);
         }
 
         final boolean isAbsent = isPointToPoint && topology.isAbsent(destination);
@@ -143,18 +152,17 @@ final class ClientPublication implements ControlledMessageHandler
         }
 
         final boolean isBestEffort = !isPointToPoint && (flags & PublicationDescriptor.BEST_EFFORT) != 0;
-        return append(stream, buffer, index, payload, payloadLength, isBestEffort) ?
+        return append(stream, buffer, payload, payloadLength, isBestEffort) ?
             onAppended(payloadLength) : onBackPressure(isBestEffort);
     }
 
     private Action onFragment(
-        final MutableDirectBuffer buffer, final int index, final int fragment, final int fragmentLength,
-        final int flags)
+        final MutableDirectBuffer buffer, final int fragment, final int fragmentLength, final int flags)
     {
         final int length = fragmentLength - FragmentFlyweight.HEADER_LENGTH;
         final int offset = length > 0 ? FragmentFlyweight.offsetInMessage(buffer, fragment) : -1;
         final int messageLength = length > 0 ? FragmentFlyweight.messageLength(buffer, fragment) : 0;
-        return onFragment(buffer, index, fragment, length, flags, offset, messageLength);
+        return onFragment(buffer, fragment, length, flags, offset, messageLength);
     }
 
     /**
@@ -162,7 +170,7 @@ final class ClientPublication implements ControlledMessageHandler
      * together exceed the maximum batch length.
      */
     private Action splitForAuthenticator(
-        final MutableDirectBuffer buffer, final int index, final int payload, final int length, final int flags)
+        final MutableDirectBuffer buffer, final int payload, final int length, final int flags)
     {
         final int half = FragmentFlyweight.BYTES_LENGTH;
         // Start copying a few bytes before the payload to reserve space for the fragment header in the log. The real
@@ -170,13 +178,13 @@ final class ClientPublication implements ControlledMessageHandler
         final int fragment = payload - FragmentFlyweight.HEADER_LENGTH;
         final boolean isStarted = isHalfPublished && fragmented.isNext(half, length - half, length);
         isHalfPublished = false;
-        final Action action = isStarted ? Action.CONTINUE : onFragment(buffer, index, fragment, half, flags, 0, length);
+        final Action action = isStarted ? Action.CONTINUE : onFragment(buffer, fragment, half, flags, 0, length);
         if (action != Action.CONTINUE)
         {
             return action;
         }
 
-        final Action last = onFragment(buffer, index, fragment + half, length - half, flags, half, length);
+        final Action last = onFragment(buffer, fragment + half, length - half, flags, half, length);
         isHalfPublished = last == Action.ABORT;
         return last;
     }
@@ -184,7 +192,6 @@ final class ClientPublication implements ControlledMessageHandler
     /** Publishes one fragment. Discards the fragment if an earlier fragment of its message was not published. */
     private Action onFragment(
         final MutableDirectBuffer buffer,
-        final int index,
         final int fragment,
         final int length,
         final int flags,
@@ -214,7 +221,7 @@ final class ClientPublication implements ControlledMessageHandler
             return skip();
         }
         final int fragmentLength = FragmentFlyweight.HEADER_LENGTH + length;
-        if (!append(fragmented.stream(), buffer, index, fragment, fragmentLength, isBestEffort))
+        if (!append(fragmented.stream(), buffer, fragment, fragmentLength, isBestEffort))
         {
             return onBackPressure(isBestEffort && offset == 0);
         }
@@ -226,12 +233,10 @@ final class ClientPublication implements ControlledMessageHandler
     private boolean append(
         final Origin stream,
         final MutableDirectBuffer buffer,
-        final int index,
         final int payload,
         final int payloadLength,
         final boolean isBestEffort)
     {
-        final int topic = buffer.getInt(index + PublicationDescriptor.TOPIC_OFFSET);
         final boolean isAppended = stream != null && publisher.append(
             stream, port.id(), topic, isBestEffort || port.id() == TablePublisher.ID, buffer, payload, payloadLength);
         published += isAppended ? 1 : 0;
@@ -248,7 +253,7 @@ final class ClientPublication implements ControlledMessageHandler
     {
         final TableWriter.Result result = publisher.storeEntry(length);
         isReceiptFailed |= result != TableWriter.Result.ACCEPTED;
-        // The engine's own writes are published even if the local table is full, because peers need its member entry.
+        // The engine's own writes are published even if the local table is full, because peers need the trust list.
         if (result == TableWriter.Result.REJECTED && port.id() != TablePublisher.ID)
         {
             publisher.removeLast(length);

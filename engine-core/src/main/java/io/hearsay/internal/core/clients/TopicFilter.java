@@ -30,10 +30,10 @@ final class TopicFilter
     }
 
     /**
-     * Returns true if the client subscribes to the topic. Always false for the topic reserved for table replication.
+     * Returns true if the client subscribes to the topic. Always false for the engine's internal topics.
      */
     boolean isSubscribed(final int topic)
     {
-        return topic != BatchFlyweight.TABLE_TOPIC && (topics == null || topics.contains(topic));
+        return !BatchFlyweight.isInternalTopic(topic) && (topics == null || topics.contains(topic));
     }
 }

@@ -39,7 +39,10 @@ public enum EngineProperty
         "Name of the node in the member list and for the --node option. By default, the name is derived from the " +
         "node's address."),
 
-    METADATA("metadata", "", "Text of up to 1024 bytes that is published in the member list, such as zone=a."),
+    METADATA("metadata", "", "Text of up to 1024 bytes that is published in the member list."),
+
+    TAGS("tags", "",
+        "Key-value pairs of up to 512 bytes that are published in the member list, such as zone=a,role=web."),
 
     CLUSTER("cluster", "",
         "Cluster name, which is an input to key derivation. Nodes with different cluster names reject each other's " +
@@ -82,7 +85,7 @@ public enum EngineProperty
         "Idle strategy of the engine thread: backoff, sleeping, yielding or spinning.");
 
     private static final Set<EngineProperty> SUPPORTED = EnumSet.of(
-        BIND, ADVERTISE, MULTICAST, DISCOVERY, DIRECTORY, NODE_NAME, METADATA, CLUSTER, ALGORITHM,
+        BIND, ADVERTISE, MULTICAST, DISCOVERY, DIRECTORY, NODE_NAME, TAGS, CLUSTER, ALGORITHM,
         ACCEPTED_ALGORITHMS, KEY_FILE, PASSPHRASE_FILE, INSECURE, IDENTITY, TRUST, JOURNAL, JOURNAL_SYNC);
 
     private final String name;

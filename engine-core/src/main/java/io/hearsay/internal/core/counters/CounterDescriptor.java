@@ -219,6 +219,8 @@ public enum CounterDescriptor
         "Datagrams that were queued for GSO but rejected by the socket."),
 
     MEMBERS(GAUGE, 123, "members", "nodes", "Members that have not left or failed, including this node."),
+    MEMBER_RECORDS_REJECTED(129, "member-records-rejected", "records",
+        "Member records rejected because they were malformed, future-dated or forged, or too many members were known."),
     TABLE_USED(GAUGE, 120, "table-used", "bytes",
         "Bytes used by current replicated table entries. The limit is half of tableLength."),
     TABLE_ENTRIES_REJECTED(121, "table-entries-rejected", "entries",

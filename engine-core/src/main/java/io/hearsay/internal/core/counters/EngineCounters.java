@@ -28,6 +28,7 @@ public final class EngineCounters implements AutoCloseable
     private final CountersManager manager;
     private final Map<CounterScope, CounterTable> tables = new EnumMap<>(CounterScope.class);
     private final LatencyHistogram[] histograms = new LatencyHistogram[LatencyDescriptor.values().length];
+    private final MemberDescriptions memberDescriptions;
     private boolean isClosed;
 
     /** Allocates only the engine-wide counters, without counters for individual peers, origins, members or clients. */
@@ -75,6 +76,8 @@ public final class EngineCounters implements AutoCloseable
         this.values = values;
         this.offsets = offsets;
         this.manager = manager;
+        memberDescriptions =
+            new MemberDescriptions(status, StatusDescriptor.descriptionsOffset(rowCount, clientRows), rowCount);
         for (final CounterScope scope : StatusDescriptor.TABLES)
         {
             final int rows = scope == CounterScope.CLIENT ? clientRows : rowCount;
@@ -133,6 +136,11 @@ public final class EngineCounters implements AutoCloseable
     public CounterTable table(final CounterScope scope)
     {
         return tables.get(scope);
+    }
+
+    public MemberDescriptions memberDescriptions()
+    {
+        return memberDescriptions;
     }
 
     public LatencyHistogram histogram(final LatencyDescriptor descriptor)

@@ -12,7 +12,7 @@ import org.agrona.BitUtil;
  * {@code clientRows} rows.
  * <p>
  * The latency histograms ({@link LatencyHistogramDescriptor}) follow the tables, in the order in which
- * {@link LatencyDescriptor} declares them.
+ * {@link LatencyDescriptor} declares them. The area ends with {@code rowCount} slots of {@link MemberDescriptions}.
  */
 public final class StatusDescriptor
 {
@@ -52,6 +52,11 @@ public final class StatusDescriptor
     }
 
     public static int length(final int rowCount, final int clientRows)
+    {
+        return descriptionsOffset(rowCount, clientRows) + MemberDescriptions.length(rowCount);
+    }
+
+    public static int descriptionsOffset(final int rowCount, final int clientRows)
     {
         return histogramOffset(LatencyDescriptor.values().length, rowCount, clientRows);
     }

@@ -1,5 +1,14 @@
 package io.hearsay.internal.core.membership;
 
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
@@ -10,14 +19,6 @@ import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.table.MemberEntry;
 import org.agrona.ErrorHandler;
 import org.agrona.collections.Object2IntHashMap;
-
-import java.util.Arrays;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Objects;
-import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Stream;
 
 /**
  * Merges the addresses from discovery and from the member list, validates them, and applies them to the peer table. An
@@ -36,6 +37,9 @@ public final class AddressBook
      */
     private static final long FIRST_PEER_NS = 10_000_000_000L;
 
+    /** The number of probe intervals after which other remembered addresses are selected. */
+    private static final int PROBES_PER_ROTATION = 3;
+
     private final CycleClock clock;
     private final LocalNode localNode;
     private final PeerTable peers;
@@ -43,14 +47,16 @@ public final class AddressBook
     private final ErrorHandler errorHandler;
     private final PacketTransport transport;
     private final Members members;
+    private final long rotationIntervalNs;
     private final AtomicReference<String[]> discovered = new AtomicReference<>();
     /** The latest address list from discovery, or null if discovery has not returned a list yet. */
     private String[] discoveryResult;
-    private List<String> memberAddresses = List.of();
+    private long rotatedNs;
     private final Object2IntHashMap<String> handleByMemberAddress =
         new Object2IntHashMap<>(PacketTransport.NULL_ADDRESS);
     private Set<String> reported = Set.of();
     private boolean isStarting = true;
+    private boolean wasPeerTableFull;
     private volatile String[] latestSubmitted;
     private volatile boolean areAllApplied;
 
@@ -58,6 +64,7 @@ public final class AddressBook
         final CycleClock clock,
         final LocalNode localNode,
         final PeerTable peers,
+        final Settings settings,
         final EngineCounters counters,
         final ErrorHandler errorHandler,
         final PacketTransport transport,
@@ -70,6 +77,7 @@ public final class AddressBook
         this.errorHandler = errorHandler;
         this.members = members;
         this.transport = transport;
+        rotationIntervalNs = PROBES_PER_ROTATION * settings.get(EngineOption.PROBE_INTERVAL);
     }
 
     /**
@@ -103,16 +111,22 @@ public final class AddressBook
 
         final String[] update = discovered.get() == null ? null : discovered.getAndSet(null);
         discoveryResult = update == null ? discoveryResult : update;
-        final List<String> changed = members.changedAddresses();
-        memberAddresses = changed == null ? memberAddresses : changed;
-        if (update == null && changed == null)
+        final boolean isRotationDue = clock.nowNs() - rotatedNs >= rotationIntervalNs;
+        if (isRotationDue)
+        {
+            rotatedNs = clock.nowNs();
+            members.addresses().rotate();
+        }
+        if (update == null && !members.addresses().isChanged() && !(isRotationDue && wasPeerTableFull))
         {
             return 0;
         }
 
         final String[] seeds = discoveryResult == null ? new String[0] : discoveryResult;
-        return apply(memberAddresses.isEmpty() ? seeds :
-            Stream.concat(Arrays.stream(seeds), memberAddresses.stream()).distinct().toArray(String[]::new));
+        final MemberAddresses.Selection selection = members.addresses().select(Arrays.asList(seeds));
+        final String[] all = selection.expected().isEmpty() ? seeds :
+            Stream.concat(Arrays.stream(seeds), selection.expected().stream()).distinct().toArray(String[]::new);
+        return apply(all, selection);
     }
 
     /**
@@ -121,7 +135,7 @@ public final class AddressBook
      * Addresses are probed in the order in which they are added. If the list is long, each node starts at a list index
      * derived from its node ID, so that the nodes do not all probe the same addresses first.
      */
-    private int apply(final String[] rawAddresses)
+    private int apply(final String[] rawAddresses, final MemberAddresses.Selection selection)
     {
         int changes = 0;
         boolean isConclusive = discoveryResult != null;
@@ -129,8 +143,9 @@ public final class AddressBook
         final int start = count <= MAX_PROBE_BURST ? 0 : (int)Long.remainderUnsigned(localNode.id(), count);
         peers.discovery().beginUpdate(count);
         areAllApplied = true;
+        wasPeerTableFull = false;
         handleByMemberAddress.clear();
-        final Set<String> advertised = new HashSet<>(memberAddresses);
+        final Set<String> advertised = new HashSet<>(selection.expected());
         for (int i = 0; i < count; i++)
         {
             final String raw = rawAddresses[i < count - start ? start + i : start + i - count];
@@ -147,6 +162,7 @@ public final class AddressBook
             if (!peers.discovery().discover(address))
             {
                 areAllApplied = false;
+                wasPeerTableFull = true;
                 transport.release(address);
             }
             else if (advertised.contains(raw))
@@ -155,7 +171,17 @@ public final class AddressBook
             }
         }
 
+        selection.remembered().forEach(this::remember);
         return changes + peers.discovery().endUpdate(isConclusive);
+    }
+
+    private void remember(final String raw)
+    {
+        final int address = RawAddress.isValid(raw) ? transport.resolve(raw) : PacketTransport.NULL_ADDRESS;
+        if (address != PacketTransport.NULL_ADDRESS && !peers.discovery().remember(address))
+        {
+            transport.release(address);
+        }
     }
 
     private void reportIfIsolated()

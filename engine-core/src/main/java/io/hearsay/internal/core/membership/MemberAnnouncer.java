@@ -4,28 +4,33 @@ import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.replication.TablePublisher;
 import io.hearsay.internal.core.table.MemberEntry;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.MemberRecordFlyweight;
 import org.agrona.ExpandableArrayBuffer;
 
-/** Broadcasts the table entry that describes this node whenever that entry or this node's ID changes. */
+/** Versions this node's member record, and broadcasts it whenever the description or the node ID changes. */
 final class MemberAnnouncer
 {
     private static final long MIN_INTERVAL_NS = CycleClock.MS_NS;
 
     private final CycleClock clock;
     private final LocalNode localNode;
-    private final TablePublisher tablePublisher;
+    private final TablePublisher publisher;
+    private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
     private MemberEntry entry;
-    /** The node ID under which this node last published its description. */
+
+    /** The node ID under which this node last published its record. */
     private long announcedId;
+    private long version;
     private boolean isDue = true;
     private long announcedNs;
 
     MemberAnnouncer(
-        final CycleClock clock, final LocalNode localNode, final TablePublisher tablePublisher, final MemberEntry entry)
+        final CycleClock clock, final LocalNode localNode, final TablePublisher publisher, final MemberEntry entry)
     {
         this.clock = clock;
         this.localNode = localNode;
-        this.tablePublisher = tablePublisher;
+        this.publisher = publisher;
         this.entry = entry;
     }
 
@@ -34,28 +39,40 @@ final class MemberAnnouncer
         return entry;
     }
 
+    long version()
+    {
+        return version;
+    }
+
     void replace(final MemberEntry newEntry)
     {
         entry = newEntry;
         isDue = true;
     }
 
-    void onEntryRemoved(final long nodeId)
+    /**
+     * Schedules a record that outranks a record that another node has forged for this node, in the same way as a member
+     * refutes a suspicion in SWIM (Das, Gupta and Motivala, 2002).
+     */
+    void refute(final long forgedVersion)
     {
-        isDue |= nodeId == localNode.id();
+        version = Math.max(version, forgedVersion);
+        isDue = true;
     }
 
-    /** Queues this node's description for broadcast if a broadcast is due. Returns true if it was queued. */
-    boolean announce(final ExpandableArrayBuffer buffer)
+    /** Queues this node's record for broadcast if a broadcast is due. Returns true if it was queued. */
+    boolean announce()
     {
         if (announcedId == localNode.id() && (!isDue || clock.nowNs() - announcedNs < MIN_INTERVAL_NS))
         {
             return false;
         }
 
+        version = Math.max(clock.nowUs(), announcedId == localNode.id() ? version + 1 : 1);
         announcedId = localNode.id();
         announcedNs = clock.nowNs();
-        isDue = !tablePublisher.publish(buffer, entry.put(buffer, 0, announcedId));
+        final int length = MemberRecordFlyweight.put(buffer, announcedId, version, 0, 0, entry.value());
+        isDue = !publisher.publish(BatchFlyweight.MEMBER_TOPIC, buffer, length);
         return !isDue;
     }
 }

@@ -1,5 +1,8 @@
 package io.hearsay.internal.core.membership;
 
+import java.util.Objects;
+import java.util.stream.Stream;
+
 import io.hearsay.internal.core.clients.MemberChange;
 import io.hearsay.internal.core.clients.MemberSource;
 import io.hearsay.internal.core.log.MessageLog;
@@ -10,43 +13,29 @@ import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
-import io.hearsay.internal.core.replication.TableSync;
-import io.hearsay.internal.core.table.EntryFlyweight;
 import io.hearsay.internal.core.table.MemberEntry;
-import io.hearsay.internal.core.table.TableStore;
-import org.agrona.DirectBuffer;
-import org.agrona.ExpandableArrayBuffer;
-
-import java.util.Objects;
-import java.util.stream.Stream;
 
 /**
- * Looks up a publisher's name, address and metadata, so that they can be delivered to clients. These details normally
- * come from the replicated table. If the table removes them or is too full to store them, this class keeps a copy in
- * the publisher's {@link Origin} until the Origin is evicted.
+ * Looks up a publisher's description, so that it can be delivered to clients. If the member's record is discarded, this
+ * class keeps a copy of the description in the publisher's {@link Origin} until the Origin is evicted.
  */
 public final class MemberLookup implements MemberSource
 {
-    private static final long REQUEST_INTERVAL_NS = 10 * CycleClock.MS_NS;
-
     private final CycleClock clock;
     private final LocalNode localNode;
     private final MessageLog log;
     private final OriginTable origins;
     private final PeerTable peers;
     private final Members members;
-    private final TableSync tableSync;
-    private final ExpandableArrayBuffer key = new ExpandableArrayBuffer();
-    private long requestedNs;
+    private final MemberSync memberSync;
 
     public MemberLookup(
         final CycleClock clock,
         final LocalNode localNode,
         final MessageStore store,
         final PeerTable peers,
-        final TableStore table,
         final Members members,
-        final TableSync tableSync)
+        final MemberSync memberSync)
     {
         this.clock = clock;
         this.localNode = localNode;
@@ -54,8 +43,8 @@ public final class MemberLookup implements MemberSource
         this.origins = store.origins();
         this.peers = peers;
         this.members = members;
-        this.tableSync = tableSync;
-        table.onMemberReceived(this::onReceived);
+        this.memberSync = memberSync;
+        members.removalHandler(member -> retain(member.id(), member.entry()));
     }
 
     @Override
@@ -67,14 +56,16 @@ public final class MemberLookup implements MemberSource
     @Override
     public boolean isPresent(final long nodeId)
     {
-        return members.isPresent(nodeId);
+        final KnownMember member = members.registry().find(nodeId);
+        return member != null && member.isPresent();
     }
 
     @Override
     public boolean hasLeft(final long nodeId)
     {
         final Peer peer = peers.find(nodeId);
-        return peer != null && peer.hasDeparted() || !entryOf(nodeId).get(MemberEntry.LEFT).isEmpty();
+        final KnownMember member = members.registry().find(nodeId);
+        return peer != null && peer.hasDeparted() || member != null && member.hasLeft();
     }
 
     @Override
@@ -97,8 +88,9 @@ public final class MemberLookup implements MemberSource
     public MemberChange newChange(final long nodeId, final int event)
     {
         final Peer peer = peers.find(nodeId);
-        final long lastSeenNs =
-            nodeId == localNode.id() ? clock.nowNs() : peer != null ? peer.lastSeenNs() : members.lastSeenNs(nodeId);
+        final KnownMember member = members.registry().find(nodeId);
+        final long lastSeenNs = nodeId == localNode.id() ? clock.nowNs() :
+            peer != null ? peer.lastSeenNs() : member == null ? 0 : member.lastSeenNs();
         final long lastSeenMs = lastSeenNs == 0 ? 0 : clock.nowMs() - (clock.nowNs() - lastSeenNs) / CycleClock.MS_NS;
         return new MemberChange(nodeId, event, entryOf(nodeId), lastSeenMs, log.head());
     }
@@ -107,29 +99,10 @@ public final class MemberLookup implements MemberSource
     public void requestEntry(final long nodeId, final int address)
     {
         final Peer peer = peers.at(address);
-        if (peer != null && clock.nowNs() - requestedNs >= Math.max(REQUEST_INTERVAL_NS, 2 * peer.rttNs()))
+        if (peer != null)
         {
-            requestedNs = clock.nowNs();
-            MemberEntry.putKey(key, 0, nodeId, 0);
-            tableSync.request(peer, TableStore.bucket(EntryFlyweight.hash(key, 0)));
+            memberSync.lookUp(peer, nodeId);
         }
-    }
-
-    private boolean onReceived(final DirectBuffer buffer, final int offset, final int length)
-    {
-        final long nodeId = MemberEntry.nodeId(buffer, offset);
-        final MemberEntry known = members.entryOf(nodeId);
-        final boolean isRemoved = EntryFlyweight.isRemoved(buffer, offset);
-        if (isRemoved && known != MemberEntry.UNKNOWN)
-        {
-            retain(nodeId, known);
-        }
-        else if (!isRemoved && known == MemberEntry.UNKNOWN)
-        {
-            final int keyEnd = EntryFlyweight.keyEnd(buffer, offset);
-            retain(nodeId, MemberEntry.read(buffer, offset + keyEnd, length - keyEnd));
-        }
-        return true;
     }
 
     private void retain(final long nodeId, final MemberEntry entry)

@@ -13,6 +13,7 @@ import io.hearsay.internal.core.spi.SenderKeys;
 import io.hearsay.internal.core.table.EntryFlyweight;
 import io.hearsay.internal.core.table.TableStore;
 import io.hearsay.internal.core.table.TrustEntry;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 import org.agrona.ExpandableArrayBuffer;
@@ -104,7 +105,7 @@ public final class TrustListDistributor
     private boolean put()
     {
         final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
-        return tablePublisher.publish(buffer, TrustEntry.put(buffer, 0, keys.list()));
+        return tablePublisher.publish(BatchFlyweight.TABLE_TOPIC, buffer, TrustEntry.put(buffer, 0, keys.list()));
     }
 
     private void onAdopted()
@@ -113,7 +114,7 @@ public final class TrustListDistributor
         // notifications for other peers. Therefore also remove every peer that is recorded as having left, which lets
         // that peer reconnect if it is actually still running.
         peers.removeIf(id -> keys.isAdmitted(id) ? topology.isAbsent(id) : keyExchange.onRemoved(id));
-        members.onTrustChanged();
+        members.addresses().onChange();
         keyExchange.rotateKey();
         if (!keys.isAdmitted(localNode.id()))
         {

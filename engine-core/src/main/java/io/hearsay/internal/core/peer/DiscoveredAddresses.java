@@ -64,9 +64,10 @@ public final class DiscoveredAddresses
 
         addresses.ensureLimit(address + 1);
         listed.set(address);
-        if (!addresses.isDiscovered(address))
+        if (!addresses.isDiscovered(address) || addresses.remembered.get(address))
         {
             addresses.discovered.set(address);
+            addresses.remembered.clear(address);
             final Peer peer = addresses.peer(address);
             if (peer != null)
             {
@@ -79,6 +80,32 @@ public final class DiscoveredAddresses
             }
         }
 
+        return true;
+    }
+
+    /**
+     * Adds the address of a member that failed long ago. The address is probed, but it does not count toward the
+     * cluster size, and it does not keep this node from concluding that it is the only member.
+     *
+     * @return false if the peer table is full.
+     */
+    public boolean remember(final int address)
+    {
+        if (address >= maxPeers)
+        {
+            return false;
+        }
+        if (!listed.get(address))
+        {
+            addresses.ensureLimit(address + 1);
+            listed.set(address);
+            addresses.remembered.set(address, !localAddresses.contains(address));
+            if (!addresses.isDiscovered(address))
+            {
+                addresses.discovered.set(address);
+                probes.add(address, true);
+            }
+        }
         return true;
     }
 
@@ -114,6 +141,7 @@ public final class DiscoveredAddresses
     void undiscover(final int address)
     {
         addresses.discovered.clear(address);
+        addresses.remembered.clear(address);
         addresses.aliases.remove(address);
         if (addresses.peer(address) == null)
         {

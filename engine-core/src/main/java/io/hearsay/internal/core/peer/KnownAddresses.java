@@ -25,6 +25,9 @@ final class KnownAddresses
     /** The addresses that discovery currently lists. */
     final BitSet discovered = new BitSet();
 
+    /** The discovered addresses that are probed although no node is expected at them. */
+    final BitSet remembered = new BitSet();
+
     /** The number of unacknowledged probes sent to each address. Used only for addresses at which no peer is known. */
     private byte[] unackedProbes = new byte[MIN_LENGTH];
 

@@ -154,8 +154,8 @@ public final class PeerTable
             hasSeedLeft |= peer.hasDeparted();
         }
 
-        return !discovery.hasConclusiveResult() ||
-            !hasSeedLeft && addresses.discovered.cardinality() > localAddresses.count();
+        return !discovery.hasConclusiveResult() || !hasSeedLeft &&
+            addresses.discovered.cardinality() - addresses.remembered.cardinality() > localAddresses.count();
     }
 
     /** Returns true if other nodes may exist but this node does not know any peer yet. */
@@ -439,6 +439,7 @@ public final class PeerTable
         if (isDiscovered(address) && at(address) == null)
         {
             addresses.removeCandidate(address);
+            addresses.remembered.clear(address);
             localAddresses.add(address, nowNs);
         }
     }

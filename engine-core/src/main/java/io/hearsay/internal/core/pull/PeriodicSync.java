@@ -18,8 +18,8 @@ import java.util.random.RandomGenerator;
 
 /**
  * Drives anti-entropy by sending a sync packet to a random peer every <code>syncInterval</code>, and to each new peer
- * immediately. The packet contains the digest of the replicated table and advertises the messages that this node can
- * provide.
+ * immediately. The packet contains the digests of the replicated table and of the members, and advertises the messages
+ * that this node can provide.
  * <p>
  * The messages are listed by origin (publisher). Origins from which this node is missing messages come first, followed
  * by origins with new messages. The remaining origins follow in round-robin order.
@@ -110,22 +110,14 @@ public final class PeriodicSync
         earlySyncs = table.isComplete() ? 0 : Math.max(0, earlySyncs - 1);
         dueNs = earlySyncs > 0 ?
             clock.nowNs() + (intervalNs >> earlySyncs) : Math.max(dueNs + intervalNs, clock.nowNs() + intervalNs / 2);
-        if (!table.isComplete() && !peers.expectsOtherNodes())
-        {
-            table.complete();
-            sender.onInitialSyncComplete();
-        }
         writer.begin();
-        if (!table.isEmpty())
-        {
-            writer.addTable();
-        }
+        writer.addDigests();
         final int tableLength = writer.length();
         urgent = add(urgent, (origin) -> origin.window.hasHoles());
         urgent = add(urgent, (origin) -> origin.sync.isChanged());
         other = add(other, (origin) -> true);
         final boolean isTableDue = !table.isComplete() || clock.nowNs() - tableNs >= TABLE_INTERVAL_NS;
-        if (writer.length() == tableLength && (tableLength == 0 || !isTableDue) ||
+        if (writer.length() == tableLength && !isTableDue ||
             peers.select(target, 1, PacketTransport.NULL_ADDRESS, PacketTransport.NULL_ADDRESS) == 0)
         {
             return 0;
@@ -140,7 +132,7 @@ public final class PeriodicSync
         return 1;
     }
 
-    /** Sends a peer that has just become live its start position, the table digest and the status of other streams. */
+    /** Sends a peer that has just become live its start position, the digests and the status of other streams. */
     private int sendInitialSync(final Peer peer)
     {
         if (peer == null || !peers.isLive(peer))
@@ -148,10 +140,7 @@ public final class PeriodicSync
             return 0;
         }
         writer.begin();
-        if (!table.isEmpty())
-        {
-            writer.addTable();
-        }
+        writer.addDigests();
         writer.addLocalStreams(peer);
         other = add(other, (origin) -> true);
         writer.sendWithAckRequest(peer);

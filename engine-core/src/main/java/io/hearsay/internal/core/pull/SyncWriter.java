@@ -1,5 +1,7 @@
 package io.hearsay.internal.core.pull;
 
+import java.util.function.ObjIntConsumer;
+
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
@@ -17,7 +19,7 @@ import io.hearsay.internal.core.wire.StatusFlyweight;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Writes PullSync packets, which contain table digests followed by stream statuses ({@link StatusFlyweight}).
+ * Writes PullSync packets, which contain digests followed by stream statuses ({@link StatusFlyweight}).
  */
 public final class SyncWriter
 {
@@ -31,6 +33,7 @@ public final class SyncWriter
     private final TableStore table;
     private final EngineCounters counters;
     private final MutableDirectBuffer buffer;
+    private ObjIntConsumer<MutableDirectBuffer> memberDigestWriter;
     private int digestCount;
     private int at;
 
@@ -85,10 +88,19 @@ public final class SyncWriter
         return false;
     }
 
-    /** Adds the digest of the whole replicated table. Digests must be added before any stream. */
-    public void addTable()
+    /** Sets the callback that writes the digest of the members as a range at a given offset. */
+    public void memberDigestWriter(final ObjIntConsumer<MutableDirectBuffer> writer)
+    {
+        memberDigestWriter = writer;
+    }
+
+    /** Adds the digests of the whole replicated table and of the members. Digests must be added before any stream. */
+    public void addDigests()
     {
         addBuckets(0, TableStore.BUCKET_COUNT - 1);
+        memberDigestWriter.accept(buffer, at);
+        at += RangeFlyweight.LENGTH;
+        digestCount++;
     }
 
     /** Adds the digest of the table's hash buckets {@code first} to {@code last}. */

@@ -4,6 +4,7 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
+import io.hearsay.internal.core.membership.MemberSync;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.MessageStore;
@@ -33,6 +34,7 @@ public final class Acceptor
     private final LocalNode localNode;
     private final MessageStore store;
     private final EntryReceiver entryReceiver;
+    private final MemberSync memberSync;
     private final OriginAuthenticator authenticator;
     private final EngineCounters counters;
     private final OriginLifecycle lifecycle;
@@ -50,6 +52,7 @@ public final class Acceptor
         final LocalNode localNode,
         final MessageStore store,
         final EntryReceiver entryReceiver,
+        final MemberSync memberSync,
         final OriginAuthenticator authenticator,
         final EngineCounters counters,
         final OriginLifecycle lifecycle,
@@ -61,6 +64,7 @@ public final class Acceptor
         this.localNode = localNode;
         this.store = store;
         this.entryReceiver = entryReceiver;
+        this.memberSync = memberSync;
         this.authenticator = authenticator;
         this.counters = counters;
         this.lifecycle = lifecycle;
@@ -244,7 +248,12 @@ public final class Acceptor
         {
             requester.onResponse(origin, packet.peer, first + count - 1, count, entriesLength);
         }
-        if (BatchFlyweight.topic(logBuffer, body) == BatchFlyweight.TABLE_TOPIC)
+        final int topic = BatchFlyweight.topic(logBuffer, body);
+        if (topic == BatchFlyweight.MEMBER_TOPIC)
+        {
+            memberSync.onMessages(origin, first, count, logBuffer, body + BatchFlyweight.HEADER_LENGTH);
+        }
+        else if (topic == BatchFlyweight.TABLE_TOPIC)
         {
             entryReceiver.onMessages(origin.id(), first, count, logBuffer, body + BatchFlyweight.HEADER_LENGTH,
                 origin.isPointToPoint(), clock.nowUs());
@@ -260,7 +269,7 @@ public final class Acceptor
     {
         final DirectBuffer buffer = packet.buffer;
         final long restoredEnd = origin.window.restoredEnd();
-        if (restoredEnd == 0 || BatchFlyweight.topic(buffer, batch) == BatchFlyweight.TABLE_TOPIC)
+        if (restoredEnd == 0 || BatchFlyweight.isInternalTopic(BatchFlyweight.topic(buffer, batch)))
         {
             return true;
         }

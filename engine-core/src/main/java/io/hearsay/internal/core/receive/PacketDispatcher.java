@@ -2,6 +2,7 @@ package io.hearsay.internal.core.receive;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.membership.MemberSync;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.pull.PullResponder;
@@ -26,6 +27,7 @@ public final class PacketDispatcher
     private final SyncReceiver syncReceiver;
     private final PullResponder responder;
     private final TableSync tableSync;
+    private final MemberSync memberSync;
     private final StreamLeases leases;
 
     public PacketDispatcher(
@@ -38,6 +40,7 @@ public final class PacketDispatcher
         final SyncReceiver syncReceiver,
         final PullResponder responder,
         final TableSync tableSync,
+        final MemberSync memberSync,
         final StreamLeases leases)
     {
         this.localNode = localNode;
@@ -49,6 +52,7 @@ public final class PacketDispatcher
         this.syncReceiver = syncReceiver;
         this.responder = responder;
         this.tableSync = tableSync;
+        this.memberSync = memberSync;
         this.leases = leases;
     }
 
@@ -114,6 +118,10 @@ public final class PacketDispatcher
         else if (packet.peer != null && length > 0 && RangeFlyweight.isTable(packet.buffer, ranges))
         {
             tableSync.onRequest(packet.peer, packet.buffer, ranges, length);
+        }
+        else if (packet.peer != null && length > 0 && RangeFlyweight.isMembers(packet.buffer, ranges))
+        {
+            memberSync.onRequest(packet.peer, packet.buffer, ranges, length);
         }
         else if (packet.peer != null)
         {

@@ -2,6 +2,7 @@ package io.hearsay.internal.core.receive;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.membership.MemberSync;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.PacketSender;
@@ -38,6 +39,7 @@ public final class SyncReceiver
     private final PullRequester requester;
     private final SyncWriter writer;
     private final TableSync tableSync;
+    private final MemberSync memberSync;
     private final StreamLeases leases;
     private final IntArrayList replyOrigins = new IntArrayList(16, Origin.NONE);
 
@@ -54,6 +56,7 @@ public final class SyncReceiver
         final PullRequester requester,
         final SyncWriter writer,
         final TableSync tableSync,
+        final MemberSync memberSync,
         final StreamLeases leases)
     {
         this.clock = clock;
@@ -68,6 +71,7 @@ public final class SyncReceiver
         this.requester = requester;
         this.writer = writer;
         this.tableSync = tableSync;
+        this.memberSync = memberSync;
         this.leases = leases;
     }
 
@@ -81,6 +85,10 @@ public final class SyncReceiver
             {
                 tableSync.onDigest(peer, buffer, at);
             }
+            else if (RangeFlyweight.isMembers(buffer, at))
+            {
+                memberSync.onDigest(peer, buffer, at);
+            }
             else
             {
                 counters.increment(CounterDescriptor.SYNC_RECORDS_IGNORED);
@@ -93,6 +101,7 @@ public final class SyncReceiver
                 counters.increment(CounterDescriptor.SYNC_RECORDS_IGNORED);
             }
         }
+        memberSync.onSyncRead(peer);
         tableSync.onSyncRead(peer);
         reply(peer);
     }
@@ -148,7 +157,7 @@ public final class SyncReceiver
     private void reply(final Peer peer)
     {
         // The table digest lets a joining peer start its download without waiting for a periodic sync.
-        final boolean includesTableDigest = peer.isNew() && table.isComplete() && !table.isEmpty();
+        final boolean includesTableDigest = peer.isNew() && table.isComplete();
         if (replyOrigins.isEmpty() && !includesTableDigest ||
             clock.nowNs() - peer.lastSyncSentNs() < rtt.syncIntervalNs() || !sender.isReady(clock.nowNs()))
         {
@@ -157,7 +166,7 @@ public final class SyncReceiver
         writer.begin();
         if (includesTableDigest)
         {
-            writer.addTable();
+            writer.addDigests();
         }
         for (int i = 0; i < replyOrigins.size() && writer.hasCapacity(); i++)
         {

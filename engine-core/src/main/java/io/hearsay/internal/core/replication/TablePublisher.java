@@ -21,10 +21,9 @@ import org.agrona.concurrent.ringbuffer.RingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 
 /**
- * Publishes entries of the replicated table on behalf of the engine. Entries that a peer requests are sent as
- * point-to-point messages, and requesting peers are served round-robin. This node's member entry and the trust list are
- * broadcast. This class attaches to the engine as an internal client, in order to reuse the retransmission,
- * fragmentation and flow control of client messages.
+ * Publishes table entries and member records on behalf of the engine. Table entries that a peer requests are sent as
+ * point-to-point messages, and requesting peers are served round-robin. This class attaches to the engine as an
+ * internal client, in order to reuse the retransmission, fragmentation and flow control of client messages.
  */
 public final class TablePublisher implements ClientPort
 {
@@ -32,6 +31,9 @@ public final class TablePublisher implements ClientPort
     public static final long ID = -1;
 
     private static final int RING_LENGTH = 256 * 1024;
+
+    /** Table transfers stop filling the ring at this level, so that they cannot hold up member records for long. */
+    private static final int MAX_TRANSFER_BACKLOG = RING_LENGTH / 4;
     private static final int MAX_PEERS = 16;
     private static final int ENTRIES_PER_CYCLE = 256;
     private static final int[] NO_TOPICS = {};
@@ -119,12 +121,25 @@ public final class TablePublisher implements ClientPort
     }
 
     /**
-     * Broadcasts a table entry as a best-effort message, relying on anti-entropy to repair any loss. Returns false if
-     * the ring buffer is full or the engine is shutting down.
+     * Broadcasts a best-effort message, relying on anti-entropy to repair any loss. Returns false if the ring buffer is
+     * full or the engine is shutting down.
      */
-    public boolean publish(final DirectBuffer entry, final int length)
+    public boolean publish(final int topic, final DirectBuffer message, final int length)
     {
-        return isAttached() && write(PublicationDescriptor.BEST_EFFORT, entry, 0, length);
+        return isAttached() && write(0, topic, PublicationDescriptor.BEST_EFFORT, message, 0, length);
+    }
+
+    /** Returns false if the peer has departed or the engine is shutting down. */
+    public boolean canSendTo(final long peerId)
+    {
+        return !isClosed && !topology.isAbsent(peerId);
+    }
+
+    /** Sends a point-to-point message. Returns false if the ring buffer is full or {@link #canSendTo} is false. */
+    public boolean sendTo(final long peerId, final int topic, final DirectBuffer message, final int length)
+    {
+        return isAttached() && canSendTo(peerId) &&
+            write(peerId, topic, PublicationDescriptor.POINT_TO_POINT, message, 0, length);
     }
 
     public int onCycle()
@@ -138,7 +153,7 @@ public final class TablePublisher implements ClientPort
         final Transfer transfer = transfers[next];
         to = transfer.peerId;
         written = 0;
-        if (isClosed || topology.isAbsent(to) || transfer.advance(table, writer))
+        if (!canSendTo(to) || transfer.advance(table, writer))
         {
             Arrays.fill(transfer.requested, 0);
             transfer.hasRequest = false;
@@ -154,18 +169,23 @@ public final class TablePublisher implements ClientPort
      */
     private boolean transfer(final DirectBuffer buffer, final int offset, final int length)
     {
-        final boolean isWritten =
-            written < ENTRIES_PER_CYCLE && write(PublicationDescriptor.POINT_TO_POINT, buffer, offset, length);
+        final boolean isWritten = written < ENTRIES_PER_CYCLE && ring.size() < MAX_TRANSFER_BACKLOG &&
+            write(to, BatchFlyweight.TABLE_TOPIC, PublicationDescriptor.POINT_TO_POINT, buffer, offset, length);
         written += isWritten ? 1 : 0;
         return isWritten;
     }
 
-    private boolean write(final int flags, final DirectBuffer buffer, final int offset, final int length)
+    private boolean write(
+        final long destination,
+        final int topic,
+        final int flags,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length)
     {
         if (length > BatchFlyweight.MAX_PAYLOAD_LENGTH)
         {
-            return Fragmenter.write(
-                ring, BatchFlyweight.TABLE_TOPIC, flags, to, Fragmenter.NO_HEADER, buffer, offset, length) > 0;
+            return Fragmenter.write(ring, topic, flags, destination, Fragmenter.NO_HEADER, buffer, offset, length) > 0;
         }
 
         final int payloadOffset = PublicationDescriptor.payloadOffset(flags);
@@ -175,11 +195,11 @@ public final class TablePublisher implements ClientPort
             return false;
         }
 
-        ring.buffer().putInt(index + PublicationDescriptor.TOPIC_OFFSET, BatchFlyweight.TABLE_TOPIC);
+        ring.buffer().putInt(index + PublicationDescriptor.TOPIC_OFFSET, topic);
         ring.buffer().putInt(index + PublicationDescriptor.FLAGS_OFFSET, flags);
         // Write the destination node ID. A broadcast has no destination field, so for a broadcast the next statement
         // overwrites these bytes with the payload.
-        ring.buffer().putLong(index + PublicationDescriptor.PAYLOAD_OFFSET, to);
+        ring.buffer().putLong(index + PublicationDescriptor.PAYLOAD_OFFSET, destination);
         ring.buffer().putBytes(index + payloadOffset, buffer, offset, length);
         ring.commit(index);
         return true;

@@ -2,6 +2,8 @@ package io.hearsay.internal.core.replication;
 
 import java.nio.ByteOrder;
 
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
@@ -54,6 +56,12 @@ public final class TableSync
     private final SyncWriter writer;
     private final TablePublisher tablePublisher;
     private final UnsafeBuffer wanted = new UnsafeBuffer(new byte[SUBRANGE_COUNT * RangeFlyweight.LENGTH]);
+
+    /**
+     * The time before which this node does not conclude that no node has the tables. Members that knew its address
+     * before a restart probe it once per <code>probeInterval</code>.
+     */
+    private final long contactDeadlineNs;
     private int wantedLength;
     private long syncPeerId;
 
@@ -76,6 +84,7 @@ public final class TableSync
         final PacketSender sender,
         final TableStore table,
         final EntryReceiver entryReceiver,
+        final Settings settings,
         final EngineCounters counters,
         final SyncWriter writer,
         final TablePublisher tablePublisher)
@@ -89,6 +98,24 @@ public final class TableSync
         this.counters = counters;
         this.writer = writer;
         this.tablePublisher = tablePublisher;
+        contactDeadlineNs = CycleClock.START_NS +
+            Math.min(2 * settings.get(EngineOption.PROBE_INTERVAL), settings.get(EngineOption.PEER_TIMEOUT));
+    }
+
+    /** Completes the initial sync if this node is the only member. */
+    public void onCycle()
+    {
+        if (!table.isComplete() && clock.nowNs() >= contactDeadlineNs && !peers.expectsOtherNodes())
+        {
+            complete();
+        }
+    }
+
+    private void complete()
+    {
+        comparisons = null;
+        table.complete();
+        sender.onInitialSyncComplete();
     }
 
     /**
@@ -107,11 +134,9 @@ public final class TableSync
         else if (wantedLength < wanted.capacity() && !(peer.isNew() && table.isComplete()) &&
             mayRequest(peer, first, last))
         {
-            if ((first == last || table.digest(first, last) == 0) && !table.isFull())
+            if (first == last && table.digest(first, last) != 0 && !table.isFull())
             {
-                // This node is about to request either a single hash bucket or buckets that are empty locally. The peer
-                // responds to both kinds of request with table entries rather than more digests, so record progress in
-                // the initial table sync.
+                // A request for a bucket that is still empty does not count, because the peer may not have served it.
                 onCompared(peer, first, last, 1);
             }
             RangeFlyweight.put(
@@ -145,15 +170,14 @@ public final class TableSync
         }
         if (comparedCount == TableStore.BUCKET_COUNT)
         {
-            comparisons = null;
-            table.complete();
-            sender.onInitialSyncComplete();
+            complete();
         }
     }
 
     /**
      * Returns true if another node may have a complete copy of the replicated table. This is the case if a live peer
-     * has finished its initial table sync, or if a newly discovered address has not responded yet.
+     * has finished its initial table sync, if a newly discovered address has not responded yet, or if a member may not
+     * have had time to make contact.
      */
     private boolean mayHaveSyncedPeer()
     {
@@ -166,7 +190,7 @@ public final class TableSync
             }
         }
 
-        return false;
+        return clock.nowNs() < contactDeadlineNs;
     }
 
     /**
@@ -197,17 +221,6 @@ public final class TableSync
             activeNs = clock.nowNs();
         }
         wantedLength = 0;
-    }
-
-    /**
-     * Requests the entries in one hash bucket of the replicated table from a peer, without waiting for periodic
-     * anti-entropy to detect a difference.
-     */
-    public void request(final Peer peer, final int bucket)
-    {
-        final long sequence = RangeFlyweight.FIRST_BUCKET + bucket;
-        RangeFlyweight.put(wanted, 0, table.digest(bucket, bucket), sequence, sequence);
-        sendRequest(peer, RangeFlyweight.LENGTH);
     }
 
     private boolean sendRequest(final Peer peer, final int length)

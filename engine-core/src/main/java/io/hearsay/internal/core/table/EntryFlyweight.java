@@ -135,7 +135,7 @@ public final class EntryFlyweight
     }
 
     /** Returns true if two entries have the same table name and key. */
-    static boolean isSameKey(
+    public static boolean isSameKey(
         final DirectBuffer buffer, final int offset, final DirectBuffer otherBuffer, final int otherOffset)
     {
         final int end = keyEnd(buffer, offset);

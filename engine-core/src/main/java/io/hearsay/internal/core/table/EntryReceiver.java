@@ -2,37 +2,34 @@ package io.hearsay.internal.core.table;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
-import io.hearsay.internal.core.rings.MessageAssembler;
-import io.hearsay.internal.core.wire.BatchFlyweight;
-import io.hearsay.internal.core.wire.FragmentFlyweight;
+import io.hearsay.internal.core.rings.BatchReader;
 import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 
 /** Reassembles the table entries that peers send, checks their versions, and stores them. */
 public final class EntryReceiver
 {
-    /**
-     * The memory limit in bytes for reassembling fragmented table entries. It is enough for about 120 entries of the
-     * maximum length.
-     */
-    private static final int REASSEMBLY_CAPACITY = 8 * 1024 * 1024;
     private static final long REPORT_INTERVAL_US = 60_000_000L;
 
     private final TableStore store;
     private final EngineCounters counters;
     private final ErrorHandler errorHandler;
-    private final MessageAssembler assembler;
+    private final BatchReader reader;
     private long nowUs;
     private long reportedUs = -REPORT_INTERVAL_US;
     private long responseCount;
+    private int newCount;
 
     public EntryReceiver(final TableStore store, final EngineCounters counters, final ErrorHandler errorHandler)
     {
         this.store = store;
         this.counters = counters;
         this.errorHandler = errorHandler;
-        assembler = new MessageAssembler(REASSEMBLY_CAPACITY, length -> true, () -> nowUs * 1_000,
-            (origin, first, last) -> counters.increment(CounterDescriptor.TABLE_ENTRIES_REJECTED));
+        reader = new BatchReader(
+            EntryFlyweight.MAX_LENGTH,
+            () -> nowUs * 1_000,
+            (buffer, offset, length) -> newCount += apply(buffer, offset, length) ? 1 : 0,
+            () -> counters.increment(CounterDescriptor.TABLE_ENTRIES_REJECTED));
     }
 
     /** Returns the number of messages received in response to this node's requests for table entries. */
@@ -59,28 +56,8 @@ public final class EntryReceiver
         final long timeUs)
     {
         nowUs = timeUs;
-        int next = at;
-        int newCount = 0;
-        for (int i = 0; i < count; i++)
-        {
-            final int length = BatchFlyweight.entryLength(buffer, next);
-            final int payload = next + BatchFlyweight.ENTRY_HEADER_LENGTH;
-            if (!BatchFlyweight.isFragment(buffer, next))
-            {
-                newCount += apply(buffer, payload, length) ? 1 : 0;
-            }
-            else if (FragmentFlyweight.messageLength(buffer, payload) > EntryFlyweight.MAX_LENGTH)
-            {
-                counters.increment(CounterDescriptor.TABLE_ENTRIES_REJECTED);
-            }
-            else if (assembler.add(originId, first + i, buffer, payload, length))
-            {
-                newCount += apply(assembler.message(), 0, assembler.length()) ? 1 : 0;
-                assembler.release();
-            }
-            next = payload + length;
-        }
-
+        newCount = 0;
+        reader.read(originId, first, count, buffer, at);
         if (isPointToPoint)
         {
             responseCount += count;

@@ -1,6 +1,5 @@
 package io.hearsay.internal.core.table;
 
-import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collections;
@@ -8,13 +7,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
+import io.hearsay.internal.core.wire.MemberRecordFlyweight;
 import org.agrona.DirectBuffer;
-import org.agrona.MutableDirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The immutable description that a node publishes about itself. It is stored in an internal replicated table, with the
- * node ID as the key. That table's name is the empty string.
+ * The immutable description that a node publishes about itself in its {@linkplain MemberRecordFlyweight member record}.
  * <p>
  * The encoding starts with UTF-8 lines of the form <code>attribute=value</code>. They are followed by an empty line and
  * up to {@link #MAX_METADATA_LENGTH} bytes of application metadata.
@@ -41,8 +38,8 @@ public record MemberEntry(Map<String, String> attributes, byte[] metadata)
      */
     public static final String UNREACHABLE = "unreachable";
 
-    /** The name of the attribute that marks a node as having left the cluster. The attribute's value is ignored. */
-    public static final String LEFT = "left";
+    /** The name of the attribute that contains the member's tags in the format of {@link MemberTags}. */
+    public static final String TAGS = "tags";
 
     public static final int MAX_METADATA_LENGTH = 1_024;
 
@@ -65,12 +62,12 @@ public record MemberEntry(Map<String, String> attributes, byte[] metadata)
      * The maximum combined length in bytes of a member's encoded attributes and metadata. The decoder ignores bytes
      * beyond this length.
      */
-    public static final int MAX_LENGTH = 4 * 1_024;
+    public static final int MAX_LENGTH = MemberRecordFlyweight.MAX_DESCRIPTION_LENGTH;
 
-    /** The empty table name identifies the internal system table, which stores an entry for each cluster member. */
-    private static final byte[] NO_NAME = {};
+    /** The decoder ignores further attributes, so that a short description cannot occupy much more heap. */
+    static final int MAX_ATTRIBUTES = 24;
 
-    /** Creates the table entry that describes a cluster member. Both arguments are copied. */
+    /** Copies both arguments. */
     public MemberEntry(final Map<String, String> attributes, final byte[] metadata)
     {
         this.attributes = Collections.unmodifiableMap(new LinkedHashMap<>(attributes));
@@ -130,36 +127,10 @@ public record MemberEntry(Map<String, String> attributes, byte[] metadata)
         return get(STARTED).matches("[0-9]{1,18}") ? Long.parseLong(get(STARTED)) : 0;
     }
 
-    /** Returns true if a table entry is a member entry or the tombstone of a member entry. */
-    public static boolean isMemberEntry(final DirectBuffer buffer, final int entry)
+    /** Returns the member's tags, sorted by key. */
+    public Map<String, String> tags()
     {
-        return EntryFlyweight.nameLength(buffer, entry) == 0 && EntryFlyweight.keyLength(buffer, entry) == Long.BYTES;
-    }
-
-    /** Returns the ID of the node that an encoded member entry describes. */
-    public static long nodeId(final DirectBuffer buffer, final int entry)
-    {
-        return buffer.getLong(entry + EntryFlyweight.HEADER_LENGTH, ByteOrder.BIG_ENDIAN);
-    }
-
-    /**
-     * Writes the header and key of the table entry that describes a cluster member. Returns the number of bytes
-     * written.
-     */
-    public static int putKey(final MutableDirectBuffer buffer, final int offset, final long nodeId, final int flags)
-    {
-        final UnsafeBuffer key = new UnsafeBuffer(new byte[Long.BYTES]);
-        key.putLong(0, nodeId, ByteOrder.BIG_ENDIAN);
-        return EntryFlyweight.put(buffer, offset, flags, NO_NAME, key, 0, Long.BYTES) - offset;
-    }
-
-    /** Encodes this member as a complete table entry, and returns the number of bytes written. */
-    public int put(final MutableDirectBuffer buffer, final int offset, final long nodeId)
-    {
-        final byte[] value = value();
-        final int keyLength = putKey(buffer, offset, nodeId, 0);
-        buffer.putBytes(offset + keyLength, value);
-        return keyLength + value.length;
+        return MemberTags.decode(get(TAGS));
     }
 
     /** Encodes this member's attributes and metadata in the format that {@link #read} decodes. */
@@ -174,13 +145,13 @@ public record MemberEntry(Map<String, String> attributes, byte[] metadata)
     }
 
     /**
-     * Returns true if this entry and the given earlier entry differ in the member's name, address or metadata. Only
-     * these changes are reported to applications.
+     * Returns true if this entry and the given earlier entry differ in the member's name, address, tags or metadata.
+     * Only these changes are reported to applications.
      */
     public boolean isUpdateOf(final MemberEntry earlier)
     {
         return !Arrays.equals(metadata, earlier.metadata) || !get(NAME).equals(earlier.get(NAME)) ||
-            !get(ADDRESS).equals(earlier.get(ADDRESS));
+            !get(ADDRESS).equals(earlier.get(ADDRESS)) || !get(TAGS).equals(earlier.get(TAGS));
     }
 
     /** Decodes the value of a member entry. Skips malformed attribute lines and truncates oversized metadata. */
@@ -195,7 +166,7 @@ public record MemberEntry(Map<String, String> attributes, byte[] metadata)
         {
             final String text = new String(value, line, end - line, StandardCharsets.UTF_8);
             final int equals = text.indexOf('=');
-            if (equals > 0)
+            if (equals > 0 && attributes.size() < MAX_ATTRIBUTES)
             {
                 attributes.put(text.substring(0, equals), text.substring(equals + 1));
             }

@@ -1,5 +1,8 @@
 package io.hearsay.internal.core.table;
 
+import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
+
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.log.EvictionHandler;
@@ -8,11 +11,7 @@ import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.wire.RangeFlyweight;
 import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
-import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
-
-import java.lang.invoke.VarHandle;
-import java.nio.ByteBuffer;
 
 import static io.hearsay.internal.core.log.RecordDescriptor.aligned;
 
@@ -49,9 +48,7 @@ public final class TableStore implements EvictionHandler
     private final int maxRecordLength;
     private final EngineCounters counters;
     private final ErrorHandler errorHandler;
-    private EntryConsumer members = (buffer, offset, length) -> true;
-    private EntryConsumer trustList = members;
-    private EntryConsumer receivedMembers = members;
+    private EntryConsumer trustList = (buffer, offset, length) -> true;
 
     /** The table memory. Unless it is passed to the constructor, it is allocated when the first entry arrives. */
     private UnsafeBuffer memory;
@@ -113,8 +110,7 @@ public final class TableStore implements EvictionHandler
 
     /**
      * Rebuilds the index of a persisted table from each key's latest record. Also recomputes the {@code REPLACED} flags
-     * that mark a key's older records, because a crash can leave these flags inconsistent. Records that describe
-     * cluster members are discarded, because they are outdated after a restart.
+     * that mark a key's older records, because a crash can leave these flags inconsistent.
      */
     private void restore()
     {
@@ -131,8 +127,8 @@ public final class TableStore implements EvictionHandler
                 latestChange = Math.max(latestChange, TableDescriptor.change(memory, record));
                 final int entry = TableDescriptor.entry(record);
                 final int known = index.find(memory, entry);
-                if (!MemberEntry.isMemberEntry(memory, entry) && (known == NONE ||
-                    TableDescriptor.change(memory, record) > TableDescriptor.change(memory, index.record(known))))
+                if (known == NONE ||
+                    TableDescriptor.change(memory, record) > TableDescriptor.change(memory, index.record(known)))
                 {
                     records.replace(known);
                     records.add(record);
@@ -154,26 +150,6 @@ public final class TableStore implements EvictionHandler
     {
         return new TableIntegrity(source, length).forEachIntact(record ->
             apply(source, TableDescriptor.entry(record), TableDescriptor.entryLength(source, record), UNKNOWN_TIME));
-    }
-
-    /** Passes all current {@linkplain MemberEntry member entries} and all later changes to the consumer. */
-    public void onMembers(final EntryConsumer consumer)
-    {
-        members = consumer;
-        forEach((buffer, offset, length) ->
-            !MemberEntry.isMemberEntry(buffer, offset) || consumer.accept(buffer, offset, length));
-    }
-
-    /** Sets a callback that receives every well-formed member entry, before the table stores or rejects the entry. */
-    public void onMemberReceived(final EntryConsumer consumer)
-    {
-        receivedMembers = consumer;
-    }
-
-    /** Maps a key's {@link EntryFlyweight#hash} to the hash bucket that nodes use to compare their tables. */
-    public static int bucket(final long hash)
-    {
-        return BucketDigests.bucket(hash);
     }
 
     /** Passes the current {@linkplain TrustEntry trust list} and all later changes to the consumer. */
@@ -210,12 +186,6 @@ public final class TableStore implements EvictionHandler
     public boolean isFull()
     {
         return isFull;
-    }
-
-    /** Returns true if no entry has ever been stored. */
-    public boolean isEmpty()
-    {
-        return latestChange == 0;
     }
 
     /** Returns the digest of all table entries in an inclusive range of key hash buckets. */
@@ -320,20 +290,8 @@ public final class TableStore implements EvictionHandler
         endChange();
     }
 
-    /**
-     * Stores a table entry locally without broadcasting it. Other nodes either write an identical entry when they
-     * observe the same event, or fetch the entry through anti-entropy.
-     */
-    public void storeUnpublished(
-        final MutableDirectBuffer buffer, final int length, final long version, final long writer, final long timeUs)
-    {
-        final boolean isStale = Versions.isImplausible(version, timeUs);
-        EntryFlyweight.stamp(buffer, 0, isStale ? Versions.next(version(buffer, 0), timeUs) : version, writer);
-        apply(buffer, 0, length, timeUs);
-    }
-
     /** Stores an entry if it supersedes the current entry for its key. Returns true if the entry was stored. */
-    boolean apply(final DirectBuffer source, final int offset, final int length, final long timeUs)
+    public boolean apply(final DirectBuffer source, final int offset, final int length, final long timeUs)
     {
         return merge(source, offset, length, timeUs) == MergeResult.STORED;
     }
@@ -346,10 +304,6 @@ public final class TableStore implements EvictionHandler
         {
             counters.increment(CounterDescriptor.TABLE_ENTRIES_REJECTED);
             return MergeResult.REJECTED;
-        }
-        if (MemberEntry.isMemberEntry(source, offset))
-        {
-            receivedMembers.accept(source, offset, length);
         }
         if (memory == null)
         {
@@ -371,11 +325,7 @@ public final class TableStore implements EvictionHandler
             onFull();
         }
         isFull &= !isKept || records.usedLength() > capacity / 2;
-        if (isKept && MemberEntry.isMemberEntry(source, offset))
-        {
-            members.accept(source, offset, length);
-        }
-        else if (isKept && TrustEntry.isTrustEntry(source, offset))
+        if (isKept && TrustEntry.isTrustEntry(source, offset))
         {
             trustList.accept(source, offset, length);
         }

@@ -7,9 +7,7 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Encodes the trust list (the signed list of admitted members) as an entry in the internal key-value table that also
- * describes each member. The trust list's table key cannot collide with a member's table key, because their lengths
- * differ.
+ * Encodes the trust list (the signed list of admitted members) as the only entry of the table whose name is empty.
  */
 public final class TrustEntry
 {

@@ -6,7 +6,7 @@ import org.agrona.DirectBuffer;
  * Limits how far the version of a table entry, which is a timestamp, may be ahead of the local clock. Without a limit,
  * an entry could have a version that no later write can exceed, and a tombstone might never expire.
  */
-final class Versions
+public final class Versions
 {
     /** The largest clock difference that the protocol tolerates between two nodes. */
     static final long MAX_AHEAD_US = 3_600_000_000L;
@@ -29,7 +29,7 @@ final class Versions
     }
 
     /** Returns true if an entry's version (a timestamp) is at most {@link #MAX_AHEAD_US} ahead of the local clock. */
-    static boolean isAcceptable(final long version, final long nowUs)
+    public static boolean isAcceptable(final long version, final long nowUs)
     {
         return version <= nowUs + MAX_AHEAD_US;
     }

@@ -71,6 +71,9 @@ public final class BatchFlyweight
     /** Topic reserved for replicating table entries. Messages on this topic are not delivered to clients. */
     public static final int TABLE_TOPIC = Integer.MIN_VALUE + 2;
 
+    /** The topic of {@linkplain MemberRecordFlyweight member records}. Only the engine may publish on it. */
+    public static final int MEMBER_TOPIC = Integer.MIN_VALUE + 3;
+
     /** The flag that indicates that a message batch ends with MACs that authenticate its publisher. */
     static final byte HAS_AUTHENTICATOR = 0x10;
 
@@ -79,6 +82,12 @@ public final class BatchFlyweight
 
     private BatchFlyweight()
     {
+    }
+
+    /** Returns true if the engine consumes the messages of a topic, so that they are never delivered to clients. */
+    public static boolean isInternalTopic(final int topic)
+    {
+        return topic == TABLE_TOPIC || topic == MEMBER_TOPIC;
     }
 
     /** Writes a batch header with the flags and the publication time set to 0. */

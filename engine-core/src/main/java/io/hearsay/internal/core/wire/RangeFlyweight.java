@@ -39,6 +39,17 @@ public final class RangeFlyweight
     /** Number of hash buckets into which table entries are divided for anti-entropy. */
     public static final int BUCKET_COUNT = 4_096;
 
+    /** The value that identifies the first bucket of member records. The buckets follow those of the table. */
+    public static final long FIRST_MEMBER_BUCKET = FIRST_BUCKET + BUCKET_COUNT;
+
+    public static final int MEMBER_BUCKET_COUNT = 16;
+
+    /** The value that identifies the records of former members. */
+    public static final long MEMBER_HISTORY = FIRST_MEMBER_BUCKET + MEMBER_BUCKET_COUNT;
+
+    /** The value that identifies the record of the one member whose ID is in the origin field. */
+    public static final long MEMBER_LOOKUP = MEMBER_HISTORY + 1;
+
     /** Length of the destination node ID that precedes the records of a PullRequest. */
     public static final int TO_LENGTH = Long.BYTES;
 
@@ -76,6 +87,12 @@ public final class RangeFlyweight
     public static boolean isTable(final DirectBuffer buffer, final int offset)
     {
         return first(buffer, offset) >= FIRST_BUCKET && last(buffer, offset) < FIRST_BUCKET + BUCKET_COUNT;
+    }
+
+    /** Returns true if the range refers to member records. */
+    public static boolean isMembers(final DirectBuffer buffer, final int offset)
+    {
+        return first(buffer, offset) >= FIRST_MEMBER_BUCKET && last(buffer, offset) <= MEMBER_LOOKUP;
     }
 
     public static long last(final DirectBuffer buffer, final int offset)

@@ -1,18 +1,21 @@
 package io.hearsay.internal.core.agent;
 
 import java.nio.ByteOrder;
+import java.util.Arrays;
 import java.util.List;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.spi.PacketProtection;
+import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.core.testing.FakeTransport;
 import io.hearsay.internal.core.testing.PacketBuilder;
 import io.hearsay.internal.core.testing.PassThroughProtection;
 import io.hearsay.internal.core.testing.TestMembers;
 import io.hearsay.internal.core.wire.AckFlyweight;
 import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.MemberRecordFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -102,6 +105,27 @@ class GossipAgentTest
 
             assertEquals(cycle < 3 ? SECOND_NS : 0, agent.state().clock.receiveDelayNs(), "Cycle " + cycle);
         }
+    }
+
+    @Test
+    void shouldAcceptBroadcastRecordOnlyFromItsMemberAndWithPlausibleVersion()
+    {
+        connectPeer();
+
+        receive(node.from(PEER, PUSH).batchOnTopic(BatchFlyweight.MEMBER_TOPIC, PEER, 1, 1,
+            record(9, 1, "other"), record(PEER, Long.MAX_VALUE, "future"), new byte[3], record(PEER, 1, "peer")));
+
+        assertEquals(3, node.count(CounterDescriptor.MEMBER_RECORDS_REJECTED));
+        assertEquals(
+            List.of("local", "peer"),
+            agent.members().entries().stream().map((entry) -> entry.get(MemberEntry.NAME)).toList());
+    }
+
+    private static byte[] record(final long nodeId, final long version, final String name)
+    {
+        final UnsafeBuffer buffer = new UnsafeBuffer(new byte[100]);
+        final byte[] description = TestMembers.entry(name, "").value();
+        return Arrays.copyOf(buffer.byteArray(), MemberRecordFlyweight.put(buffer, nodeId, version, 0, 0, description));
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.testing.TimeUnits;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.PacketValidator;
+import io.hearsay.internal.core.wire.RangeFlyweight;
 import io.hearsay.internal.core.wire.StatusFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -86,7 +87,8 @@ class SyncWriterTest
     {
         retain(origin, 1, 1);
         writer.begin();
-        writer.addTable();
+        writer.memberDigestWriter((buffer, offset) -> RangeFlyweight.put(buffer, offset, 0, 1, 1));
+        writer.addDigests();
         int count = 0;
         for (; writer.hasCapacity(); count++)
         {

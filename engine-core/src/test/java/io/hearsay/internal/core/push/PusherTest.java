@@ -111,7 +111,7 @@ class PusherTest
 
     private void takeBatch(final UnsafeBuffer buffer, final int batch)
     {
-        if (BatchFlyweight.topic(buffer, batch) == BatchFlyweight.TABLE_TOPIC)
+        if (BatchFlyweight.isInternalTopic(BatchFlyweight.topic(buffer, batch)))
         {
             return;
         }

@@ -1,19 +1,23 @@
 package io.hearsay.internal.core.table;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
+import io.hearsay.internal.core.wire.MemberRecordFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 class MemberEntryTest
 {
@@ -26,14 +30,16 @@ class MemberEntryTest
         attributes.put(MemberEntry.NAME, "a");
         attributes.put(MemberEntry.ADDRESS, "10.0.0.5:7400");
 
-        final int length = new MemberEntry(attributes, new byte[]{1, 2}).put(buffer, 0, 0xfedcba9876543210L);
-
         final byte[] value = "name=a\naddress=10.0.0.5:7400\n\n\1\2".getBytes(StandardCharsets.US_ASCII);
-        final String expected = "0".repeat(32) + "00" + "00" + "0008" + "fedcba9876543210" +
-            HexFormat.of().formatHex(value);
-        assertEquals(expected, HexFormat.of().formatHex(Arrays.copyOf(buffer.byteArray(), length)));
-        assertTrue(MemberEntry.isMemberEntry(buffer, 0));
-        assertEquals(0xfedcba9876543210L, MemberEntry.nodeId(buffer, 0));
+
+        final int length = MemberRecordFlyweight.put(buffer, 0xfedcba9876543210L, 7, 258 * MS_NS,
+            MemberRecordFlyweight.LEFT, new MemberEntry(attributes, new byte[]{1, 2}).value());
+
+        assertEquals(
+            "fedcba9876543210" + "0000000000000007" + "00000102" + "01" + HexFormat.of().formatHex(value),
+            HexFormat.of().formatHex(Arrays.copyOf(buffer.byteArray(), length)));
+        assertEquals(258 * MS_NS, MemberRecordFlyweight.absenceNs(buffer, 0));
+        assertArrayEquals(value, MemberRecordFlyweight.description(buffer, 0, length));
         assertEquals(new MemberEntry(attributes, new byte[]{1, 2}), read(value));
     }
 
@@ -59,9 +65,7 @@ class MemberEntryTest
                 value[j] = random.nextInt(4) == 0 ? (byte)'\n' : random.nextInt(4) == 0 ? (byte)'=' : value[j];
             }
             final MemberEntry entry = read(value);
-            final int length = entry.put(buffer, 0, 1);
-            final int keyEnd = EntryFlyweight.keyEnd(buffer, 0);
-            assertEquals(entry, MemberEntry.read(buffer, keyEnd, length - keyEnd));
+            assertEquals(entry, read(entry.value()));
         }
     }
 
@@ -71,6 +75,39 @@ class MemberEntryTest
         final MemberEntry entry = new MemberEntry(Map.of(), new byte[0]);
         assertEquals("é".repeat(512), entry.with("é".repeat(512)).text());
         assertThrows(IllegalArgumentException.class, () -> entry.with("é".repeat(513)));
+    }
+
+    @Test
+    void shouldIgnoreExcessAttributes()
+    {
+        final String text = IntStream.range(0, 400).mapToObj((i) -> i + "=\n").collect(Collectors.joining());
+
+        assertEquals(MemberEntry.MAX_ATTRIBUTES, read(text.getBytes(StandardCharsets.UTF_8)).attributes().size());
+    }
+
+    @Test
+    void shouldEncodeTagsInKeyOrder()
+    {
+        final Map<String, String> tags = Map.of("zone", "a=1 ", "example.com/role", "");
+
+        assertEquals("example.com/role=,zone=a=1 ", MemberTags.encode(tags));
+        assertEquals(tags, MemberTags.parse("zone=a=1 , example.com/role="));
+        assertEquals(tags, MemberEntry.UNKNOWN.with(MemberEntry.TAGS, "x," + MemberTags.encode(tags)).tags());
+    }
+
+    @Test
+    void shouldRejectInvalidTags()
+    {
+        for (final String text : List.of("zone", "=a", "a=1,", "a=1,a=2", "a=1\nname=x"))
+        {
+            assertThrows(IllegalArgumentException.class, () -> MemberTags.parse(text), text);
+        }
+        for (final Map<String, String> tags : List.of(Map.of("a=b", "c"), Map.of("a", "b,c=d"), Map.of("a", "\n")))
+        {
+            assertThrows(IllegalArgumentException.class, () -> MemberTags.encode(tags), tags.toString());
+        }
+        assertEquals(512, MemberTags.encode(Map.of("a", "x".repeat(510))).length());
+        assertThrows(IllegalArgumentException.class, () -> MemberTags.encode(Map.of("a", "é".repeat(256))));
     }
 
     private static MemberEntry read(final byte[] value)

@@ -364,7 +364,7 @@ class TableStoreTest
             }
             writer.write(message, 0, i + 1, 1, 1);
             receiver.onMessages(random.nextInt(3), random.nextInt(1, 100), 1, message, 0, random.nextBoolean(), i);
-            keptCount += store.isEmpty() ? 0 : 1;
+            keptCount += store.head() == 0 ? 0 : 1;
         }
         assertTrue(keptCount > 0);
         assertTrue(reader.usedLength() <= LENGTH / 8 * 5, "uses " + reader.usedLength());
@@ -445,7 +445,7 @@ class TableStoreTest
         assertFalse(store.apply(entry, 0, length, 0));
         write("key", "value", 0, 1, 0);
         assertFalse(store.apply(entry, 0, length, 0));
-        assertTrue(store.isEmpty());
+        assertEquals(0, store.head());
     }
 
     private int read(final Map<String, String> seen, final int limit)

@@ -50,7 +50,14 @@ public final class PacketBuilder
     /** Appends a batch of messages with consecutive sequence numbers, starting at <code>first</code>. */
     public PacketBuilder batch(final long origin, final long first, final int hops, final byte[]... payloads)
     {
-        BatchFlyweight.putHeader(buffer, length, origin, first, 0, hops, payloads.length);
+        return batchOnTopic(0, origin, first, hops, payloads);
+    }
+
+    /** Works like {@link #batch}, for messages on the given topic. */
+    public PacketBuilder batchOnTopic(
+        final int topic, final long origin, final long first, final int hops, final byte[]... payloads)
+    {
+        BatchFlyweight.putHeader(buffer, length, origin, first, topic, hops, payloads.length);
         length += BatchFlyweight.HEADER_LENGTH;
         for (final byte[] payload : payloads)
         {

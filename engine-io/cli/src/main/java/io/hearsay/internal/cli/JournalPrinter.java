@@ -48,7 +48,7 @@ final class JournalPrinter implements JournalHandler
         final int length)
     {
         final int topic = BatchFlyweight.topic(buffer, offset);
-        if (topic == BatchFlyweight.TABLE_TOPIC)
+        if (BatchFlyweight.isInternalTopic(topic))
         {
             return;
         }

@@ -53,6 +53,7 @@ final class MembersCommand implements Callable<Integer>
                 "never" : Amounts.duration(Math.max(0, nowMs - member.lastSeenMs())))
             .text("cannot reach", member -> SafeText.line(String.join(" ", member.entry().unreachable())))
             .text("version", member -> SafeText.line(member.entry().get(MemberEntry.VERSION)))
+            .text("tags", member -> SafeText.line(member.entry().get(MemberEntry.TAGS)))
             .freeText("metadata", member -> SafeText.line(member.entry().text()))
             .lines(sorted));
         return lines;
@@ -83,6 +84,7 @@ final class MembersCommand implements Callable<Integer>
             "address", member.entry().get(MemberEntry.ADDRESS),
             "version", member.entry().get(MemberEntry.VERSION),
             "metadata", member.entry().text(),
+            "tags", member.entry().tags(),
             "unreachable", member.entry().unreachable(),
             "startedMs", member.entry().startedMs(),
             "lastSeenMs", member.lastSeenMs());

@@ -10,6 +10,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 import io.hearsay.ClientContext;
@@ -389,7 +390,7 @@ class ClientConsoleTest
     void shouldReportMembershipChanges()
     {
         final MessagePrinter printer = new MessagePrinter(new PrintStream(out), err, false, false);
-        final Member member = new Member(0xAB, "b\u001b", "10.0.0.6:7400", "", "", 0, Member.State.ALIVE, 0);
+        final Member member = new Member(0xAB, "b\u001b", "10.0.0.6:7400", "", "", Map.of(), 0, Member.State.ALIVE, 0);
         for (final Member.Event event : Member.Event.values())
         {
             printer.onMember(event, member);

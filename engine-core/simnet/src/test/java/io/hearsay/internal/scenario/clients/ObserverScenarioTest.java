@@ -34,7 +34,8 @@ class ObserverScenarioTest
     @ValueSource(booleans = {false, true})
     void shouldNotDelayPublishersWhenObserverStopsPolling(final boolean isOrdered)
     {
-        final long undisturbedNs = publish(cluster(isOrdered, SimulatedClient.UNLIMITED));
+        final SimulatedCluster undisturbed = cluster(isOrdered, SimulatedClient.UNLIMITED);
+        final long undisturbedNs = publish(undisturbed);
         final SimulatedCluster cluster = cluster(isOrdered, 0);
         final SimulatedNode node = cluster.node(2);
         final SimulatedClient observer = node.clients().get(1);
@@ -42,7 +43,8 @@ class ObserverScenarioTest
         final long elapsedNs = publish(cluster);
 
         assertEquals(undisturbedNs, elapsedNs);
-        assertEquals(0, cluster.sum(CounterDescriptor.REJECTED_LOG_FULL));
+        assertEquals(
+            undisturbed.sum(CounterDescriptor.REJECTED_LOG_FULL), cluster.sum(CounterDescriptor.REJECTED_LOG_FULL));
         final long missed = node.counter(CounterDescriptor.OBSERVERS_MISSED);
         assertTrue(missed > MESSAGES / 2, "Too few messages were missed: " + missed);
 

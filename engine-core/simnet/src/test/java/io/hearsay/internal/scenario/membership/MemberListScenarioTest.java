@@ -1,13 +1,11 @@
 package io.hearsay.internal.scenario.membership;
 
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
-import io.hearsay.internal.core.table.EntryFlyweight;
 import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.SimulatedNetwork;
@@ -187,30 +185,24 @@ class MemberListScenarioTest
     /** Returns the list of unreachable members that each member reports, as replicated to the given node. */
     private static List<String> unreachableMembers(final SimulatedNode node)
     {
-        final List<String> all = new ArrayList<>();
-        node.agent().state().table.forEach((buffer, offset, length) ->
-        {
-            final int keyEnd = EntryFlyweight.keyEnd(buffer, offset);
-            final MemberEntry entry = MemberEntry.read(buffer, offset + keyEnd, length - keyEnd);
-            all.add(entry.get(MemberEntry.NAME) + ": " + String.join(" ", entry.unreachable()));
-            return true;
-        });
-        return all.stream().sorted().toList();
+        return node.agent().members().entries().stream()
+            .map((entry) -> entry.get(MemberEntry.NAME) + ": " + String.join(" ", entry.unreachable()))
+            .sorted().toList();
     }
 
     @Test
-    void shouldRemoveFailedMemberAfterOneHour()
+    void shouldDiscardOnlyMembersThatLeftAfterOneHour()
     {
-        final SimulatedCluster cluster = newCluster(6).dutyCycle(10 * MS_NS).start(3);
-        cluster.runUntil(() -> hasMembers(cluster, 3), SECOND_NS);
+        final SimulatedCluster cluster = newCluster(6).dutyCycle(10 * MS_NS).start(4);
+        cluster.runUntil(() -> hasMembers(cluster, 4), SECOND_NS);
         cluster.crash(2);
-        cluster.run(3_590 * SECOND_NS);
-        assertEquals(3, memberEntryCount(cluster.node(0)));
+        cluster.stop(3);
 
+        cluster.run(3_590 * SECOND_NS);
+        assertEquals(4, memberEntryCount(cluster.node(0)));
         cluster.run(30 * SECOND_NS);
 
-        assertEquals(2, memberEntryCount(cluster.node(0)));
-        assertEquals(2, memberEntryCount(cluster.node(1)));
+        assertEquals(List.of("node-0: ", "node-1: ", "node-2: "), unreachableMembers(cluster.node(0)));
     }
 
     @Test
@@ -238,13 +230,7 @@ class MemberListScenarioTest
 
     private static int memberEntryCount(final SimulatedNode node)
     {
-        final int[] count = new int[1];
-        node.agent().state().table.forEach((buffer, offset, length) ->
-        {
-            count[0] += EntryFlyweight.isRemoved(buffer, offset) ? 0 : 1;
-            return true;
-        });
-        return count[0];
+        return node.agent().members().entries().size();
     }
 
     private static SimulatedCluster newCluster(final long seed)

@@ -258,9 +258,10 @@ class PeerChurnScenarioTest
         cluster.crash(0);
         cluster.runIdle(15 * SECOND_NS);
         assertEquals(0, b.counter(CounterDescriptor.PEERS_LIVE));
-        assertEquals(1, b.transport().retainedCount(), "a failed member is probed for an hour");
+        assertEquals(1, b.transport().retainedCount(), "a failed member is still probed");
         cluster.dutyCycle(100 * MS_NS).run(3_610 * SECOND_NS);
-        assertEquals(0, b.transport().retainedCount());
+        assertEquals(0, b.agent().state().peers.peerCount());
+        assertEquals(1, b.transport().retainedCount(), "only the address is remembered");
     }
 
     @Test

@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.scenario.support.QuiescenceCheck;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.core.wire.RangeFlyweight;
+import io.hearsay.internal.scenario.support.WireTap;
 import io.hearsay.internal.simnet.cluster.SimulatedClient;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
@@ -40,7 +42,7 @@ class BridgedPartitionsScenarioTest
         cluster.run(SECOND_NS);
         offerAll(cluster, "before");
         cluster.runUntil(cluster::isComplete, 20 * SECOND_NS);
-        QuiescenceCheck.assertQuiescent(cluster, 2);
+        assertOnlyMemberRecordsAreRefreshed(cluster);
 
         final SimulatedNode dead = cluster.node(BRIDGE);
         cluster.crash(BRIDGE);
@@ -73,7 +75,7 @@ class BridgedPartitionsScenarioTest
         assertEquals(BRIDGE, bridge.counter(CounterDescriptor.PEERS_LIVE));
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
         cluster.assertNoErrors();
-        QuiescenceCheck.assertQuiescent(cluster, 3);
+        assertOnlyMemberRecordsAreRefreshed(cluster);
     }
 
     /** Without a journal, the bridge skips the messages that were confirmed meanwhile and cannot forward them. */
@@ -103,6 +105,22 @@ class BridgedPartitionsScenarioTest
             assertEquals(2 * ROUNDS, cluster.ledger().receivedCount(client, origin.nodeId()));
             assertTrue(lost >= ROUNDS, client.gaps()::toString);
         }
+    }
+
+    /** Once per {@code peerTimeout}, each node needs the bridge to confirm that the other islands are still live. */
+    private static void assertOnlyMemberRecordsAreRefreshed(final SimulatedCluster cluster)
+    {
+        cluster.runIdle(SECOND_NS);
+        final WireTap tap = WireTap.on(cluster);
+
+        cluster.runIdle(10 * SECOND_NS);
+
+        assertEquals(List.of(), tap.ofType(PacketFlyweight.PULL_RESPONSE));
+        final List<WireTap.Packet> requests = tap.ofType(PacketFlyweight.PULL_REQUEST);
+        assertTrue(requests.size() <= 20 * cluster.nodes().size(), "Requests in 10 s: " + requests.size());
+        assertEquals(List.of(), requests.stream().flatMap((request) -> request.ranges().stream())
+            .filter((range) -> range.first() < RangeFlyweight.FIRST_MEMBER_BUCKET).toList());
+        cluster.nodes().forEach((node) -> assertEquals(0, node.counter(CounterDescriptor.UNACKED_BYTES)));
     }
 
     /** Blocks all traffic between islands, and limits each node's discovery result to its island and the bridge. */

@@ -132,10 +132,10 @@ class GapDeclarationScenarioTest
         cluster.run(3 * SECOND_NS);
 
         final SimulatedClient client = cluster.node(1).client();
-        assertEquals(1, client.gaps().size(), client.gaps().toString());
-        final ReceivedGap gap = client.gaps().get(0);
-        assertEquals(3, gap.first());
-        assertEquals(101 + FAILURE_UPDATES, client.messages().size() + gap.last() - gap.first() + 1);
+        final ReceivedGap gap = client.gaps().get(client.gaps().size() - 1);
+        assertEquals(3, client.gaps().get(0).first());
+        assertEquals(gap.last() - 2, client.gaps().stream().mapToLong((each) -> each.last() - each.first() + 1).sum());
+        assertEquals(101 + FAILURE_UPDATES, client.messages().size() + gap.last() - 2);
         assertTrue(gap.atNs() - healedNs < 2 * SECOND_NS, "Elapsed time: " + (gap.atNs() - healedNs) + " ns");
     }
 

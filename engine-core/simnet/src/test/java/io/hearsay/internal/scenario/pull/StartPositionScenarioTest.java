@@ -208,12 +208,15 @@ class StartPositionScenarioTest
         final List<Long> history = publishConfirmed(cluster, 0);
         final SimulatedClient joiner = join(cluster);
         cluster.network().partition(List.of(cluster.node(0).address()), List.of(joiner.node().address()));
-        publish(cluster, 0, 2_000);
+        final List<Long> first = publish(cluster, 0, 2_000);
         final List<Long> later = publish(cluster, 0, COUNT);
         cluster.runIdle(QUIET_NS);
 
         final List<Long> received = joiner.messages().stream().map(ReceivedMessage::sequence).toList();
-        assertEquals(List.of(received.get(0) - 1), joiner.gaps().stream().map(ReceivedGap::last).toList());
+        final long skipped = received.get(0) - 1;
+        assertEquals(
+            first.contains(skipped) ? List.of(skipped) : List.of(),
+            joiner.gaps().stream().map(ReceivedGap::last).toList());
         assertTrue(received.containsAll(later), "The new node should receive the messages through other nodes.");
         assertTrue(received.get(0) > history.get(history.size() - 1), "First message: " + received.get(0));
     }

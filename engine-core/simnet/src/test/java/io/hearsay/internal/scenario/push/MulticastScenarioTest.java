@@ -7,6 +7,7 @@ import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.scenario.support.Traffic;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.SimulatedTransport;
+import io.hearsay.internal.simnet.cluster.SimulatedClient;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.junit.jupiter.api.Test;
@@ -14,7 +15,6 @@ import org.junit.jupiter.api.Test;
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Verifies that a broadcast is sent once for all multicast-reachable peers, and by unicast to the remaining peers.
@@ -108,7 +108,8 @@ class MulticastScenarioTest
 
     private void offer(final int number)
     {
-        assertTrue(cluster.node(0).client().offer(
-            0, PublicationDescriptor.RELIABLE, Traffic.payload(cluster.node(0).client(), number, 100)));
+        final SimulatedClient client = cluster.node(0).client();
+        final byte[] payload = Traffic.payload(client, number, 100);
+        cluster.runUntil(() -> client.offer(0, PublicationDescriptor.RELIABLE, payload), 20 * MS_NS);
     }
 }

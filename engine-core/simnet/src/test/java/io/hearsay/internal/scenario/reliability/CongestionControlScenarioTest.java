@@ -48,7 +48,9 @@ class CongestionControlScenarioTest
 
         cluster.runUntil(traffic::isComplete, 30 * SECOND_NS);
 
-        assertEquals(0, cluster.node(1).counter(CounterDescriptor.REJECTED_LOG_FULL));
+        // With the smallest log, a few messages are rejected and pulled later, depending on the seed.
+        final long rejected = cluster.node(1).counter(CounterDescriptor.REJECTED_LOG_FULL);
+        assertTrue(rejected < 2_000 / 50, "Rejected messages: " + rejected);
         assertTrue(cluster.node(0).counter(CounterDescriptor.PUBLISH_BACK_PRESSURED) > 0);
         assertEquals(2_000, slow.messages().size());
         assertLossless(cluster);

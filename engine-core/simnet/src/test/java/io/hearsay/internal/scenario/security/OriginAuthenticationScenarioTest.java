@@ -60,6 +60,7 @@ class OriginAuthenticationScenarioTest
         final SimulatedCluster cluster = clusterWith(tampering);
         final SimulatedNode origin = cluster.node(0);
         final SimulatedNode last = cluster.node(2);
+        final long requestsBefore = last.counter(CounterDescriptor.REQUESTS_SENT);
         cluster.network().block(origin.address(), last.address());
         for (int i = 0; i < 10; i++)
         {
@@ -71,9 +72,9 @@ class OriginAuthenticationScenarioTest
         assertTrue(tampering.forgedCount > 0);
         assertTrue(last.counter(CounterDescriptor.REJECTED_ORIGIN_MAC) > 0);
         assertEquals(0, last.client().messages().size());
-        assertTrue(
-            last.counter(CounterDescriptor.REQUESTS_SENT) < 20,
-            "The node should stop sending requests to the malicious relay");
+        final long requests = last.counter(CounterDescriptor.REQUESTS_SENT) - requestsBefore;
+        // The relay tampers with two streams: the origin's broadcasts, and the member records that it sends itself.
+        assertTrue(requests < 2 * 15, "The node should stop sending requests to the malicious relay: " + requests);
 
         cluster.network().unblock(origin.address(), last.address());
         cluster.run(SECOND_NS);

@@ -8,7 +8,6 @@ import io.hearsay.internal.core.testing.TestMembers;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
-import org.agrona.concurrent.UnsafeBuffer;
 
 import static io.hearsay.internal.core.testing.TimeUnits.US_NS;
 
@@ -77,13 +76,11 @@ public final class ScriptedPeers
         }
     }
 
-    /** Stores a peer's member entry on a node, as table replication would. */
+    /** Stores a peer's member record on a node, as anti-entropy would. */
     public static void storeMemberEntry(final ScriptedPeer peer, final SimulatedNode node)
     {
-        final UnsafeBuffer entry = new UnsafeBuffer(new byte[PacketFlyweight.MAX_PACKET_LENGTH]);
-        final long nowUs = node.clock().microTime();
-        final int length = TestMembers.entry("fake", peer.address()).put(entry, 0, peer.nodeId());
-        node.agent().state().table.storeUnpublished(entry, length, nowUs, peer.nodeId(), nowUs);
+        node.agent().members().onRecord(
+            peer.nodeId(), node.clock().microTime(), TestMembers.entry("fake", peer.address()).value(), 0, false);
     }
 
     /** Pushes a batch of messages that originate at the peer, and runs the cluster until the packet has arrived. */

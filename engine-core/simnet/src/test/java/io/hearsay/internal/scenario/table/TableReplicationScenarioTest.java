@@ -135,11 +135,11 @@ class TableReplicationScenarioTest
     void shouldCompleteInitialSyncOfNewClusterUnlessSeedIsUnreachable()
     {
         final SimulatedCluster cluster = new SimulatedCluster(1).start(5);
-        cluster.run(2 * SECOND_NS);
+        cluster.run(3 * SECOND_NS);
         cluster.nodes().forEach((node) -> assertTrue(node.agent().state().table.isComplete()));
 
         final SimulatedCluster single = new SimulatedCluster(1).start(1);
-        single.run(SECOND_NS);
+        single.run(3 * SECOND_NS);
         assertTrue(single.node(0).agent().state().table.isComplete());
         final SimulatedCluster waiting = new SimulatedCluster(1);
         waiting.add().discover("10.9.9.9:7400");

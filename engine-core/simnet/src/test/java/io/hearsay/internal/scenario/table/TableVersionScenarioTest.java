@@ -3,7 +3,6 @@ package io.hearsay.internal.scenario.table;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.table.EntryFlyweight;
-import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
@@ -42,19 +41,6 @@ class TableVersionScenarioTest
         a = cluster.node(0);
         b = cluster.node(1);
         client = new TableClient(cluster, 0);
-    }
-
-    @Test
-    void shouldStoreWritesAfterFutureTombstonesForMemberEntries()
-    {
-        for (final SimulatedNode node : cluster.nodes())
-        {
-            final int length = MemberEntry.putKey(message, ENTRY, node.nodeId(), EntryFlyweight.REMOVED);
-            receive(node, length, EntryFlyweight.VERSION_LIMIT - 2);
-        }
-        cluster.run(SECOND_NS);
-
-        assertWritable("key");
     }
 
     @Test

@@ -8,6 +8,9 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 import io.hearsay.internal.core.spi.MessageJournal;
+import io.hearsay.internal.core.spi.MessageJournal.RangeHandler;
+import io.hearsay.internal.core.spi.MessageJournal.ReadHandler;
+import io.hearsay.internal.core.spi.MessageJournal.StartHandler;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
@@ -208,7 +211,7 @@ public final class SimulatedJournal implements MessageJournal
         final Stored stored = storedByOrigin.computeIfAbsent(origin, (key) -> new Stored());
         stored.highest = Math.max(stored.highest, last);
         entries.add(entry);
-        final boolean isTable = BatchFlyweight.topic(buffer, offset) == BatchFlyweight.TABLE_TOPIC;
+        final boolean isTable = BatchFlyweight.isInternalTopic(BatchFlyweight.topic(buffer, offset));
         appendedCount += isTable ? 0 : last - first + 1;
         tableCount += isTable ? last - first + 1 : 0;
         storedCount += last - first + 1;

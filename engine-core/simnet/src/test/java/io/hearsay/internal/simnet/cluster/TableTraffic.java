@@ -45,7 +45,7 @@ final class TableTraffic
             final int batch = record + RecordDescriptor.BODY_OFFSET;
             if (RecordDescriptor.kind(buffer, record) == RecordDescriptor.BATCH &&
                 !RecordDescriptor.is(buffer, record, RecordDescriptor.MOVED) &&
-                BatchFlyweight.topic(buffer, batch) == BatchFlyweight.TABLE_TOPIC)
+                BatchFlyweight.isInternalTopic(BatchFlyweight.topic(buffer, batch)))
             {
                 final CounterDescriptor counter = counterOf(buffer, record);
                 for (; lastCount < BatchFlyweight.count(buffer, batch); lastCount++)

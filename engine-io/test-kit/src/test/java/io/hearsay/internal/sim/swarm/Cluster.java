@@ -26,7 +26,6 @@ import io.hearsay.internal.sim.check.History;
 import io.hearsay.internal.sim.check.Interval;
 import io.hearsay.internal.sim.check.NodeHistory;
 import io.hearsay.internal.sim.check.Operation;
-import io.hearsay.internal.sim.check.Rule;
 import io.hearsay.internal.sim.check.Violation;
 import io.hearsay.internal.simnet.SimulatedClock;
 import org.agrona.CloseHelper;
@@ -63,7 +62,6 @@ final class Cluster implements AutoCloseable
     private final List<String> log = new ArrayList<>();
     private final LogCapture logCapture = new LogCapture(this::onLogged);
     private Identities identities;
-    private List<Violation> violations = List.of();
     private long faultsEndNs;
 
     Cluster(final long seed)
@@ -282,20 +280,7 @@ final class Cluster implements AutoCloseable
         history.performance.add(PerformanceProbe.measure(this));
         final Set<String> keys = history.operations.stream().map(Operation::key).collect(Collectors.toSet());
         seedByProcess.keySet().forEach(process -> process.recordFinalState(keys));
-        violations = history.check(nowNs());
-        return violations;
-    }
-
-    /** Returns true if {@link #finish()} found a violation of the rule. */
-    boolean hasViolated(final Rule rule)
-    {
-        return violations.stream().anyMatch(violation -> violation.rule() == rule);
-    }
-
-    /** Returns true if the configured seeds alone connect all running nodes. */
-    boolean isConnectedBySeeds()
-    {
-        return unreachable(this::hasAsSeed).isEmpty();
+        return history.check(nowNs());
     }
 
     /** Returns the running nodes that no chain of links, in either direction, connects to the oldest node. */

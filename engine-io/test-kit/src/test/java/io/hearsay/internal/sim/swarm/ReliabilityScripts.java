@@ -303,10 +303,10 @@ final class ReliabilityScripts
         cluster.node(0).publish(DEFAULT_LOG_LENGTH / MESSAGE_LENGTH * 3 / 4, MESSAGE_LENGTH);
         cluster.run(ofSeconds(2));
         publishAtRate(cluster, 0, link.bitsPerSecond(), ofSeconds(15));
-        for (int i = 0; i < 14; i++)
+        for (int i = 0; i < 7; i++)
         {
             final long fromNs = cluster.nowNs();
-            cluster.run(ofSeconds(1));
+            cluster.run(ofSeconds(2));
             assertRate(cluster.node(1), fromNs, cluster.nowNs(), 0.2 * link.bitsPerSecond());
         }
         awaitCompleteDelivery(cluster, startNs);

@@ -50,6 +50,8 @@ final class TableScripts
         cluster.run(ofSeconds(7));
         load(cluster.node(0), 55);
         load(cluster.node(2), 55);
+        cluster.run(ofSeconds(10));
+        cluster.kill(3); // Its replacement must become a member although every table is full.
     }
 
     private static void load(final Application node, final int count)

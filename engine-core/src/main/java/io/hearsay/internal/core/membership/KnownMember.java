@@ -1,0 +1,187 @@
+package io.hearsay.internal.core.membership;
+
+import io.hearsay.internal.core.counters.CounterTable;
+import io.hearsay.internal.core.table.MemberEntry;
+import io.hearsay.internal.core.wire.MemberRecordFlyweight;
+import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** One member's latest record, and this node's observations of that member. */
+final class KnownMember
+{
+    private final long id;
+    private final long learnedNs;
+    private long version;
+    private byte[] description;
+    private long digest;
+    private MemberEntry entry = MemberEntry.UNKNOWN;
+    private int unreachableCount;
+
+    /** The latest time at which any node is known to have considered the member live. */
+    private long aliveNs;
+
+    /** The time of the last packet that this node received from the member, or 0. */
+    private long lastSeenNs;
+    private boolean isPresent;
+    private boolean wasPresent;
+    private boolean hasUnreportedChange;
+    private boolean hasLeft;
+    private boolean isCurrent;
+    private boolean isRecent;
+    private int row = CounterTable.NO_ROW;
+
+    KnownMember(final long id, final long nowNs, final long aliveNs)
+    {
+        this.id = id;
+        this.aliveNs = aliveNs;
+        learnedNs = nowNs;
+    }
+
+    long id()
+    {
+        return id;
+    }
+
+    long learnedNs()
+    {
+        return learnedNs;
+    }
+
+    long version()
+    {
+        return version;
+    }
+
+    byte[] description()
+    {
+        return description;
+    }
+
+    long digest()
+    {
+        return digest;
+    }
+
+    MemberEntry entry()
+    {
+        return entry;
+    }
+
+    String address()
+    {
+        return entry.get(MemberEntry.ADDRESS);
+    }
+
+    int unreachableCount()
+    {
+        return unreachableCount;
+    }
+
+    void update(final long newVersion, final byte[] newDescription, final long newDigest)
+    {
+        final MemberEntry newEntry = MemberEntry.read(new UnsafeBuffer(newDescription), 0, newDescription.length);
+        hasUnreportedChange |= newEntry.isUpdateOf(entry);
+        version = newVersion;
+        description = newDescription;
+        digest = newDigest;
+        entry = newEntry;
+        unreachableCount = newEntry.unreachable().size();
+    }
+
+    /** Writes the record for a peer, and returns its length. */
+    int encode(final MutableDirectBuffer buffer, final int flags, final long nowNs)
+    {
+        return MemberRecordFlyweight.put(
+            buffer, id, version, absenceNs(nowNs), hasLeft ? flags | MemberRecordFlyweight.LEFT : flags, description);
+    }
+
+    long aliveNs()
+    {
+        return aliveNs;
+    }
+
+    long absenceNs(final long nowNs)
+    {
+        return isPresent ? 0 : nowNs - aliveNs;
+    }
+
+    void onAlive(final long timeNs)
+    {
+        aliveNs = Math.max(aliveNs, timeNs);
+    }
+
+    long lastSeenNs()
+    {
+        return lastSeenNs;
+    }
+
+    void onSeen(final long timeNs)
+    {
+        lastSeenNs = timeNs;
+    }
+
+    /** Returns true if the last event for clients reported the member as live. */
+    boolean isPresent()
+    {
+        return isPresent;
+    }
+
+    boolean wasPresent()
+    {
+        return wasPresent;
+    }
+
+    boolean hasUnreportedChange()
+    {
+        return hasUnreportedChange;
+    }
+
+    void onReported(final boolean isLive)
+    {
+        isPresent = isLive;
+        wasPresent |= isLive;
+        hasUnreportedChange = false;
+    }
+
+    boolean hasLeft()
+    {
+        return hasLeft;
+    }
+
+    void markLeft()
+    {
+        hasLeft = true;
+    }
+
+    /** Returns true if the record counts toward the digests of {@link MemberRegistry}. */
+    boolean isCurrent()
+    {
+        return isCurrent;
+    }
+
+    void isCurrent(final boolean value)
+    {
+        isCurrent = value;
+    }
+
+    /** Returns true if {@link MemberAddresses} expects a response at the member's address. */
+    boolean isRecent()
+    {
+        return isRecent;
+    }
+
+    void isRecent(final boolean value)
+    {
+        isRecent = value;
+    }
+
+    int row()
+    {
+        return row;
+    }
+
+    void row(final int newRow)
+    {
+        row = newRow;
+    }
+}

@@ -1,0 +1,165 @@
+package io.hearsay.internal.core.membership;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
+
+import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.spi.PacketTransport;
+
+/**
+ * Selects the member addresses that this node probes.
+ * <p>
+ * The addresses of <em>recent</em> members are treated like discovered addresses. The addresses of other failed members
+ * are <em>remembered</em>. This node keeps probing a few of them at a time, so that a partition of any length heals,
+ * but does not expect a response. Failed members never occupy the last eighth of the peer table.
+ */
+final class MemberAddresses
+{
+    static final int MAX_REMEMBERED = 8;
+    private static final int MAX_RECENTLY_FAILED = 256;
+    private static final int MIN_FREE_ADDRESSES = 4;
+
+    /** How long a member is recent if only other nodes have been in contact with it. */
+    private static final long UNCONFIRMED_NS = 60_000_000_000L;
+
+    private final LocalNode localNode;
+    private final PeerTable peers;
+    private final PacketTransport transport;
+    private final MemberRegistry registry;
+    private final Predicate<KnownMember> hasLeft;
+    private final int limit;
+    private long rotation;
+    private boolean isChanged;
+    private boolean isIncomplete;
+
+    /** The addresses at which a response is expected, and the addresses that are only remembered. */
+    record Selection(List<String> expected, List<String> remembered)
+    {
+    }
+
+    MemberAddresses(
+        final LocalNode localNode,
+        final PeerTable peers,
+        final PacketTransport transport,
+        final MemberRegistry registry,
+        final Predicate<KnownMember> hasLeft,
+        final int maxPeers)
+    {
+        this.localNode = localNode;
+        this.peers = peers;
+        this.transport = transport;
+        this.registry = registry;
+        this.hasLeft = hasLeft;
+        limit = maxPeers - Math.max(MIN_FREE_ADDRESSES, maxPeers / 8);
+    }
+
+    /** Records an event that may change the selection. */
+    void onChange()
+    {
+        isChanged = true;
+    }
+
+    boolean isChanged()
+    {
+        return isChanged;
+    }
+
+    /** Updates whether a member is recent. */
+    void check(final KnownMember member, final long nowNs)
+    {
+        final boolean isRecent = member.absenceNs(nowNs) < (member.wasPresent() ? Members.LISTED_NS : UNCONFIRMED_NS);
+        isChanged |= isRecent != member.isRecent();
+        member.isRecent(isRecent);
+    }
+
+    /** Moves on to the next remembered addresses, unless the selection already contains all of them. */
+    void rotate()
+    {
+        rotation++;
+        isChanged |= isIncomplete;
+    }
+
+    /**
+     * Returns the addresses to probe.
+     *
+     * @param discovered the addresses that discovery has returned, which are probed in any case.
+     */
+    Selection select(final List<String> discovered)
+    {
+        isChanged = false;
+        if (registry.all().stream().noneMatch(this::isWanted))
+        {
+            isIncomplete = false;
+            return new Selection(List.of(), List.of());
+        }
+
+        final Set<String> seeds = new HashSet<>(discovered);
+        final Set<String> expected = new LinkedHashSet<>();
+        final List<KnownMember> failed = new ArrayList<>();
+        for (final KnownMember member : registry.all())
+        {
+            if (!isWanted(member))
+            {
+                continue;
+            }
+            if (member.isPresent() || member.isCurrent() && !member.wasPresent() || seeds.contains(member.address()))
+            {
+                expected.add(member.address());
+            }
+            else
+            {
+                failed.add(member);
+            }
+        }
+
+        failed.sort(Comparator.comparingLong(KnownMember::aliveNs).reversed());
+        final int free = limit - expected.size() - (int)seeds.stream().filter(seed -> !expected.contains(seed)).count();
+        final int recentLimit = Math.min(MAX_RECENTLY_FAILED, failed.size() <= free ? free : free - 1);
+        int recentCount = 0;
+        final List<KnownMember> remaining = new ArrayList<>();
+        for (final KnownMember member : failed)
+        {
+            if (member.isRecent() && recentCount < recentLimit)
+            {
+                recentCount += expected.add(member.address()) ? 1 : 0;
+            }
+            else if (!expected.contains(member.address()))
+            {
+                remaining.add(member);
+            }
+        }
+
+        return new Selection(List.copyOf(expected), remembered(remaining, free - recentCount));
+    }
+
+    private boolean isWanted(final KnownMember member)
+    {
+        final Peer peer = peers.find(member.id());
+        final boolean isLiveAtOtherAddress =
+            peer != null && peers.isLive(peer) && !member.address().equals(transport.describe(peer.address()));
+        return member.id() != localNode.id() && !member.address().isEmpty() && !hasLeft.test(member) &&
+            !isLiveAtOtherAddress;
+    }
+
+    private List<String> remembered(final List<KnownMember> members, final int free)
+    {
+        // A failed peer is evicted only while its address is not listed, so its address has to wait for a later turn.
+        final List<String> addresses = members.stream()
+            .filter(member -> peers.find(member.id()) == null).map(KnownMember::address).distinct().toList();
+        final int count = Math.min(addresses.size(), Math.max(1, Math.min(MAX_REMEMBERED, free)));
+        isIncomplete = count < addresses.size() || members.stream().anyMatch(member -> peers.find(member.id()) != null);
+
+        // Each node starts at a different address, so that the cluster covers a long list quickly.
+        final long start = (localNode.id() >>> Integer.SIZE) + rotation * count;
+        return LongStream.range(start, start + count).mapToObj(i -> addresses.get((int)(i % addresses.size())))
+            .toList();
+    }
+}

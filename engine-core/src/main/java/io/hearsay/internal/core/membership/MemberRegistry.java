@@ -1,0 +1,135 @@
+package io.hearsay.internal.core.membership;
+
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+
+import io.hearsay.internal.core.ids.SecretHash;
+import org.agrona.collections.Long2ObjectHashMap;
+
+import static io.hearsay.internal.core.wire.RangeFlyweight.MEMBER_BUCKET_COUNT;
+
+/**
+ * Stores the member records, independently of the replicated tables.
+ * <p>
+ * A member is <em>current</em> while this node considers it live, and for <code>peerTimeout</code> after any node last
+ * did, unless it has left. All other members are <em>former</em> members. The digests cover only current members, so
+ * each node can discard former members without tombstones and without agreement.
+ */
+final class MemberRegistry
+{
+    static final int MAX_FORMER_MEMBERS = 1_024;
+
+    private final Long2ObjectHashMap<KnownMember> memberById = new Long2ObjectHashMap<>();
+    private final ArrayList<KnownMember> members = new ArrayList<>();
+    private final long[] digests = new long[MEMBER_BUCKET_COUNT];
+    private final MessageDigest sha256 = newSha256();
+    private int currentCount;
+
+    static int bucket(final long nodeId)
+    {
+        return (int)(nodeId >>> Long.SIZE - Integer.numberOfTrailingZeros(MEMBER_BUCKET_COUNT));
+    }
+
+    KnownMember find(final long id)
+    {
+        return memberById.get(SecretHash.mix(id));
+    }
+
+    /** Returns all members in the order in which they were added. Callers must not modify the list. */
+    List<KnownMember> all()
+    {
+        return members;
+    }
+
+    int currentCount()
+    {
+        return currentCount;
+    }
+
+    int formerCount()
+    {
+        return members.size() - currentCount;
+    }
+
+    KnownMember add(final long id, final long nowNs, final long aliveNs)
+    {
+        final KnownMember member = new KnownMember(id, nowNs, aliveNs);
+        memberById.put(SecretHash.mix(id), member);
+        members.add(member);
+        return member;
+    }
+
+    void remove(final KnownMember member)
+    {
+        setCurrent(member, false);
+        memberById.remove(SecretHash.mix(member.id()));
+        members.remove(member);
+    }
+
+    /** Replaces a member's record if the given record is newer, and returns true if it did. */
+    boolean merge(final KnownMember member, final long version, final byte[] description)
+    {
+        if (version < member.version() || version == member.version() &&
+            Arrays.compareUnsigned(description, member.description()) <= 0)
+        {
+            return false;
+        }
+
+        final boolean isCurrent = member.isCurrent();
+        setCurrent(member, false);
+        sha256.update(ByteBuffer.allocate(2 * Long.BYTES).putLong(member.id()).putLong(version).flip());
+        member.update(version, description, ByteBuffer.wrap(sha256.digest(description)).getLong());
+        setCurrent(member, isCurrent);
+        return true;
+    }
+
+    void setCurrent(final KnownMember member, final boolean isCurrent)
+    {
+        if (isCurrent != member.isCurrent())
+        {
+            member.isCurrent(isCurrent);
+            digests[bucket(member.id())] ^= member.digest();
+            currentCount += isCurrent ? 1 : -1;
+        }
+    }
+
+    long digest(final int bucket)
+    {
+        return digests[bucket];
+    }
+
+    long digest()
+    {
+        long total = 0;
+        for (final long digest : digests)
+        {
+            total ^= digest;
+        }
+        return total;
+    }
+
+    /** Returns the former member that is least likely to return. There must be at least one former member. */
+    KnownMember leastValuable()
+    {
+        return members.stream().filter(member -> !member.isCurrent())
+            .min(Comparator.comparing((KnownMember member) -> !member.hasLeft()).thenComparing(KnownMember::aliveNs))
+            .orElseThrow();
+    }
+
+    private static MessageDigest newSha256()
+    {
+        try
+        {
+            return MessageDigest.getInstance("SHA-256");
+        }
+        catch (final NoSuchAlgorithmException ex)
+        {
+            throw new IllegalStateException("The JVM does not provide SHA-256.", ex);
+        }
+    }
+}

@@ -1,0 +1,298 @@
+package io.hearsay.internal.core.membership;
+
+import java.nio.ByteOrder;
+import java.util.ArrayDeque;
+
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.PacketSender;
+import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.replication.TablePublisher;
+import io.hearsay.internal.core.rings.BatchReader;
+import io.hearsay.internal.core.table.Versions;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.MemberRecordFlyweight;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.core.wire.RangeFlyweight;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.MutableDirectBuffer;
+
+import static io.hearsay.internal.core.wire.RangeFlyweight.FIRST_MEMBER_BUCKET;
+import static io.hearsay.internal.core.wire.RangeFlyweight.MEMBER_BUCKET_COUNT;
+import static io.hearsay.internal.core.wire.RangeFlyweight.MEMBER_HISTORY;
+import static io.hearsay.internal.core.wire.RangeFlyweight.MEMBER_LOOKUP;
+
+/**
+ * Receives member records and runs anti-entropy for them. Periodic syncs carry the digest of all current members. A
+ * node whose digest differs sends the digests of its buckets, and receives the records of the buckets that differ.
+ * <p>
+ * The digests do not cover former members. A node requests their records when it starts and after a partition, so that
+ * it lists recent departures and inherits the addresses of the members on the other side of a partition.
+ */
+public final class MemberSync
+{
+    /** The minimum interval between two requests, so that a new node downloads the records from only one peer. */
+    private static final long MIN_REQUEST_INTERVAL_NS = 200 * CycleClock.MS_NS;
+
+    /** The interval doubles up to this limit while requests do not change the local digest. */
+    private static final long MAX_REQUEST_INTERVAL_NS = 800 * CycleClock.MS_NS;
+    private static final long MIN_LOOKUP_INTERVAL_NS = 10 * CycleClock.MS_NS;
+    private static final int MAX_TRANSFERS = 64;
+    private static final int RECORDS_PER_CYCLE = 64;
+    private static final int RANGES_OFFSET = PacketFlyweight.BODY_OFFSET + RangeFlyweight.TO_LENGTH;
+
+    private final CycleClock clock;
+    private final PacketSender sender;
+    private final EngineCounters counters;
+    private final Members members;
+    private final MemberRegistry registry;
+    private final TablePublisher publisher;
+    private final BatchReader reader;
+    private final long recentlyLeftNs;
+    private final ArrayDeque<Transfer> transfers = new ArrayDeque<>();
+    private final ExpandableArrayBuffer record = new ExpandableArrayBuffer();
+
+    /** The stream whose messages are being read. */
+    private Origin source;
+    private long requestedNs;
+    private long requestIntervalNs;
+    private long digestAtRequest;
+    private long lookedUpNs;
+
+    /** The value of {@link Members#recoveryCount()} when this node last received the former members. */
+    private long historyRecoveryCount = -1;
+    private boolean isDigestDifferent;
+    private boolean isHistoryWanted;
+
+    /** The records that have yet to be sent to a peer. */
+    private record Transfer(long peerId, boolean includesHistory, ArrayDeque<KnownMember> members)
+    {
+    }
+
+    public MemberSync(
+        final CycleClock clock,
+        final PacketSender sender,
+        final Settings settings,
+        final EngineCounters counters,
+        final Members members,
+        final TablePublisher publisher)
+    {
+        this.clock = clock;
+        this.sender = sender;
+        this.counters = counters;
+        this.members = members;
+        this.publisher = publisher;
+        registry = members.registry();
+        recentlyLeftNs = 2 * settings.get(EngineOption.PEER_TIMEOUT);
+        reader = new BatchReader(
+            MemberRecordFlyweight.HEADER_LENGTH + MemberRecordFlyweight.MAX_DESCRIPTION_LENGTH,
+            clock::nowNs,
+            this::onRecord,
+            () -> counters.increment(CounterDescriptor.MEMBER_RECORDS_REJECTED));
+    }
+
+    /** Writes the digest of the current members as a range, which also shows whether any former members are known. */
+    public void putDigest(final MutableDirectBuffer buffer, final int offset)
+    {
+        RangeFlyweight.put(buffer, offset, registry.digest(), FIRST_MEMBER_BUCKET,
+            registry.formerCount() > 0 ? MEMBER_HISTORY : MEMBER_HISTORY - 1);
+    }
+
+    /** Compares the digest in a peer's sync. {@link #onSyncRead} then sends the request, if any. */
+    public void onDigest(final Peer peer, final DirectBuffer buffer, final int offset)
+    {
+        final boolean hasHistory = RangeFlyweight.last(buffer, offset) == MEMBER_HISTORY;
+        if (!hasHistory && !peer.isNew())
+        {
+            historyRecoveryCount = members.recoveryCount();
+        }
+        isHistoryWanted = hasHistory && historyRecoveryCount != members.recoveryCount();
+        isDigestDifferent = RangeFlyweight.origin(buffer, offset) != registry.digest();
+    }
+
+    /** Requests the records that a peer's sync has shown to be missing. */
+    public void onSyncRead(final Peer peer)
+    {
+        if ((isDigestDifferent || isHistoryWanted) && isRequestDue() && sender.isReady(clock.nowNs()))
+        {
+            requestIntervalNs = registry.digest() != digestAtRequest ?
+                MIN_REQUEST_INTERVAL_NS : Math.min(MAX_REQUEST_INTERVAL_NS, 2 * requestIntervalNs);
+            digestAtRequest = registry.digest();
+            requestedNs = clock.nowNs();
+            int count = 0;
+            for (; isDigestDifferent && count < MEMBER_BUCKET_COUNT; count++)
+            {
+                putRange(count, registry.digest(count), FIRST_MEMBER_BUCKET + count);
+            }
+            if (isHistoryWanted)
+            {
+                putRange(count++, 0, MEMBER_HISTORY);
+            }
+            sendRequest(peer, count);
+        }
+        else if (isDigestDifferent && registry.find(peer.id()) == null)
+        {
+            lookUp(peer, peer.id());
+        }
+        isDigestDifferent = false;
+        isHistoryWanted = false;
+    }
+
+    private boolean isRequestDue()
+    {
+        return clock.nowNs() - requestedNs >=
+            (registry.digest() != digestAtRequest ? MIN_REQUEST_INTERVAL_NS : requestIntervalNs);
+    }
+
+    /** Requests one member's record from a peer, unless another such request may still be in flight. */
+    void lookUp(final Peer peer, final long nodeId)
+    {
+        if (clock.nowNs() - lookedUpNs >= Math.max(MIN_LOOKUP_INTERVAL_NS, 2 * peer.rttNs()) &&
+            sender.isReady(clock.nowNs()))
+        {
+            lookedUpNs = clock.nowNs();
+            putRange(0, nodeId, MEMBER_LOOKUP);
+            sendRequest(peer, 1);
+        }
+    }
+
+    private void putRange(final int index, final long value, final long bucket)
+    {
+        RangeFlyweight.put(sender.packet(), RANGES_OFFSET + index * RangeFlyweight.LENGTH, value, bucket, bucket);
+    }
+
+    private void sendRequest(final Peer peer, final int rangeCount)
+    {
+        sender.packet().putLong(PacketFlyweight.BODY_OFFSET, peer.id(), ByteOrder.BIG_ENDIAN);
+        sender.seal(
+            PacketFlyweight.PULL_REQUEST, RangeFlyweight.TO_LENGTH + rangeCount * RangeFlyweight.LENGTH, clock.nowUs());
+        sender.sendTo(peer.address(), clock.nowNs());
+        counters.increment(CounterDescriptor.REQUESTS_SENT);
+    }
+
+    /** Queues the records that a peer has requested. */
+    public void onRequest(final Peer peer, final DirectBuffer buffer, final int offset, final int length)
+    {
+        int buckets = 0;
+        boolean includesHistory = false;
+        KnownMember lookedUp = null;
+        for (int at = offset; at < offset + length && RangeFlyweight.isMembers(buffer, at); at += RangeFlyweight.LENGTH)
+        {
+            final long first = RangeFlyweight.first(buffer, at);
+            final long value = RangeFlyweight.origin(buffer, at);
+            final int bucket = (int)(first - FIRST_MEMBER_BUCKET);
+            buckets |= first < MEMBER_HISTORY && value != registry.digest(bucket) ? 1 << bucket : 0;
+            includesHistory |= first == MEMBER_HISTORY;
+            lookedUp = first == MEMBER_LOOKUP ? registry.find(value) : lookedUp;
+        }
+
+        final Transfer queued = transfers.stream().filter(other -> other.peerId == peer.id()).findAny().orElse(null);
+        if (queued != null || transfers.size() == MAX_TRANSFERS)
+        {
+            counters.increment(CounterDescriptor.REQUESTS_REJECTED);
+            return;
+        }
+        final ArrayDeque<KnownMember> selected = select(buckets, includesHistory);
+        if (lookedUp != null)
+        {
+            selected.addFirst(lookedUp);
+        }
+        if (!selected.isEmpty())
+        {
+            transfers.add(new Transfer(peer.id(), includesHistory, selected));
+        }
+    }
+
+    /** Returns the records of a set of buckets, followed by the former members. */
+    private ArrayDeque<KnownMember> select(final int buckets, final boolean includesHistory)
+    {
+        final ArrayDeque<KnownMember> selected = new ArrayDeque<>();
+        for (final KnownMember member : registry.all())
+        {
+            // The digests may differ because the peer has missed a departure.
+            final boolean isRelevant =
+                member.isCurrent() || member.hasLeft() && member.absenceNs(clock.nowNs()) < recentlyLeftNs;
+            if (includesHistory && !member.isCurrent())
+            {
+                selected.addLast(member);
+            }
+            else if (isRelevant && (buckets & 1 << MemberRegistry.bucket(member.id())) != 0)
+            {
+                selected.addFirst(member);
+            }
+        }
+        return selected;
+    }
+
+    /** Sends the next requested records. Peers are served round-robin. */
+    public int onCycle()
+    {
+        final Transfer transfer = transfers.poll();
+        if (transfer == null)
+        {
+            return 0;
+        }
+
+        int count = 0;
+        while (count < RECORDS_PER_CYCLE && !transfer.members.isEmpty() && send(transfer, transfer.members.peek()))
+        {
+            transfer.members.poll();
+            count++;
+        }
+        if (!transfer.members.isEmpty() && publisher.canSendTo(transfer.peerId))
+        {
+            transfers.add(transfer);
+        }
+        return count;
+    }
+
+    private boolean send(final Transfer transfer, final KnownMember member)
+    {
+        final int flags = transfer.includesHistory && !member.isCurrent() ? MemberRecordFlyweight.HISTORY : 0;
+        return publisher.sendTo(
+            transfer.peerId, BatchFlyweight.MEMBER_TOPIC, record, member.encode(record, flags, clock.nowNs()));
+    }
+
+    /**
+     * Merges the records in consecutive messages of a stream.
+     *
+     * @param first the sequence number of the first message.
+     * @param at the offset of the first message's length field.
+     */
+    public void onMessages(
+        final Origin stream, final long first, final int count, final DirectBuffer buffer, final int at)
+    {
+        source = stream;
+        reader.read(stream.id(), first, count, buffer, at);
+    }
+
+    private void onRecord(final DirectBuffer buffer, final int offset, final int length)
+    {
+        if (!isAcceptable(buffer, offset, length) || !members.onRecord(
+            MemberRecordFlyweight.nodeId(buffer, offset),
+            MemberRecordFlyweight.version(buffer, offset),
+            MemberRecordFlyweight.description(buffer, offset, length),
+            MemberRecordFlyweight.absenceNs(buffer, offset),
+            MemberRecordFlyweight.hasFlag(buffer, offset, MemberRecordFlyweight.LEFT)))
+        {
+            counters.increment(CounterDescriptor.MEMBER_RECORDS_REJECTED);
+        }
+        else if (MemberRecordFlyweight.hasFlag(buffer, offset, MemberRecordFlyweight.HISTORY))
+        {
+            historyRecoveryCount = members.recoveryCount();
+        }
+    }
+
+    /** A node may broadcast only its own record. The version must leave the member a way to outrank a forgery. */
+    private boolean isAcceptable(final DirectBuffer buffer, final int offset, final int length)
+    {
+        return MemberRecordFlyweight.isValid(buffer, offset, length) &&
+            (source.isPointToPoint() || MemberRecordFlyweight.nodeId(buffer, offset) == source.publisher()) &&
+            Versions.isAcceptable(MemberRecordFlyweight.version(buffer, offset), clock.nowUs());
+    }
+}
