@@ -20,6 +20,9 @@ record ReceiptChecker(History history, Consumer<Violation> report)
      */
     static final long EVENT_DELAY_NS = TimeUnit.SECONDS.toNanos(2);
 
+    /** The time after which another thread continues with the remaining listeners. */
+    private static final long MAX_BLOCK_DELAY_NS = TimeUnit.SECONDS.toNanos(1);
+
     void check()
     {
         history.operations.stream()
@@ -37,7 +40,7 @@ record ReceiptChecker(History history, Consumer<Violation> report)
             .filter(gap -> gap.cause() != GapCause.LOST).mapToLong(Subscriber.GapNotice::timeNs).max().orElse(-1);
         for (final Operation operation : confirmed)
         {
-            final long untilNs = publisher.afterRunning(operation.endNs(), EVENT_DELAY_NS);
+            final long untilNs = latestEventNs(publisher, operation.endNs());
             if (presence.stream().noneMatch(period -> period.covers(operation.startNs(), untilNs)))
             {
                 continue;
@@ -54,6 +57,20 @@ record ReceiptChecker(History history, Consumer<Violation> report)
                 return;
             }
         }
+    }
+
+    /** Returns the time by which a listener has received an event. Consecutive blocked callbacks each delay it. */
+    private static long latestEventNs(final NodeHistory node, final long occurredNs)
+    {
+        long delayNs = EVENT_DELAY_NS;
+        for (final Interval block : node.blockedListeners)
+        {
+            if (block.overlaps(occurredNs, node.afterRunning(occurredNs, delayNs)))
+            {
+                delayNs += Math.min(MAX_BLOCK_DELAY_NS, block.endNs() - Math.max(occurredNs, block.startNs()));
+            }
+        }
+        return node.afterRunning(occurredNs, delayNs);
     }
 
     private boolean wasUnreachable(final NodeHistory member, final Operation operation)
