@@ -254,8 +254,9 @@ public final class SharedTable
     /**
      * Waits for the initial sync, which copies the existing table entries from other nodes when this node starts. The
      * sync usually takes less than a second, but cannot finish while all discovered nodes are unreachable. The first
-     * nodes of a cluster finish after twice <code>hearsay.probeInterval</code>, which is the time that members need to
-     * contact a restarted seed. Until the sync has finished, {@link #get} may miss existing keys.
+     * nodes of a cluster wait for twice <code>hearsay.probeInterval</code>, but at most
+     * <code>hearsay.peerTimeout</code>, so that members can contact a restarted seed. Until the sync has finished,
+     * {@link #get} may miss existing keys.
      *
      * @param timeoutNs the maximum time to wait in nanoseconds, or 0 to check without waiting.
      * @return true if the initial sync has finished, or false on timeout, interrupt or close. The interrupt flag is

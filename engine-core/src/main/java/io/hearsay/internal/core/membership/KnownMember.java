@@ -26,6 +26,7 @@ final class KnownMember
     private boolean wasPresent;
     private boolean hasUnreportedChange;
     private boolean hasLeft;
+    private long markedLeftNs;
     private boolean isCurrent;
     private boolean isRecent;
     private int row = CounterTable.NO_ROW;
@@ -148,9 +149,18 @@ final class KnownMember
         return hasLeft;
     }
 
-    void markLeft()
+    void markLeft(final long nowNs)
     {
         hasLeft = true;
+        markedLeftNs = nowNs;
+    }
+
+    /** Withdraws a reported departure if the member was still live long afterwards, and returns true if it did. */
+    boolean disproveDeparture(final long marginNs)
+    {
+        final boolean isDisproved = hasLeft && aliveNs - markedLeftNs > marginNs;
+        hasLeft &= !isDisproved;
+        return isDisproved;
     }
 
     /** Returns true if the record counts toward the digests of {@link MemberRegistry}. */

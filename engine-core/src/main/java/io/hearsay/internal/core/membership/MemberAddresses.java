@@ -19,7 +19,7 @@ import io.hearsay.internal.core.spi.PacketTransport;
  * <p>
  * The addresses of <em>recent</em> members are treated like discovered addresses. The addresses of other failed members
  * are <em>remembered</em>. This node keeps probing a few of them at a time, so that a partition of any length heals,
- * but does not expect a response. Failed members never occupy the last eighth of the peer table.
+ * but does not expect a response. Absent members never occupy the last eighth of the peer table.
  */
 final class MemberAddresses
 {
@@ -110,7 +110,8 @@ final class MemberAddresses
             {
                 continue;
             }
-            if (member.isPresent() || member.isCurrent() && !member.wasPresent() || seeds.contains(member.address()))
+            if (member.isPresent() || seeds.contains(member.address()) ||
+                member.isCurrent() && !member.wasPresent() && expected.size() < limit)
             {
                 expected.add(member.address());
             }

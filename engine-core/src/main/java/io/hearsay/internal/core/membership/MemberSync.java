@@ -104,13 +104,9 @@ public final class MemberSync
     }
 
     /** Compares the digest in a peer's sync. {@link #onSyncRead} then sends the request, if any. */
-    public void onDigest(final Peer peer, final DirectBuffer buffer, final int offset)
+    public void onDigest(final DirectBuffer buffer, final int offset)
     {
         final boolean hasHistory = RangeFlyweight.last(buffer, offset) == MEMBER_HISTORY;
-        if (!hasHistory && !peer.isNew())
-        {
-            historyRecoveryCount = members.recoveryCount();
-        }
         isHistoryWanted = hasHistory && historyRecoveryCount != members.recoveryCount();
         isDigestDifferent = RangeFlyweight.origin(buffer, offset) != registry.digest();
     }

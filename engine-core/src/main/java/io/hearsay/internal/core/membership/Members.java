@@ -42,6 +42,9 @@ public final class Members
     private static final int MEMBERS_PER_CHECK = 4;
     private static final int MAX_UNREACHABLE = 8;
 
+    /** A node that misses a departure can consider the member live for up to four peer timeouts under local pauses. */
+    private static final int TIMEOUTS_TO_DISPROVE_DEPARTURE = 5;
+
     /** Keeps the description within {@link MemberEntry#MAX_LENGTH}, whatever names other members have chosen. */
     private static final int MAX_UNREACHABLE_LENGTH = 400;
 
@@ -193,7 +196,10 @@ public final class Members
             }
             return !isForged;
         }
-        if (known == null && registry.currentCount() >= MAX_CURRENT_MEMBERS && !isLive(id))
+        final boolean isFull = hasLeft || absenceNs >= peerTimeoutNs ?
+            registry.formerCount() >= MemberRegistry.MAX_FORMER_MEMBERS :
+            registry.currentCount() >= MAX_CURRENT_MEMBERS;
+        if (known == null && isFull && !isLive(id))
         {
             return false;
         }
@@ -359,6 +365,10 @@ public final class Members
 
     private void classify(final KnownMember member)
     {
+        if (member.disproveDeparture(TIMEOUTS_TO_DISPROVE_DEPARTURE * peerTimeoutNs))
+        {
+            addresses.onChange();
+        }
         final boolean wasCurrent = member.isCurrent();
         final boolean wasRecent = member.isRecent();
         registry.setCurrent(
@@ -375,7 +385,7 @@ public final class Members
     {
         if (!member.hasLeft())
         {
-            member.markLeft();
+            member.markLeft(clock.nowNs());
             addresses.onChange();
             isReachabilityChanged = true;
         }

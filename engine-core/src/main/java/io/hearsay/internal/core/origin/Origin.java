@@ -207,8 +207,7 @@ public final class Origin
     }
 
     /**
-     * Returns the cached membership information of the publisher. The cache is used when the replicated table has no
-     * member entry for the publisher.
+     * Returns the cached description of the publisher, which is used after its member record has been discarded.
      */
     public MemberEntry publisherEntry()
     {

@@ -87,7 +87,7 @@ public final class SyncReceiver
             }
             else if (RangeFlyweight.isMembers(buffer, at))
             {
-                memberSync.onDigest(peer, buffer, at);
+                memberSync.onDigest(buffer, at);
             }
             else
             {

@@ -123,6 +123,22 @@ class MemberRecordScenarioTest
     }
 
     @Test
+    void shouldKeepProbingMemberAfterFalseReportOfDeparture()
+    {
+        joinThroughSeed(2);
+        final SimulatedNode victim = cluster.node(1);
+        cluster.node(0).agent().members().onRecord(victim.nodeId(), 1, new byte[0], 0, true);
+        cluster.run(30 * SECOND_NS);
+        cluster.network().partition(List.of(SEED), List.of(victim.address()));
+        cluster.run(20 * SECOND_NS);
+        cluster.mark();
+
+        cluster.run(10 * SECOND_NS);
+
+        assertTrue(cluster.node(0).since(CounterDescriptor.PROBES_SENT) >= 9, "The address must still be probed");
+    }
+
+    @Test
     void shouldLearnOfDepartureThatHappenedDuringPartition()
     {
         joinThroughSeed(3);
