@@ -102,7 +102,6 @@ public final class MemberDescriptions
             {
                 return description;
             }
-            Thread.onSpinWait();
         }
         return null;
     }
