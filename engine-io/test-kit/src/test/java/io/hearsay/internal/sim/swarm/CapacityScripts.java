@@ -6,6 +6,7 @@ import java.util.stream.IntStream;
 import io.hearsay.internal.simnet.SimulatedLink;
 
 import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -69,7 +70,7 @@ final class CapacityScripts
     {
         start(cluster, Capacity.PEERS);
         churn(cluster);
-        awaitCounters(cluster, "rejected-peers-full");
+        assertEquals(0, cluster.counter("rejected-peers-full"), "Former members must leave space for new members");
     }
 
     static void senderTable(final Cluster cluster)
