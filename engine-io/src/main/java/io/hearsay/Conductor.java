@@ -51,7 +51,7 @@ final class Conductor
 
     private final Host host;
     private final Workers workers;
-    private final ErrorQueue errors;
+    final ErrorQueue errors;
     private final Dispatcher dispatcher;
     private final FutureCompleter completer;
     private final HealthMonitor monitor;

@@ -157,7 +157,7 @@ final class EngineLauncher
             resources.counters(),
             resources.errors(),
             resources.log().buffer(),
-            resources.table().memory(),
+            resources.table(),
             resources.journal(),
             authenticator), self);
         final KeyringCommands keys = new KeyringCommands(
@@ -289,7 +289,8 @@ final class EngineLauncher
         final TableFile table = undoable(TableFile.open(
             journal == null ? directory.path() : inputs.journal.directory(),
             inputs.settings.getInt(EngineOption.TABLE_LENGTH),
-            counters,
+            journal != null,
+            inputs.host.random(),
             errors));
         return new EngineResources(
             directory,

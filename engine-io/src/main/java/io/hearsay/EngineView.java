@@ -45,7 +45,7 @@ final class EngineView implements AutoCloseable
             {
                 table = TableFile.ofEngine(directory);
             }
-            return new TableReader(table.memory(), table.tableLength());
+            return table.newReader();
         }
         catch (final IOException ex)
         {

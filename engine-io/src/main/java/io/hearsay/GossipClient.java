@@ -391,9 +391,20 @@ public final class GossipClient implements AutoCloseable
      * @param name the table name, which identifies the table on all nodes.
      * @return a new view of the table, for use by one thread at a time. Each view separately tracks which table changes
      *     it has read.
-     * @throws IllegalArgumentException if the name is not 1 to 255 bytes long in UTF-8.
+     * @throws IllegalArgumentException if the name is not 1 to 255 bytes long in UTF-8, or starts with the reserved
+     *     prefix <code>hearsay.</code>.
      */
     public SharedTable table(final String name)
+    {
+        if (name.startsWith(SharedTable.RESERVED_PREFIX))
+        {
+            throw new IllegalArgumentException("The table name " + name + " is reserved. Choose a name that does " +
+                "not start with \"" + SharedTable.RESERVED_PREFIX + "\".");
+        }
+        return reservedTable(name);
+    }
+
+    SharedTable reservedTable(final String name)
     {
         return new SharedTable(attachment, name, wait);
     }

@@ -21,19 +21,13 @@ final class HealthMonitor
 {
     private static final long ENGINE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(3);
 
-    /** How long the health check keeps reporting a problem after the replicated table last rejected an entry. */
-    private static final long TABLE_RECOVERY_NS = TimeUnit.SECONDS.toNanos(10);
-
     private final CounterReader counters;
     private final GossipClient client;
     private final Dispatcher dispatcher;
     private final ErrorHandler errors;
     private final HeartbeatMonitor engineProgress;
     private List<String> reported = List.of();
-    private long rejectedEntries;
-    private long tableRecoveryDeadlineNs;
     private volatile boolean isEngineStuck;
-    private volatile boolean isTableRejecting;
     private volatile boolean isPollFailing;
 
     HealthMonitor(
@@ -48,20 +42,12 @@ final class HealthMonitor
         this.dispatcher = dispatcher;
         this.errors = errors;
         engineProgress = new HeartbeatMonitor(ENGINE_TIMEOUT_NS, 0, nowNs);
-        tableRecoveryDeadlineNs = nowNs;
     }
 
     void update(final long nowNs, final long gapCount, final boolean hasPollFailed)
     {
         isPollFailing = hasPollFailed;
         isEngineStuck = !engineProgress.isAlive(counters.get(CounterDescriptor.DUTY_CYCLES), nowNs);
-        final long rejected = counters.get(CounterDescriptor.TABLE_ENTRIES_REJECTED);
-        if (rejected != rejectedEntries)
-        {
-            rejectedEntries = rejected;
-            tableRecoveryDeadlineNs = nowNs + TABLE_RECOVERY_NS;
-        }
-        isTableRejecting = tableRecoveryDeadlineNs - nowNs > 0;
 
         final List<String> problems = deliveryProblems();
         counters.set(CounterDescriptor.DELIVERY_PROBLEMS, problems.size());
@@ -81,10 +67,6 @@ final class HealthMonitor
     {
         final List<String> problems = deliveryProblems();
         problems.addAll(HealthLine.storageProblems(counters::get));
-        if (isTableRejecting)
-        {
-            problems.add("the table is rejecting entries");
-        }
         if (problems.isEmpty() && !client.isConnected())
         {
             problems.add("the client is not attached to the engine");

@@ -2,6 +2,7 @@ package io.hearsay;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletionStage;
@@ -47,7 +48,7 @@ public final class Hearsay implements AutoCloseable
     {
         this.conductor = conductor;
         client = conductor.client;
-        topics = new TopicNames(client);
+        topics = new TopicNames(client, conductor.errors);
     }
 
     /**
@@ -77,7 +78,7 @@ public final class Hearsay implements AutoCloseable
      *
      * @param topic   the topic name.
      * @param handler receives each message once, in publisher order, unless a {@linkplain #onGap gap} is reported.
-     * @throws IllegalArgumentException if the name has the same hash as another topic name.
+     * @throws IllegalArgumentException if the name has the same hash as another topic name on this node.
      */
     public void subscribe(final String topic, final Consumer<Message> handler)
     {
@@ -107,7 +108,7 @@ public final class Hearsay implements AutoCloseable
      *     {@link IllegalStateException}, at the latest after <code>hearsay.deliveryTimeout</code> +
      *     <code>hearsay.gapTimeout</code> + 10 s (30 s in total by default). The message may be delivered despite a
      *     failure.
-     * @throws IllegalArgumentException if the name has the same hash as another topic name.
+     * @throws IllegalArgumentException if the name has the same hash as another topic name on this node.
      */
     public CompletionStage<Receipt> publish(final String topic, final String text)
     {
@@ -151,7 +152,7 @@ public final class Hearsay implements AutoCloseable
      *
      * @param topic     the topic name.
      * @param responder returns the response. If it throws, the requester receives the exception's class and message.
-     * @throws IllegalArgumentException if the name has the same hash as another topic name.
+     * @throws IllegalArgumentException if the name has the same hash as another topic name on this node.
      */
     public void onRequest(final String topic, final Function<Message, String> responder)
     {
@@ -163,6 +164,7 @@ public final class Hearsay implements AutoCloseable
      *
      * @param name the table name, 1 to 255 bytes in UTF-8.
      * @return a thread-safe view of the table.
+     * @throws IllegalArgumentException if the name is empty or too long, or starts with <code>hearsay.</code>.
      */
     public Table table(final String name)
     {
@@ -210,13 +212,13 @@ public final class Hearsay implements AutoCloseable
      */
     public boolean awaitInitialSync(final Duration timeout)
     {
-        return client.table(TopicNames.TABLE_NAME).awaitInitialSync(timeout.toNanos());
+        return client.reservedTable(TopicNames.TABLE_NAME).awaitInitialSync(timeout.toNanos());
     }
 
     /**
      * Checks whether this node can deliver and store data. The node is unhealthy while a callback is blocked, callbacks
      * lag by more than five seconds, its client is detached, the engine has stopped or is stuck, the journal cannot be
-     * written, the table is rejecting replicated entries, or the engine directory is missing. The reachability of other
+     * written, the table has no space for replicated entries, or the engine directory is missing. The reachability of other
      * members is not considered.
      *
      * @return the current state.
@@ -282,7 +284,55 @@ public final class Hearsay implements AutoCloseable
         }
 
         /**
-         * Removes a key on all nodes.
+         * Sets a value that expires on all nodes, unless a later write replaces it.
+         *
+         * @param key   at most {@link SharedTable#MAX_KEY_LENGTH} bytes in UTF-8.
+         * @param value at most {@link SharedTable#MAX_VALUE_LENGTH} bytes in UTF-8.
+         * @param ttl   the time to live. Each node removes the entry within about 50 ms after this time.
+         * @return a stage as described for {@link #put(String, String)}.
+         * @throws IllegalArgumentException if the time to live is not positive.
+         */
+        public CompletionStage<Receipt> put(final String key, final String value, final Duration ttl)
+        {
+            final DirectBuffer keyBytes = Message.encode(key);
+            final DirectBuffer bytes = Message.encode(value);
+            final long ttlNs = TimeUnit.NANOSECONDS.convert(ttl);
+            return write(
+                key, value, () -> table.put(keyBytes, 0, keyBytes.capacity(), bytes, 0, bytes.capacity(), ttlNs));
+        }
+
+        /**
+         * Sets a value that this node owns, for presence and service discovery. The entry disappears on the other nodes
+         * when this node leaves or fails, and returns if this node was only unreachable.
+         *
+         * @param key   at most {@link SharedTable#MAX_KEY_LENGTH} bytes in UTF-8.
+         * @param value at most {@link SharedTable#MAX_VALUE_LENGTH} bytes in UTF-8.
+         * @return a stage as described for {@link #put(String, String)}.
+         */
+        public CompletionStage<Receipt> putEphemeral(final String key, final String value)
+        {
+            final DirectBuffer keyBytes = Message.encode(key);
+            final DirectBuffer bytes = Message.encode(value);
+            return write(
+                key, value, () -> table.putEphemeral(keyBytes, 0, keyBytes.capacity(), bytes, 0, bytes.capacity()));
+        }
+
+        /**
+         * Sets many values without waiting for each receipt. The operation is not atomic: readers can see some of the
+         * entries before the others, and a failure does not undo earlier entries. Blocks during back pressure, and
+         * skips the remaining entries once a write has failed.
+         *
+         * @param entries the keys and values, which are written in iteration order.
+         * @return a stage that completes when every live member has all entries, or fails with the first failure.
+         */
+        public CompletionStage<Void> putAll(final Map<String, String> entries)
+        {
+            return conductor.operations.all(
+                entries.entrySet().iterator(), entry -> put(entry.getKey(), entry.getValue()));
+        }
+
+        /**
+         * Removes a key on all nodes. A removal needs no free space in the table.
          *
          * @param key the key to remove.
          * @return a stage that completes when every live member has the removal, or fails as described for
@@ -301,23 +351,74 @@ public final class Hearsay implements AutoCloseable
          */
         public String get(final String key)
         {
-            final SharedTable idle = readers.poll();
-            final SharedTable reader = idle == null ? client.table(name) : idle;
-            final String value = reader.get(key);
-            readers.add(reader);
-            return value;
+            return read(reader -> reader.get(key));
         }
 
         /**
-         * Adds a listener that receives all current values and then each change. A slow listener may skip
-         * intermediate values of a key.
+         * Counts the keys in this node's replica. The time taken is proportional to the size of all tables.
+         *
+         * @return the number of entries that {@link #forEach} would visit.
+         */
+        public int size()
+        {
+            return read(SharedTable::size);
+        }
+
+        /**
+         * Visits the entries of this node's replica in no particular order, including every earlier write through this
+         * node. A key that exists during the whole call is visited exactly once, and any other key at most once.
+         *
+         * @param action receives each key and value on the calling thread. It may use this table.
+         */
+        public void forEach(final BiConsumer<String, String> action)
+        {
+            read(reader -> reader.forEach((buffer, keyOffset, keyLength, valueOffset, valueLength) -> action.accept(
+                buffer.getStringWithoutLengthUtf8(keyOffset, keyLength),
+                buffer.getStringWithoutLengthUtf8(valueOffset, valueLength))));
+        }
+
+        /**
+         * Adds a listener that receives all current values and then each change. The node keeps a copy of the table on
+         * the heap for each listener.
+         *
+         * @param listener receives the changes, the causes of removals, and the end of the initial snapshot.
+         */
+        public void watch(final TableListener listener)
+        {
+            conductor.subscriptions.watch(name, client.table(name), Objects.requireNonNull(listener, "listener"));
+        }
+
+        /**
+         * Works like {@link #watch}, with a single callback.
          *
          * @param changeHandler receives the key and the value, which is null for a removal.
          */
         public void onChange(final BiConsumer<String, String> changeHandler)
         {
-            conductor.subscriptions.watch(
-                name, client.table(name), Objects.requireNonNull(changeHandler, "changeHandler"));
+            Objects.requireNonNull(changeHandler, "changeHandler");
+            watch(new TableListener()
+            {
+                @Override
+                public void onPut(final String key, final String value)
+                {
+                    changeHandler.accept(key, value);
+                }
+
+                @Override
+                public void onRemove(final String key, final RemovalCause cause)
+                {
+                    changeHandler.accept(key, null);
+                }
+            });
+        }
+
+        private <T> T read(final Function<SharedTable, T> query)
+        {
+            final SharedTable idle = readers.poll();
+            final SharedTable reader = idle == null ? client.table(name) : idle;
+            final T result = query.apply(reader);
+            readers.add(reader);
+            return result;
         }
 
         private CompletionStage<Receipt> write(final String key, final String value, final LongSupplier action)

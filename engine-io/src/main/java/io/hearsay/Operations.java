@@ -1,10 +1,15 @@
 package io.hearsay;
 
 import java.util.ArrayDeque;
+import java.util.Iterator;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -91,6 +96,31 @@ final class Operations
             receipt.future.completeExceptionally(new IllegalStateException(CLOSED));
         }
         return receipt.future;
+    }
+
+    /** Starts an operation for each item until one has failed. The result completes when all have succeeded. */
+    <T> CompletableFuture<Void> all(final Iterator<T> items, final Function<T, CompletionStage<?>> operation)
+    {
+        final CompletableFuture<Void> result = host.newFuture();
+        final AtomicInteger openCount = new AtomicInteger(1);
+        final BiConsumer<Object, Throwable> onOutcome = (value, error) ->
+        {
+            if (error != null)
+            {
+                result.completeExceptionally(error);
+            }
+            else if (openCount.decrementAndGet() == 0)
+            {
+                result.complete(null);
+            }
+        };
+        while (items.hasNext() && !result.isDone())
+        {
+            openCount.incrementAndGet();
+            operation.apply(items.next()).whenComplete(onOutcome);
+        }
+        onOutcome.accept(null, null);
+        return result;
     }
 
     CompletableFuture<String> request(
@@ -197,7 +227,7 @@ final class Operations
         }
 
         return "Delivery was not confirmed: no other member was reachable, a member did not acknowledge the " +
-            "message in time, the table rejected a write, or the client was disconnected from the engine.";
+            "message in time, a table had no space for a write, or the client was disconnected from the engine.";
     }
 
     /** Rejects all further operations. Any thread may call this method. */

@@ -5,6 +5,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.LongSupplier;
 
 import io.hearsay.internal.core.table.EntryFlyweight;
+import io.hearsay.internal.core.table.EntryHandler;
 import io.hearsay.internal.core.table.TableReader;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
@@ -130,15 +131,42 @@ final class PendingWrites
             }
             if (EntryFlyweight.isSameKey(key, 0, buffer, entry))
             {
-                final int keyEnd = EntryFlyweight.keyEnd(key, 0);
-                final int valueLength = Math.max(0, length - keyEnd);
+                final int valueOffset = EntryFlyweight.valueOffset(buffer, entry);
+                final int valueLength = Math.max(0, length - valueOffset);
                 final boolean isRemoved = EntryFlyweight.isRemoved(buffer, entry);
-                value.putBytes(0, buffer, entry + keyEnd, valueLength);
+                value.putBytes(0, buffer, entry + valueOffset, valueLength);
                 return !isIntact(position) ? NOT_PENDING : isRemoved ? TableReader.NO_VALUE : valueLength;
             }
             position = previous;
         }
         return NOT_PENDING;
+    }
+
+    /** Passes a copy of each pending write to the handler. For each key, newer writes come first. */
+    void forEach(final EntryHandler handler)
+    {
+        final long applied = appliedPosition.getAsLong();
+        for (int slot = lastRingPosition <= applied ? SLOT_COUNT : 0; slot < SLOT_COUNT; slot++)
+        {
+            long position = newestBySlot.get(slot);
+            while (position >= tail)
+            {
+                final long ringPosition = buffer.getLong(offset(position) + RING_POSITION_OFFSET);
+                final long previous = buffer.getLong(offset(position) + PREVIOUS_OFFSET);
+                final int length = buffer.getInt(offset(position) + LENGTH_OFFSET);
+                if (!isIntact(position) || ringPosition <= applied)
+                {
+                    break;
+                }
+                final byte[] copy = new byte[length];
+                buffer.getBytes(offset(position) + ENTRY_OFFSET, copy);
+                if (isIntact(position))
+                {
+                    handler.onEntry(new UnsafeBuffer(copy), 0, length);
+                }
+                position = previous;
+            }
+        }
     }
 
     private boolean isIntact(final long position)
@@ -149,7 +177,7 @@ final class PendingWrites
 
     private static int slot(final DirectBuffer entry)
     {
-        return (int)EntryFlyweight.hash(entry, 0) & SLOT_COUNT - 1;
+        return EntryFlyweight.keyHash(entry, 0, 0) & SLOT_COUNT - 1;
     }
 
     private static int offset(final long position)

@@ -4,14 +4,14 @@ import java.nio.charset.StandardCharsets;
 
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.table.EntryFlyweight;
+import io.hearsay.internal.core.table.TableIterator;
 import io.hearsay.internal.core.table.TableReader;
+import io.hearsay.internal.core.table.TableWatcher;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
-
-import static io.hearsay.internal.core.table.EntryFlyweight.HEADER_LENGTH;
 
 /**
  * A key-value table that is replicated to every node, including nodes that join later.
@@ -21,7 +21,7 @@ import static io.hearsay.internal.core.table.EntryFlyweight.HEADER_LENGTH;
  * other read-modify-write operations.
  * <p>
  * This class is not thread-safe, so obtain a separate instance for each thread from {@link GossipClient#table}. Only
- * {@link #awaitInitialSync} blocks. The methods that take buffers do not allocate in the steady state.
+ * {@link #awaitInitialSync} blocks. The methods that take keys in buffers do not allocate in the steady state.
  */
 public final class SharedTable
 {
@@ -33,16 +33,20 @@ public final class SharedTable
 
     /**
      * The maximum length of a table value in bytes. A lower limit applies if the table's capacity,
-     * <code>hearsay.tableLength</code>, is less than 4 MiB.
+     * <code>hearsay.tableLength</code>, is less than 16 MiB.
      */
     public static final int MAX_VALUE_LENGTH = EntryFlyweight.MAX_VALUE_LENGTH;
+
+    /** The prefix of the names of the tables that Hearsay uses itself. */
+    static final String RESERVED_PREFIX = "hearsay.";
 
     private final Attachment attachment;
     private final Wait wait;
     private final byte[] name;
     private final ExpandableArrayBuffer entry = new ExpandableArrayBuffer(1_024);
     private final ExpandableArrayBuffer pendingValue = new ExpandableArrayBuffer();
-    private final TableReader.EntryHandler entryHandler = this::onEntry;
+    private final TableChanges changes = new TableChanges();
+    private final TableWatcher watcher;
 
     /**
      * The engine connection whose shared memory the table reader uses. When the client reattaches with a new
@@ -50,14 +54,13 @@ public final class SharedTable
      */
     private ClientConnection connection;
     private TableReader reader;
-    private ChangeHandler handler;
-    private int count;
 
     SharedTable(final Attachment attachment, final String name, final Wait wait)
     {
         this.attachment = attachment;
         this.wait = wait;
         this.name = name.getBytes(StandardCharsets.UTF_8);
+        watcher = new TableWatcher(this.name);
         if (this.name.length == 0 || this.name.length > EntryFlyweight.MAX_NAME_LENGTH)
         {
             throw new IllegalArgumentException(
@@ -87,12 +90,85 @@ public final class SharedTable
         final int valueOffset,
         final int valueLength)
     {
+        return write(0, 0, key, keyOffset, keyLength, value, valueOffset, valueLength);
+    }
+
+    /**
+     * Sets a value that expires. Each node measures the time on its monotonic clock from when it receives the write,
+     * and removes the entry within about 50 ms after that time. A later write to the key cancels the expiry.
+     *
+     * @param key the buffer that contains the key.
+     * @param keyOffset the offset of the key in its buffer, in bytes.
+     * @param keyLength the key length in bytes, at most {@link #MAX_KEY_LENGTH}.
+     * @param value the buffer that contains the value.
+     * @param valueOffset the offset of the value in its buffer, in bytes.
+     * @param valueLength the value length in bytes, at most {@link #MAX_VALUE_LENGTH}.
+     * @param ttlNs the time to live in nanoseconds.
+     * @return the position after the write, or a negative {@linkplain OfferResult result code}.
+     * @throws IllegalArgumentException if the time to live is not positive.
+     */
+    public long put(
+        final DirectBuffer key,
+        final int keyOffset,
+        final int keyLength,
+        final DirectBuffer value,
+        final int valueOffset,
+        final int valueLength,
+        final long ttlNs)
+    {
+        if (ttlNs <= 0)
+        {
+            throw new IllegalArgumentException("The time to live must be positive, but is " + ttlNs + " ns.");
+        }
+
+        final long ttlUs = (ttlNs - 1) / 1_000 + 1;
+        return write(EntryFlyweight.HAS_EXPIRY, ttlUs, key, keyOffset, keyLength, value, valueOffset, valueLength);
+    }
+
+    /**
+     * Sets a value that this node owns. Other nodes hide the entry while they do not consider this node a live member,
+     * and show it again if this node was only unreachable. The entry belongs to the engine, not to this client, and
+     * does not survive a restart of the engine.
+     *
+     * @param key the buffer that contains the key.
+     * @param keyOffset the offset of the key in its buffer, in bytes.
+     * @param keyLength the key length in bytes, at most {@link #MAX_KEY_LENGTH}.
+     * @param value the buffer that contains the value.
+     * @param valueOffset the offset of the value in its buffer, in bytes.
+     * @param valueLength the value length in bytes, at most {@link #MAX_VALUE_LENGTH}.
+     * @return the position after the write, or a negative {@linkplain OfferResult result code}.
+     */
+    public long putEphemeral(
+        final DirectBuffer key,
+        final int keyOffset,
+        final int keyLength,
+        final DirectBuffer value,
+        final int valueOffset,
+        final int valueLength)
+    {
+        return write(EntryFlyweight.EPHEMERAL, 0, key, keyOffset, keyLength, value, valueOffset, valueLength);
+    }
+
+    private long write(
+        final int flags,
+        final long ttlUs,
+        final DirectBuffer key,
+        final int keyOffset,
+        final int keyLength,
+        final DirectBuffer value,
+        final int valueOffset,
+        final int valueLength)
+    {
         if (keyLength > MAX_KEY_LENGTH || valueLength > MAX_VALUE_LENGTH)
         {
             return ResultCodes.TOO_LONG;
         }
 
-        final int valueAt = EntryFlyweight.put(entry, 0, 0, name, key, keyOffset, keyLength);
+        final int valueAt = EntryFlyweight.put(entry, 0, flags, name, key, keyOffset, keyLength);
+        if (ttlUs > 0)
+        {
+            EntryFlyweight.expiry(entry, 0, ttlUs);
+        }
         entry.putBytes(valueAt, value, valueOffset, valueLength);
         return offer(valueAt + valueLength);
     }
@@ -200,7 +276,8 @@ public final class SharedTable
      * <code>limit</code>, all existing entries have been delivered.
      * <p>
      * A slow reader skips overwritten values and never causes back pressure. The handler may receive a value twice, or
-     * the removal of a key that it has not seen. After an engine restart, it receives all values again.
+     * the removal of a key that it has not seen. If it falls far behind or the engine restarts, it receives
+     * {@linkplain ChangeHandler#onSnapshotStart() a new snapshot}.
      *
      * @param changeHandler the handler for values and removals.
      * @param limit the maximum number of changes to deliver.
@@ -213,50 +290,59 @@ public final class SharedTable
             return 0;
         }
 
-        handler = changeHandler;
-        count = 0;
+        final ClientConnection entered = connection;
         try
         {
-            do
-            {
-                reader.poll(entryHandler, limit - count);
-            }
-            while (count < limit && !reader.isAtEnd());
-            return count;
+            return watcher.poll(changes.to(changeHandler), limit);
         }
         finally
         {
-            connection.exit();
-        }
-    }
-
-    private void onEntry(final DirectBuffer buffer, final int offset, final int length)
-    {
-        final int nameLength = EntryFlyweight.nameLength(buffer, offset);
-        boolean isThisTable = nameLength == name.length;
-        for (int i = 0; i < nameLength && isThisTable; i++)
-        {
-            isThisTable = buffer.getByte(offset + HEADER_LENGTH + i) == name[i];
-        }
-        if (isThisTable)
-        {
-            count++;
-            final int keyEnd = EntryFlyweight.keyEnd(buffer, offset);
-            handler.onChange(
-                buffer,
-                offset + HEADER_LENGTH + nameLength,
-                EntryFlyweight.keyLength(buffer, offset),
-                offset + keyEnd,
-                EntryFlyweight.isRemoved(buffer, offset) ? ChangeHandler.REMOVED : length - keyEnd);
+            entered.exit();
         }
     }
 
     /**
+     * Visits the entries of the local replica in no particular order, including this client's earlier writes. A key
+     * that exists during the whole call is visited exactly once, and any other key at most once. The time taken is
+     * proportional to the size of all tables.
+     *
+     * @param handler receives each entry through {@link ChangeHandler#onChange}. It may use this table.
+     * @return the number of entries visited, which is 0 if the client is closed.
+     */
+    public int forEach(final ChangeHandler handler)
+    {
+        if (!enter())
+        {
+            return 0;
+        }
+
+        final ClientConnection entered = connection;
+        try
+        {
+            return TableChanges.forEach(new TableIterator(reader, name), entered.pendingWrites, name, handler);
+        }
+        finally
+        {
+            entered.exit();
+        }
+    }
+
+    /**
+     * Counts the entries that {@link #forEach} would visit, and takes as long.
+     *
+     * @return the number of keys, which is 0 if the client is closed.
+     */
+    public int size()
+    {
+        return forEach((buffer, keyOffset, keyLength, valueOffset, valueLength) -> {});
+    }
+
+    /**
      * Waits for the initial sync, which copies the existing table entries from other nodes when this node starts. The
-     * sync usually takes less than a second, but cannot finish while all discovered nodes are unreachable. The first
-     * nodes of a cluster wait for twice <code>hearsay.probeInterval</code>, but at most
-     * <code>hearsay.peerTimeout</code>, so that members can contact a restarted seed. Until the sync has finished,
-     * {@link #get} may miss existing keys.
+     * sync usually takes less than a second, but cannot finish while all discovered nodes are unreachable or
+     * this node has no space for the entries. The first nodes of a cluster wait for twice
+     * <code>hearsay.probeInterval</code>, but at most <code>hearsay.peerTimeout</code>, so that members can contact a
+     * restarted seed. Until the sync has finished, {@link #get} may miss existing keys.
      *
      * @param timeoutNs the maximum time to wait in nanoseconds, or 0 to check without waiting.
      * @return true if the initial sync has finished, or false on timeout, interrupt or close. The interrupt flag is
@@ -348,12 +434,9 @@ public final class SharedTable
         {
             if (current != connection)
             {
-                final TableReader next = current.view.newTableReader();
-                if (connection != null && connection.engineGeneration() == current.engineGeneration())
-                {
-                    next.resumeFrom(reader);
-                }
-                reader = next;
+                reader = current.view.newTableReader();
+                watcher.attach(
+                    reader, connection != null && connection.engineGeneration() == current.engineGeneration());
                 connection = current;
             }
         }

@@ -5,8 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 import org.agrona.DirectBuffer;
@@ -20,63 +18,11 @@ final class Subscriptions implements MessageHandler
     private final Dispatcher dispatcher;
     private final GapListeners gaps;
     private final Map<Integer, Topic> topics = new ConcurrentHashMap<>();
-    private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
+    private final List<TableSubscription> watchers = new CopyOnWriteArrayList<>();
     private final List<Subscriber> overflowed = new ArrayList<>();
 
     private record Topic(String name, List<Subscriber> subscribers)
     {
-    }
-
-    /**
-     * Delivers table changes to one listener. The next batch of changes is read only after the listener has processed
-     * the previous batch, so changes never accumulate in memory. A slow listener misses intermediate values, because
-     * the table stores only the latest value of each key.
-     */
-    private static final class Watcher implements ChangeHandler
-    {
-        private final AtomicInteger queuedCount = new AtomicInteger();
-        private final Dispatcher.Listener listener;
-        private final SharedTable table;
-        private final BiConsumer<String, String> handler;
-
-        Watcher(final Dispatcher.Listener listener, final SharedTable table, final BiConsumer<String, String> handler)
-        {
-            this.listener = listener;
-            this.table = table;
-            this.handler = handler;
-        }
-
-        int poll(final int limit)
-        {
-            return queuedCount.get() == 0 ? table.poll(this, limit) : 0;
-        }
-
-        @Override
-        public void onChange(
-            final DirectBuffer buffer,
-            final int keyOffset,
-            final int keyLength,
-            final int valueOffset,
-            final int valueLength)
-        {
-            final String key = buffer.getStringWithoutLengthUtf8(keyOffset, keyLength);
-            final String value =
-                valueLength == REMOVED ? null : buffer.getStringWithoutLengthUtf8(valueOffset, valueLength);
-            queuedCount.incrementAndGet();
-            listener.submit(keyLength + Math.max(0, valueLength), () -> call(key, value));
-        }
-
-        private void call(final String key, final String value)
-        {
-            try
-            {
-                handler.accept(key, value);
-            }
-            finally
-            {
-                queuedCount.decrementAndGet();
-            }
-        }
     }
 
     private static final class Subscriber
@@ -104,9 +50,10 @@ final class Subscriptions implements MessageHandler
             .add(new Subscriber(dispatcher.newListener("a listener for topic \"" + name + "\""), handler));
     }
 
-    void watch(final String name, final SharedTable table, final BiConsumer<String, String> handler)
+    void watch(final String name, final SharedTable table, final TableListener handler)
     {
-        watchers.add(new Watcher(dispatcher.newListener("a listener for table \"" + name + "\""), table, handler));
+        watchers.add(
+            new TableSubscription(dispatcher.newListener("a listener for table \"" + name + "\""), table, handler));
     }
 
     @Override

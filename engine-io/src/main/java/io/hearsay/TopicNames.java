@@ -4,22 +4,26 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.hearsay.internal.core.ids.TopicNumber;
+import org.agrona.ErrorHandler;
 
 /**
- * Hashes topic names to topic numbers. Uses a replicated table to detect when two names anywhere in the cluster have
- * the same number. Thread-safe.
+ * Hashes topic names to topic numbers. Two names on this node must not have the same number. A collision with a name
+ * on another node is detected through a replicated table, and is only reported, because any member can write to that
+ * table. Thread-safe.
  */
 final class TopicNames
 {
-    static final String TABLE_NAME = "topics";
+    static final String TABLE_NAME = SharedTable.RESERVED_PREFIX + "topics";
 
     private final SharedTable table;
+    private final ErrorHandler errors;
     private final Map<String, Integer> numberByName = new ConcurrentHashMap<>();
     private final Map<Integer, String> nameByNumber = new ConcurrentHashMap<>();
 
-    TopicNames(final GossipClient client)
+    TopicNames(final GossipClient client, final ErrorHandler errors)
     {
-        table = client.table(TABLE_NAME);
+        this.errors = errors;
+        table = client.reservedTable(TABLE_NAME);
     }
 
     int numberOf(final String name)
@@ -30,19 +34,24 @@ final class TopicNames
     private synchronized int register(final String name)
     {
         final int number = TopicNumber.of(name);
-        final String key = Integer.toString(number);
-        final String stored = table.get(key);
-        final String other = stored == null ? nameByNumber.get(number) : stored;
-        if (other != null && !other.equals(name))
+        final String local = nameByNumber.putIfAbsent(number, name);
+        if (local != null)
         {
             throw new IllegalArgumentException(
-                "Topic " + name + " has the same hash as topic " + other + ". Choose a different name.");
+                "Topic " + name + " has the same hash as topic " + local + ". Choose a different name.");
         }
+
+        final String key = Integer.toString(number);
+        final String stored = table.get(key);
         if (stored == null)
         {
             table.put(key, name);
         }
-        nameByNumber.put(number, name);
+        else if (!stored.equals(name) && TopicNumber.of(stored) == number)
+        {
+            errors.onError(new IllegalStateException("Topic " + name + " has the same hash as a topic on another " +
+                "node, so their messages cannot be told apart. Choose a different name."));
+        }
         return number;
     }
 }

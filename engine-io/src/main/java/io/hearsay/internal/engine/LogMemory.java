@@ -4,7 +4,6 @@ import java.nio.ByteBuffer;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Unit;
-import io.hearsay.internal.core.log.MessageLog;
 import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -25,7 +24,7 @@ public final class LogMemory implements AutoCloseable
     {
         try
         {
-            buffer = new UnsafeBuffer(ByteBuffer.allocateDirect(logLength + MessageLog.TRAILER_LENGTH));
+            buffer = new UnsafeBuffer(ByteBuffer.allocateDirect(logLength));
         }
         catch (final OutOfMemoryError ex)
         {

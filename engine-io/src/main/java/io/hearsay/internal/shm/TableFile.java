@@ -1,9 +1,9 @@
 package io.hearsay.internal.shm;
 
-import static java.nio.channels.FileChannel.MapMode.READ_ONLY;
-import static java.nio.channels.FileChannel.MapMode.READ_WRITE;
-
 import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -11,16 +11,25 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
-import io.hearsay.internal.core.counters.EngineCounters;
-import io.hearsay.internal.core.table.TableStore;
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.spi.TableMemory;
+import io.hearsay.internal.core.table.TableClock;
+import io.hearsay.internal.core.table.TableLayout;
+import io.hearsay.internal.core.table.TableReader;
+import io.hearsay.internal.core.table.TableReplica;
+import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import static java.nio.channels.FileChannel.MapMode.READ_ONLY;
+import static java.nio.channels.FileChannel.MapMode.READ_WRITE;
+
 /**
  * A mapping of <code>table.dat</code>, which contains the replicated table that the engine writes and clients read. If
  * journaling is enabled, the file is in the journal directory and survives restarts. Otherwise it is in the engine
- * directory. The header uses native byte order.
+ * directory. The file is sparse: it has its maximum length from the start, so that clients map it only once, but blocks
+ * are allocated as the table grows. The header uses native byte order.
  * <pre>
  *   0                   1                   2                   3
  *   0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1
@@ -34,94 +43,134 @@ import org.agrona.concurrent.UnsafeBuffer;
  *  +---------------------------------------------------------------+
  *  |                              ...  to offset 4096              |
  *  +---------------------------------------------------------------+
- *  |   memory of a {@link TableStore}                             ...
+ *  |   table memory, see {@link TableLayout}                      ...
  *  +---------------------------------------------------------------+
  * </pre>
  */
-public final class TableFile implements AutoCloseable
+public final class TableFile implements TableMemory, AutoCloseable
 {
     public static final String FILE_NAME = "table.dat";
 
     // The magic number that identifies a table file: the ASCII bytes of "HEARSAYT" as a big-endian long.
     private static final long MAGIC = 0x4845_4152_5341_5954L;
-    private static final int LAYOUT_VERSION = 1;
+    private static final int LAYOUT_VERSION = 2;
     private static final int MAGIC_OFFSET = 0;
     private static final int VERSION_OFFSET = MAGIC_OFFSET + Long.BYTES;
     private static final int LENGTH_OFFSET = VERSION_OFFSET + Integer.BYTES;
     private static final int MEMORY_OFFSET = PageAlignment.PAGE_SIZE;
 
+    private static final int BLOCK_LENGTH = 64 * 1024;
+
     private final MappedByteBuffer mapped;
     private final UnsafeBuffer memory;
     private final int tableLength;
+
+    /** Null if the file is open for reading only. */
+    private final Writing writing;
     private boolean isClosed;
 
-    private TableFile(final MappedByteBuffer mapped, final int tableLength)
+    /**
+     * The state of a file that is open for writing. It uses a <code>RandomAccessFile</code>, because interrupting the
+     * agent thread would close a channel.
+     */
+    private record Writing(RandomAccessFile file, byte[] block, boolean isPersistent, long hashSeed)
+    {
+    }
+
+    private TableFile(final MappedByteBuffer mapped, final int tableLength, final Writing writing)
     {
         this.mapped = mapped;
         this.tableLength = tableLength;
-        memory = new UnsafeBuffer(mapped, MEMORY_OFFSET, TableStore.memoryLength(tableLength));
+        this.writing = writing;
+        memory = new UnsafeBuffer(mapped, MEMORY_OFFSET, new TableLayout(tableLength).memoryLength());
     }
 
     /**
      * Opens the table file that was persisted before a restart, or creates a new file. If <code>tableLength</code> has
      * increased, the existing entries are copied to a larger file.
+     *
+     * @param isPersistent true if the directory is kept across restarts.
+     * @param hashSeed a secret random number.
      */
     public static TableFile open(
-        final Path directory, final int tableLength, final EngineCounters counters, final ErrorHandler errorHandler)
-        throws IOException
+        final Path directory,
+        final int tableLength,
+        final boolean isPersistent,
+        final long hashSeed,
+        final ErrorHandler errorHandler) throws IOException
     {
         final Path path = directory.resolve(FILE_NAME);
-        final TableFile existing = Files.notExists(path, LinkOption.NOFOLLOW_LINKS) ? null : openToWrite(path);
-        if (existing != null && existing.tableLength == tableLength)
+        if (Files.exists(path, LinkOption.NOFOLLOW_LINKS))
         {
-            return existing;
-        }
-
-        try (existing)
-        {
-            if (existing != null && existing.tableLength > tableLength)
+            final TableFile existing = openToWrite(path, isPersistent, hashSeed);
+            if (existing.tableLength == tableLength)
             {
-                throw new InvalidFileException(path + " was created with a larger hearsay.tableLength. Set it to " +
-                    existing.tableLength + ", or delete the file if another node has a copy of the table.");
+                return existing;
             }
-            return create(path, existing, tableLength, counters, errorHandler);
+            try (existing)
+            {
+                if (existing.tableLength > tableLength)
+                {
+                    throw new InvalidFileException(path + " was created with a larger hearsay.tableLength. Set it to " +
+                        existing.tableLength + ", or delete the file if another node has a copy of the table.");
+                }
+                create(path, tableLength, existing, errorHandler);
+            }
         }
+        else
+        {
+            create(path, tableLength, null, errorHandler);
+        }
+        return openToWrite(path, isPersistent, hashSeed);
     }
 
-    private static TableFile openToWrite(final Path path) throws IOException
+    private static TableFile openToWrite(final Path path, final boolean isPersistent, final long hashSeed)
+        throws IOException
     {
         try (FileChannel channel = MappedFiles.open(path))
         {
-            return wrap(path, map(path, channel, READ_WRITE).load());
+            final RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw");
+            try
+            {
+                return wrap(
+                    path, map(path, channel, READ_WRITE),
+                    new Writing(file, new byte[BLOCK_LENGTH], isPersistent, hashSeed));
+            }
+            catch (final IOException ex)
+            {
+                file.close();
+                throw ex;
+            }
         }
     }
 
     /** Writes the file under a temporary name and then renames it, so that a crash cannot leave a partial file. */
-    private static TableFile create(
-        final Path path,
-        final TableFile existing,
-        final int tableLength,
-        final EngineCounters counters,
-        final ErrorHandler errorHandler) throws IOException
+    private static void create(
+        final Path path, final int tableLength, final TableFile existing, final ErrorHandler errorHandler)
+        throws IOException
     {
         final Path temporary = path.resolveSibling(FILE_NAME + ".new");
         Files.deleteIfExists(temporary);
-        try (FileChannel channel = MappedFiles.create(temporary, fileLength(tableLength)))
+        try (FileChannel channel =
+            MappedFiles.create(temporary, MEMORY_OFFSET + new TableLayout(tableLength).initialLength()))
         {
-            final TableFile file = new TableFile(map(path, channel, READ_WRITE).load(), tableLength);
-            final UnsafeBuffer header = new UnsafeBuffer(file.mapped, 0, MEMORY_OFFSET);
-            header.putLong(MAGIC_OFFSET, MAGIC);
-            header.putInt(VERSION_OFFSET, LAYOUT_VERSION);
-            header.putInt(LENGTH_OFFSET, tableLength);
-            if (existing != null)
+            final ByteBuffer header = ByteBuffer.allocate(LENGTH_OFFSET + Integer.BYTES).order(ByteOrder.nativeOrder());
+            header.putLong(MAGIC_OFFSET, MAGIC).putInt(VERSION_OFFSET, LAYOUT_VERSION).putInt(LENGTH_OFFSET, tableLength);
+            channel.write(header, 0);
+            channel.write(ByteBuffer.allocate(1), fileLength(tableLength) - 1);
+        }
+        if (existing != null)
+        {
+            try (TableFile file = openToWrite(temporary, true, existing.hashSeed()))
             {
-                new TableStore(tableLength, file.memory, counters, errorHandler)
-                    .copy(existing.memory, existing.tableLength);
+                // The copy does not advance table time, so the clock needs no real readings.
+                final TableClock clock = new TableClock(0, 0);
+                final TableReplica source = new TableReplica(existing.tableLength, existing, clock, errorHandler);
+                new TableReplica(tableLength, file, clock, errorHandler).copyFrom(source);
                 file.mapped.force();
             }
-            Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE);
-            return file;
         }
+        Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE);
     }
 
     /**
@@ -140,7 +189,7 @@ public final class TableFile implements AutoCloseable
         final Path path = directory.resolve(FILE_NAME);
         try (FileChannel channel = MappedFiles.openReadOnly(path))
         {
-            return wrap(path, map(path, channel, READ_ONLY));
+            return wrap(path, map(path, channel, READ_ONLY), null);
         }
     }
 
@@ -156,14 +205,16 @@ public final class TableFile implements AutoCloseable
         return channel.map(mode, 0, channel.size());
     }
 
-    private static TableFile wrap(final Path path, final MappedByteBuffer mapped) throws InvalidFileException
+    private static TableFile wrap(final Path path, final MappedByteBuffer mapped, final Writing writing)
+        throws InvalidFileException
     {
         try
         {
             final UnsafeBuffer header = new UnsafeBuffer(mapped, 0, MEMORY_OFFSET);
             MappedFiles.requireLayout(path, "table file", header, MAGIC, LAYOUT_VERSION);
             final int length = header.getInt(LENGTH_OFFSET);
-            if (Integer.bitCount(length) != 1 || length < 0 || fileLength(length) != mapped.capacity())
+            if (Integer.bitCount(length) != 1 || length < EngineOption.TABLE_LENGTH.min() ||
+                fileLength(length) != mapped.capacity())
             {
                 throw new InvalidFileException(
                     path +
@@ -171,7 +222,7 @@ public final class TableFile implements AutoCloseable
                     "the engine.");
             }
 
-            return new TableFile(mapped, length);
+            return new TableFile(mapped, length, writing);
         }
         catch (final InvalidFileException ex)
         {
@@ -182,12 +233,56 @@ public final class TableFile implements AutoCloseable
 
     private static long fileLength(final int tableLength)
     {
-        return MEMORY_OFFSET + PageAlignment.align(TableStore.memoryLength(tableLength));
+        return MEMORY_OFFSET + PageAlignment.align(new TableLayout(tableLength).memoryLength());
     }
 
-    public UnsafeBuffer memory()
+    @Override
+    public UnsafeBuffer buffer()
     {
         return memory;
+    }
+
+    /**
+     * Allocates the blocks of a range by writing its contents back. A full file system then causes an error here,
+     * instead of a SIGBUS when the mapping is written.
+     */
+    @Override
+    public boolean reserve(final int offset, final int length)
+    {
+        try
+        {
+            for (int done = 0; done < length; done += BLOCK_LENGTH)
+            {
+                final int count = Math.min(BLOCK_LENGTH, length - done);
+                writing.file.seek(MEMORY_OFFSET + offset + done);
+                writing.file.readFully(writing.block, 0, count);
+                writing.file.seek(MEMORY_OFFSET + offset + done);
+                writing.file.write(writing.block, 0, count);
+            }
+            return true;
+        }
+        catch (final IOException ex)
+        {
+            return false;
+        }
+    }
+
+    @Override
+    public boolean isPersistent()
+    {
+        return writing.isPersistent;
+    }
+
+    @Override
+    public long hashSeed()
+    {
+        return writing.hashSeed;
+    }
+
+    /** Creates a reader, which must not be used after this file has been closed. */
+    public TableReader newReader()
+    {
+        return new TableReader(memory, tableLength);
     }
 
     public int tableLength()
@@ -202,6 +297,7 @@ public final class TableFile implements AutoCloseable
         {
             isClosed = true;
             IoUtil.unmap(mapped);
+            CloseHelper.quietClose(writing == null ? null : writing.file);
         }
     }
 }

@@ -20,6 +20,7 @@ public final class HealthLine
     private static final long UNKNOWN_COUNT = -1;
     private static final Map<CounterDescriptor, String> STORAGE_PROBLEMS = new EnumMap<>(Map.of(
         CounterDescriptor.DIRECTORY_LOST, "the engine directory was deleted or replaced",
+        CounterDescriptor.TABLE_DEGRADED, "the table has no space for some entries",
         CounterDescriptor.JOURNAL_FAILED, "the journal has failed",
         CounterDescriptor.JOURNAL_DISK_FULL, "the journal's disk is full"));
 

@@ -1,27 +1,25 @@
 package io.hearsay.internal.shm;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.counters.EngineCounters;
-import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.table.EntryFlyweight;
-import io.hearsay.internal.core.table.TableReader;
-import io.hearsay.internal.core.table.TableStore;
+import io.hearsay.internal.core.table.TableClock;
+import io.hearsay.internal.core.table.TableReplica;
 import io.hearsay.internal.formats.GoldenFiles;
 import org.agrona.LangUtil;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.agrona.concurrent.status.CountersManager;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** Compares the format of <code>table.dat</code> with a golden file that contains one entry. */
@@ -47,42 +45,36 @@ class TableFileGoldenTest
     @Test
     void shouldWriteGoldenFile() throws IOException
     {
-        final EngineCounters counters = newCounters();
         final int length = valueOffset + entry.putStringWithoutLengthAscii(valueOffset, "100");
-        try (TableFile file = TableFile.open(directory, TABLE_LENGTH, counters, LangUtil::rethrowUnchecked))
+        try (TableFile file = TableFile.open(directory, TABLE_LENGTH, true, 1, LangUtil::rethrowUnchecked))
         {
-            final TableStore store = new TableStore(TABLE_LENGTH, file.memory(), counters, LangUtil::rethrowUnchecked);
-            EntryFlyweight.stamp(entry, 0, NOW_US, 42);
-            store.apply(entry, 0, length, NOW_US);
-            // Exclude the metadata and the index, which depend on a random hash seed and are rebuilt at startup.
-            final int logEnd = TABLE_LENGTH + MessageLog.TRAILER_LENGTH;
-            file.memory().setMemory(logEnd, file.memory().capacity() - logEnd, (byte)0);
+            final TableReplica replica = replicaOf(file);
+            EntryFlyweight.stamp(entry, 0, NOW_US, 42, 1);
+            replica.apply(entry, 0, length);
+            replica.checkpoint(true);
         }
 
         GoldenFiles.check(FORMAT, GoldenFiles.filesOf(directory));
     }
 
-    @Test
-    void shouldRecoverGoldenFile() throws IOException
+    @ParameterizedTest
+    @ValueSource(ints = {TABLE_LENGTH, 4 * TABLE_LENGTH})
+    void shouldRecoverGoldenFile(final int tableLength) throws IOException
     {
         final Path path = directory.resolve(TableFile.FILE_NAME);
         Files.createFile(path, MappedFiles.ownerOnly(path, "rw-------"));
         Files.write(path, GoldenFiles.read(FORMAT).get(TableFile.FILE_NAME));
-        final EngineCounters counters = newCounters();
-        try (TableFile file = TableFile.open(directory, TABLE_LENGTH, counters, LangUtil::rethrowUnchecked))
+        try (TableFile file = TableFile.open(directory, tableLength, true, 2, LangUtil::rethrowUnchecked))
         {
-            final TableStore store = new TableStore(TABLE_LENGTH, file.memory(), counters, LangUtil::rethrowUnchecked);
+            assertTrue(replicaOf(file).covers(42, 1));
             final UnsafeBuffer value = new UnsafeBuffer(new byte[8]);
-            final int length = new TableReader(store.memory(), file.tableLength()).get(entry, 0, value, 0);
+            final int length = file.newReader().get(entry, 0, value, 0);
             assertEquals("100", value.getStringWithoutLengthAscii(0, length));
         }
     }
 
-    private static EngineCounters newCounters()
+    private static TableReplica replicaOf(final TableFile file)
     {
-        final int count = CounterDescriptor.values().length;
-        return new EngineCounters(new CountersManager(
-            new UnsafeBuffer(ByteBuffer.allocateDirect(count * CountersManager.METADATA_LENGTH)),
-            new UnsafeBuffer(ByteBuffer.allocateDirect(count * CountersManager.COUNTER_LENGTH))));
+        return new TableReplica(file.tableLength(), file, new TableClock(0, NOW_US), LangUtil::rethrowUnchecked);
     }
 }

@@ -19,7 +19,6 @@ import io.hearsay.internal.core.probe.Prober;
 import io.hearsay.internal.core.pull.PeriodicSync;
 import io.hearsay.internal.core.receive.IdRenewal;
 import io.hearsay.internal.core.receive.PacketReceiver;
-import io.hearsay.internal.core.replication.TableSync;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.spi.PacketTransport;
@@ -52,7 +51,6 @@ public final class GossipAgent implements Agent
     private final AddressBook addressBook;
     private final Members members;
     private final MemberLookup memberLookup;
-    private final TableSync tableSync;
     private final PacketReceiver packetReceiver;
     private final IdRenewal idRenewal;
     private final PullWiring pull;
@@ -103,12 +101,11 @@ public final class GossipAgent implements Agent
         pull = new PullWiring(node, transport);
         push = new PushWiring(node, pull);
 
-        final MembershipWiring membership =
-            new MembershipWiring(node, transport, probes, pull, self, this::attachInternal, this::onMemberEvent);
+        final MembershipWiring membership = new MembershipWiring(
+            node, transport, probes, pull, push, self, this::attachInternal, this::onMemberEvent);
         members = membership.members;
         push.monitor.describer(members::describe);
         memberLookup = membership.memberLookup;
-        tableSync = membership.tableSync;
         addressBook = membership.addressBook;
         trustListDistributor = membership.trustListDistributor;
 
@@ -162,7 +159,8 @@ public final class GossipAgent implements Agent
             // A node that is leaving no longer requests missing messages.
             () -> departure.hasStarted() ? 0 : pull.requester.onCycle(),
             membership.memberSync::onCycle,
-            membership.tablePublisher::onCycle,
+            () -> departure.hasStarted() ? 0 : membership.tableSync.onCycle(),
+            membership.tableMaintenance::onCycle,
             pull.hotOrigins::onCycle,
             // Append messages to the journal before delivering them.
             journalCursor == null ? null : (DutyStep)journalCursor::onCycle,
@@ -348,6 +346,7 @@ public final class GossipAgent implements Agent
             {
                 clients.close();
                 drainToJournal();
+                node.table.checkpoint(true);
                 reportAbandoned();
             }
             finally
@@ -413,7 +412,7 @@ public final class GossipAgent implements Agent
         }
         work += prober.onCycle();
         members.onCycle();
-        tableSync.onCycle();
+        node.tableHealth.updateGauges();
         work += departure.onCycle();
         work += pathMtuProber.onCycle();
         work += multicastProber.onCycle();

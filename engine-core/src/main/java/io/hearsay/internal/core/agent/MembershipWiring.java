@@ -7,16 +7,17 @@ import io.hearsay.internal.core.membership.MemberLookup;
 import io.hearsay.internal.core.membership.MemberSync;
 import io.hearsay.internal.core.membership.Members;
 import io.hearsay.internal.core.membership.TrustListDistributor;
-import io.hearsay.internal.core.replication.TablePublisher;
+import io.hearsay.internal.core.replication.InternalPublisher;
 import io.hearsay.internal.core.replication.TableSync;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.table.MemberEntry;
+import io.hearsay.internal.core.table.TableMaintenance;
 
 /** Creates the components that replicate the tables and maintain the cluster membership. */
 final class MembershipWiring
 {
-    final TablePublisher tablePublisher;
+    final TableMaintenance tableMaintenance;
     final TableSync tableSync;
     final Members members;
     final MemberSync memberSync;
@@ -30,18 +31,21 @@ final class MembershipWiring
         final PacketTransport transport,
         final ProbeWiring probes,
         final PullWiring pull,
+        final PushWiring push,
         final MemberEntry self,
         final Predicate<ClientPort> attachInternal,
         final Members.Listener onMemberEvent)
     {
-        tablePublisher = new TablePublisher(node.topology, node.table, node.counters, attachInternal);
+        final InternalPublisher internalPublisher = new InternalPublisher(node.topology, attachInternal);
         tableSync = new TableSync(
-            node.clock, node.localNode, node.peers, node.sender, node.table, node.entryReceiver, node.settings,
-            node.counters, pull.syncWriter, tablePublisher);
+            node.clock, node.localNode, node.topology, node.peers, node.sender, node.table, node.tableHealth,
+            push.publisher, node.settings, node.counters);
+        tableMaintenance = new TableMaintenance(node.table, node.localNode::id, push.streams::isLive, node.counters);
         members = new Members(
             node.clock, node.localNode, node.peers, node.keys, node.settings, node.counters, node.errorHandler,
-            transport, tablePublisher, self, onMemberEvent);
-        memberSync = new MemberSync(node.clock, node.sender, node.settings, node.counters, members, tablePublisher);
+            transport, internalPublisher, self, onMemberEvent);
+        memberSync =
+            new MemberSync(node.clock, node.sender, node.settings, node.counters, members, internalPublisher);
         pull.syncWriter.memberDigestWriter(memberSync::putDigest);
         memberLookup = new MemberLookup(node.clock, node.localNode, node.store, node.peers, members, memberSync);
         addressBook = new AddressBook(
@@ -55,6 +59,6 @@ final class MembershipWiring
         trustListDistributor = probes.keyExchange == null ? null :
             new TrustListDistributor(
                 node.clock, node.localNode, node.topology, node.peers, node.table, node.keys, node.random,
-                node.errorHandler, probes.keyExchange, members, tablePublisher);
+                node.errorHandler, probes.keyExchange, members, internalPublisher);
     }
 }

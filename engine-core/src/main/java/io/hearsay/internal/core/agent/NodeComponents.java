@@ -1,5 +1,7 @@
 package io.hearsay.internal.core.agent;
 
+import java.util.random.RandomGenerator;
+
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.EngineCounters;
@@ -14,10 +16,11 @@ import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.OriginAuthenticator;
 import io.hearsay.internal.core.spi.SenderKeys;
 import io.hearsay.internal.core.table.EntryReceiver;
-import io.hearsay.internal.core.table.TableStore;
+import io.hearsay.internal.core.table.PrivateTableMemory;
+import io.hearsay.internal.core.table.TableClock;
+import io.hearsay.internal.core.table.TableHealth;
+import io.hearsay.internal.core.table.TableReplica;
 import org.agrona.ErrorHandler;
-
-import java.util.random.RandomGenerator;
 
 /**
  * Creates and holds the stateful components that the protocol classes of one node share. This holder is used only by
@@ -32,7 +35,8 @@ public final class NodeComponents
     public final MessageStore store;
     public final PeerTable peers;
     public final PacketSender sender;
-    public final TableStore table;
+    public final TableReplica table;
+    public final TableHealth tableHealth;
     public final EntryReceiver entryReceiver;
     /** The per-node encryption keys, or null if all nodes encrypt with the shared cluster key. */
     public final SenderKeys keys;
@@ -42,6 +46,7 @@ public final class NodeComponents
     public final Settings settings;
     public final EngineCounters counters;
     public final ErrorHandler errorHandler;
+    private final TableClock tableClock;
 
     public NodeComponents(final GossipContext context)
     {
@@ -57,9 +62,14 @@ public final class NodeComponents
         store = new MessageStore(clock, context.journal(), settings, counters, context.logMemory());
         localNode = new LocalNode(store.origins().add(nodeId, CycleClock.START_NS));
         localNode.origin().startNew(CycleClock.START_NS);
-        table =
-            new TableStore(settings.getInt(EngineOption.TABLE_LENGTH), context.tableMemory(), counters, errorHandler);
-        entryReceiver = new EntryReceiver(table, counters, errorHandler);
+        tableClock = new TableClock(clock.readNs(), context.epochClock().microTime());
+        table = new TableReplica(
+            settings.getInt(EngineOption.TABLE_LENGTH),
+            context.tableMemory() == null ? new PrivateTableMemory(nodeId) : context.tableMemory(),
+            tableClock,
+            errorHandler);
+        tableHealth = new TableHealth(table, counters, errorHandler);
+        entryReceiver = new EntryReceiver(table, tableHealth, clock::nowNs);
 
         peers = new PeerTable(context.transport(), settings, random, counters);
         topology = new Topology(localNode, peers, settings);
@@ -75,6 +85,7 @@ public final class NodeComponents
     public void onCycle(final long monotonicNs, final long epochUs)
     {
         clock.update(monotonicNs, epochUs);
+        tableClock.update(monotonicNs, epochUs);
         topology.onCycle();
     }
 }

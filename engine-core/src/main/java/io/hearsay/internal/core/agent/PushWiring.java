@@ -10,6 +10,7 @@ import io.hearsay.internal.core.reliability.AckWindows;
 import io.hearsay.internal.core.reliability.OutboundStreams;
 import io.hearsay.internal.core.reliability.SlowMemberMonitor;
 import io.hearsay.internal.core.spi.PacketTransport;
+import io.hearsay.internal.core.table.TableWriter;
 
 /**
  * Creates the components that publish messages, push them to peers and track their ACKs.
@@ -31,8 +32,8 @@ final class PushWiring
         node.peers.handler(streams);
         monitor = new SlowMemberMonitor(node.clock, node.errorHandler);
         publisher = new Publisher(
-            node.clock, node.localNode, node.store, node.sender, node.table, node.authenticator, node.settings,
-            node.counters, streams, pull.lifecycle, monitor);
+            node.clock, node.localNode, node.store, node.sender, new TableWriter(node.table, node.tableHealth),
+            node.authenticator, node.counters, streams, pull.lifecycle, monitor);
         ackWindows = new AckWindows(
             node.settings.getInt(EngineOption.ACK_WINDOWS),
             (originIndex) -> pull.hotOrigins.onNewMessages(originIndex, PacketTransport.NULL_ADDRESS),

@@ -35,8 +35,8 @@ final class ReceiveWiring
             node.errorHandler, push.streams, pull.lifecycle, pull.hotOrigins, probes.keyExchange, transport,
             clockOffsetUs);
         final Acceptor acceptor = new Acceptor(
-            node.clock, node.localNode, node.store, node.entryReceiver, membership.memberSync, node.authenticator,
-            node.counters, pull.lifecycle, pull.startPositions, pull.requester, pull.ackSender);
+            node.clock, node.localNode, node.store, node.entryReceiver, membership.tableSync, membership.memberSync,
+            node.authenticator, node.counters, pull.lifecycle, pull.startPositions, pull.requester, pull.ackSender);
         final StreamLeases leases = new StreamLeases(node.clock, node.settings.get(EngineOption.PEER_TIMEOUT));
         final SyncReceiver syncReceiver = new SyncReceiver(
             node.clock, node.localNode, node.rtt, node.store.origins(), node.sender, node.table, node.counters,
@@ -47,7 +47,7 @@ final class ReceiveWiring
             push.ackWindows, push.streams, probes.pathMtuProber, probes.multicastProber);
         final PacketDispatcher dispatcher = new PacketDispatcher(
             node.localNode, node.peers, node.counters, acceptor, pull.ackSender, ackReceiver, syncReceiver,
-            pull.responder, membership.tableSync, membership.memberSync, leases);
+            pull.responder, membership.memberSync, leases);
         final Rejections rejections =
             new Rejections(node.peers, node.counters, node.errorHandler, transport, protection);
         packetReceiver = new PacketReceiver(

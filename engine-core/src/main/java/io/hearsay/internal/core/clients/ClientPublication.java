@@ -1,5 +1,7 @@
 package io.hearsay.internal.core.clients;
 
+import java.util.List;
+
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
@@ -10,18 +12,15 @@ import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.push.Publisher;
-import io.hearsay.internal.core.replication.TablePublisher;
+import io.hearsay.internal.core.replication.InternalPublisher;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.rings.RingReader;
 import io.hearsay.internal.core.spi.ClientPort;
-import io.hearsay.internal.core.table.TableWriter;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.FragmentFlyweight;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.ControlledMessageHandler;
 import org.agrona.concurrent.ControlledMessageHandler.Action;
-
-import java.util.List;
 
 /**
  * Validates the records in one client's publication ring and appends them to the log. Under back pressure, a reliable
@@ -128,7 +127,8 @@ final class ClientPublication implements ControlledMessageHandler
         }
 
         topic = buffer.getInt(index + PublicationDescriptor.TOPIC_OFFSET);
-        if (topic == BatchFlyweight.MEMBER_TOPIC && port.id() != TablePublisher.ID)
+        if (BatchFlyweight.isInternalTopic(topic) && port.id() != InternalPublisher.ID &&
+            (topic != BatchFlyweight.TABLE_TOPIC || isPointToPoint))
         {
             return reject();
         }
@@ -238,9 +238,10 @@ final class ClientPublication implements ControlledMessageHandler
         final boolean isBestEffort)
     {
         final boolean isAppended = stream != null && publisher.append(
-            stream, port.id(), topic, isBestEffort || port.id() == TablePublisher.ID, buffer, payload, payloadLength);
+            stream, port.id(), topic, isBestEffort || port.id() == InternalPublisher.ID, buffer, payload,
+            payloadLength);
         published += isAppended ? 1 : 0;
-        isTableWrite = isAppended && topic == BatchFlyweight.TABLE_TOPIC && !stream.isPointToPoint();
+        isTableWrite = isAppended && topic == BatchFlyweight.TABLE_TOPIC;
         return isAppended;
     }
 
@@ -251,10 +252,7 @@ final class ClientPublication implements ControlledMessageHandler
 
     private Action storeEntry(final int length)
     {
-        final TableWriter.Result result = publisher.storeEntry(length);
-        isReceiptFailed |= result != TableWriter.Result.ACCEPTED;
-        // The engine's own writes are published even if the local table is full, because peers need the trust list.
-        if (result == TableWriter.Result.REJECTED && port.id() != TablePublisher.ID)
+        if (!publisher.storeEntry(length))
         {
             publisher.removeLast(length);
             fragmented.end();
@@ -267,14 +265,14 @@ final class ClientPublication implements ControlledMessageHandler
     /** Removes an undeliverable message from the client's ring buffer without sending it. */
     private Action skip()
     {
-        counters.add(CounterDescriptor.MESSAGES_POINT_TO_POINT, port.id() == TablePublisher.ID ? 0 : 1);
+        counters.add(CounterDescriptor.MESSAGES_POINT_TO_POINT, port.id() == InternalPublisher.ID ? 0 : 1);
         published++;
         return Action.CONTINUE;
     }
 
     private Action onBackPressure(final boolean isDroppable)
     {
-        if (isDroppable && !publisher.isCongested() && port.id() != TablePublisher.ID)
+        if (isDroppable && !publisher.isCongested() && port.id() != InternalPublisher.ID)
         {
             return drop();
         }

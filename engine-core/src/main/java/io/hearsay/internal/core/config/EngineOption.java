@@ -52,9 +52,9 @@ public enum EngineOption
     LOG_LENGTH("logLength", BYTES, 16 * 1024 * 1024, 64 * 1024, 1 << 30,
         "Size of the message log in direct memory, which buffers messages for delivery and repair. Must be a power " +
         "of two."),
-    TABLE_LENGTH("tableLength", BYTES, 4 * 1024 * 1024, 64 * 1024, 1 << 30,
-        "Size of the store shared by all replicated tables. Must be a power of two. Current entries can use half of " +
-        "the store, and one value can use 1/32."),
+    TABLE_LENGTH("tableLength", BYTES, 64 * 1024 * 1024, 64 * 1024, 1 << 30,
+        "Size to which the store of all replicated tables can grow. Must be a power of two. Current entries can use " +
+        "half of this size, and one entry can use 1/128."),
     MAX_ORIGINS("maxOrigins", COUNT, 4_096, 4, 1 << 20,
         "Maximum number of tracked origins (publishing nodes). Each point-to-point stream counts as an additional " +
         "origin on both nodes."),

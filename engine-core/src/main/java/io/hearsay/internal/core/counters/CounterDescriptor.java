@@ -222,10 +222,20 @@ public enum CounterDescriptor
     MEMBER_RECORDS_REJECTED(129, "member-records-rejected", "records",
         "Member records rejected because they were malformed, future-dated or forged, or too many members were known."),
     TABLE_USED(GAUGE, 120, "table-used", "bytes",
-        "Bytes used by current replicated table entries. The limit is half of tableLength."),
+        "Bytes used by the values of all replicated tables. The limit for local writes is half of tableLength."),
     TABLE_ENTRIES_REJECTED(121, "table-entries-rejected", "entries",
-        "Table entries rejected because they were malformed, incomplete or future-dated, or the table was full."),
+        "Table entries and sync messages rejected because they were malformed or incomplete, or the table was full."),
     TABLE_REPAIRED(122, "table-repaired", "entries", "Missing table entries received through anti-entropy."),
+    TABLE_DEGRADED(GAUGE, 123, "table-degraded", "boolean",
+        "1 while this node is missing table writes for which it had no space, or table.dat cannot grow."),
+    TABLE_ALLOCATED(GAUGE, 124, "table-allocated", "bytes",
+        "Memory allocated for replicated tables. It grows on demand up to tableLength."),
+    TABLE_WRITERS(GAUGE, 125, "table-writers", "nodes", "Node IDs in the version vector of the replicated tables."),
+    TABLE_SYNCS(126, "table-syncs", "sessions", "Anti-entropy sessions in which this node pulled from a peer."),
+    TABLE_EXPIRED(127, "table-expired", "entries",
+        "Table entries discarded because their TTL had passed or their owner had been absent for a long time."),
+    TABLE_FUTURE_DATED(128, "table-future-dated", "entries",
+        "Table entries received with a timestamp more than a second ahead of this node's clock."),
 
     JOURNAL_APPENDED(
         140, "journal-appended", "messages", "Messages appended to the journal. Each fragment counts as a message."),
@@ -363,7 +373,7 @@ public enum CounterDescriptor
         DELIVERY_TIMEOUTS, PUBLISH_BACK_PRESSURED, PEER_LIMITING_TIME, BEST_EFFORT_DROPPED, SLOW_CLIENTS_DISCONNECTED,
         CLOSE_ABANDONED, RETRANSMITS, DISCOVERY_FAILURES, MEMBERS, LOG_LENGTH, UNACKED_BYTES, TABLE_USED,
         TABLE_ENTRIES_REJECTED, JOURNAL_LENGTH, JOURNAL_DISK_FULL, JOURNAL_FAILED, JOURNAL_SKIPPED, JOURNAL_DAMAGED,
-        DIRECTORY_LOST, THREADS_FAILED, PEER_RTT, MEMBER_STATE, MEMBER_UNREACHABLE_MEMBERS, CLIENT_LAG);
+        TABLE_DEGRADED, DIRECTORY_LOST, THREADS_FAILED, PEER_RTT, MEMBER_STATE, MEMBER_UNREACHABLE_MEMBERS, CLIENT_LAG);
 
     private final CounterScope scope;
     private final CounterKind kind;

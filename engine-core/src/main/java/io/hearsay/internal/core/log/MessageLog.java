@@ -1,12 +1,11 @@
 package io.hearsay.internal.core.log;
 
+import java.nio.ByteBuffer;
+
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.BitUtil;
 import org.agrona.collections.ArrayUtil;
 import org.agrona.concurrent.UnsafeBuffer;
-
-import java.lang.invoke.VarHandle;
-import java.nio.ByteBuffer;
 
 import static io.hearsay.internal.core.log.RecordDescriptor.PADDING;
 import static io.hearsay.internal.core.log.RecordDescriptor.aligned;
@@ -17,10 +16,6 @@ import static io.hearsay.internal.core.log.RecordDescriptor.aligned;
  * EvictionHandler} retains is relocated to the head instead. The handler must leave space for new records.
  * <p>
  * A <em>position</em> counts all bytes ever appended, and an <em>offset</em> is the corresponding index in the buffer.
- * <p>
- * The replicated table also stores its entries in such a log, which other threads read concurrently. These readers find
- * the head and tail positions in a trailer at the end of the buffer. The head only advances over complete records, and
- * the tail advances before a record is overwritten.
  */
 public final class MessageLog
 {
@@ -34,25 +29,14 @@ public final class MessageLog
     public static final int MIN_CAPACITY = 64 * 1024;
 
     /**
-     * The offset of the field that stores the log's head (append position). The offset is relative to the trailer at
-     * the end of the log buffer.
+     * The number of bytes that the log always keeps free, so that its oldest record can be saved from eviction by
+     * appending a copy. The number includes the padding that is needed if the log must wrap around before the copy.
      */
-    public static final int HEAD_OFFSET = 0;
-
-    /** Offset of the log's tail position within the trailer at the end of the log buffer. */
-    public static final int TAIL_OFFSET = HEAD_OFFSET + BitUtil.CACHE_LINE_LENGTH;
-
-    public static final int TRAILER_LENGTH = TAIL_OFFSET + BitUtil.CACHE_LINE_LENGTH;
+    private static final int RELOCATION_RESERVE = 2 * MAX_RECORD_LENGTH;
 
     private final UnsafeBuffer buffer;
     private final int capacity;
     private final int mask;
-
-    /**
-     * The number of bytes that the log always keeps free, so that its oldest record can be saved from eviction by
-     * appending a copy. The number includes the padding that is needed if the log must wrap around before the copy.
-     */
-    private final int relocationReserve;
     private final EvictionHandler evictionHandler;
     private LogCursor[] cursors = new LogCursor[0];
     private long head;
@@ -60,25 +44,13 @@ public final class MessageLog
 
     public MessageLog(final int capacity, final EvictionHandler evictionHandler)
     {
-        this(new UnsafeBuffer(ByteBuffer.allocateDirect(capacity + TRAILER_LENGTH)), evictionHandler);
+        this(new UnsafeBuffer(ByteBuffer.allocateDirect(capacity)), evictionHandler);
     }
 
-    /**
-     * Creates a log in the given memory, which must be zeroed or contain an existing log. The memory length is the log
-     * capacity plus {@link #TRAILER_LENGTH}. The capacity must be a power of two of at least 64 KiB.
-     */
+    /** Creates an empty log in the given memory, whose length must be a power of two of at least 64 KiB. */
     public MessageLog(final UnsafeBuffer memory, final EvictionHandler evictionHandler)
     {
-        this(memory, MAX_RECORD_LENGTH, evictionHandler);
-    }
-
-    /**
-     * Creates a log with a custom maximum record length. The given memory must either be zeroed or contain an existing
-     * log.
-     */
-    public MessageLog(final UnsafeBuffer memory, final int maxRecordLength, final EvictionHandler evictionHandler)
-    {
-        capacity = memory.capacity() - TRAILER_LENGTH;
+        capacity = memory.capacity();
         if (!BitUtil.isPowerOfTwo(capacity) || capacity < MIN_CAPACITY)
         {
             throw new IllegalArgumentException(
@@ -86,11 +58,8 @@ public final class MessageLog
         }
 
         this.mask = capacity - 1;
-        this.relocationReserve = 2 * maxRecordLength;
         this.buffer = memory;
         this.evictionHandler = evictionHandler;
-        head = memory.getLong(capacity + HEAD_OFFSET);
-        tail = memory.getLong(capacity + TAIL_OFFSET);
     }
 
     public UnsafeBuffer buffer()
@@ -182,7 +151,7 @@ public final class MessageLog
         final long lapEnd = head;
 
         // The required padding changes whenever a record is moved.
-        while (capacity - (head - tail) < required(alignedLength) + relocationReserve)
+        while (capacity - (head - tail) < required(alignedLength) + RELOCATION_RESERVE)
         {
             if (tail >= lapEnd || !evictOldest())
             {
@@ -195,7 +164,7 @@ public final class MessageLog
     /** Returns the number of bytes that records can occupy. */
     public int usableLength()
     {
-        return capacity - relocationReserve;
+        return capacity - RELOCATION_RESERVE;
     }
 
     /** Returns the position of the slowest reader that prevents eviction, or the head if there is no such reader. */
@@ -250,7 +219,7 @@ public final class MessageLog
         buffer.putInt(offset + RecordDescriptor.SOURCE_OFFSET, sourceOrTime);
         buffer.putLong(offset + RecordDescriptor.ATTACHMENT_OFFSET, attachment);
         final long position = head;
-        moveHead(aligned(length));
+        head += aligned(length);
 
         return position;
     }
@@ -300,12 +269,6 @@ public final class MessageLog
         return true;
     }
 
-    private void moveHead(final int length)
-    {
-        head += length;
-        buffer.putLongRelease(capacity + HEAD_OFFSET, head);
-    }
-
     /**
      * Advances the tail of the log past the oldest record. Any reader that has not read that record is notified, and
      * its cursor is advanced too.
@@ -326,8 +289,6 @@ public final class MessageLog
         }
 
         tail += length;
-        buffer.putLong(capacity + TAIL_OFFSET, tail);
-        VarHandle.storeStoreFence();
     }
 
     private boolean moveOldest()
@@ -342,9 +303,7 @@ public final class MessageLog
         final int to = pad(length);
         buffer.putBytes(to, buffer, from, length);
         RecordDescriptor.flags(buffer, to, RecordDescriptor.flags(buffer, to) | RecordDescriptor.MOVED);
-        // Publish the record's new copy (advance the head) before dropping the original (advance the tail). A
-        // concurrent reader or crash recovery then always finds at least one copy.
-        moveHead(length);
+        head += length;
         moveTail(length);
         evictionHandler.onMove(to);
         return true;
@@ -368,7 +327,7 @@ public final class MessageLog
         buffer.putInt(offset + RecordDescriptor.LENGTH_OFFSET, untilEnd);
         buffer.putByte(offset + RecordDescriptor.KIND_OFFSET, PADDING);
         buffer.putByte(offset + RecordDescriptor.FLAGS_OFFSET, (byte)0);
-        moveHead(untilEnd);
+        head += untilEnd;
         return 0;
     }
 }

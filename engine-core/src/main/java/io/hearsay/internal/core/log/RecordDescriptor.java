@@ -37,12 +37,6 @@ public final class RecordDescriptor
     /** Record kind: the body describes a gap (a range of lost messages) in the format of {@link DeliveryDescriptor}. */
     public static final byte GAP = 2;
 
-    /**
-     * The type code of a log record that contains an entry of the replicated table. The <code>table</code> package
-     * reuses several header fields of these records for its own data.
-     */
-    public static final byte ENTRY = 3;
-
     /** Flag: a client of this engine published the batch. */
     public static final byte LOCAL = 1;
 

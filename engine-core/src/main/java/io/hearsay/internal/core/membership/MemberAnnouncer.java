@@ -2,7 +2,7 @@ package io.hearsay.internal.core.membership;
 
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.LocalNode;
-import io.hearsay.internal.core.replication.TablePublisher;
+import io.hearsay.internal.core.replication.InternalPublisher;
 import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.MemberRecordFlyweight;
@@ -15,7 +15,7 @@ final class MemberAnnouncer
 
     private final CycleClock clock;
     private final LocalNode localNode;
-    private final TablePublisher publisher;
+    private final InternalPublisher publisher;
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
     private MemberEntry entry;
 
@@ -26,7 +26,7 @@ final class MemberAnnouncer
     private long announcedNs;
 
     MemberAnnouncer(
-        final CycleClock clock, final LocalNode localNode, final TablePublisher publisher, final MemberEntry entry)
+        final CycleClock clock, final LocalNode localNode, final InternalPublisher publisher, final MemberEntry entry)
     {
         this.clock = clock;
         this.localNode = localNode;

@@ -11,9 +11,8 @@ import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.peer.Peer;
-import io.hearsay.internal.core.replication.TablePublisher;
+import io.hearsay.internal.core.replication.InternalPublisher;
 import io.hearsay.internal.core.rings.BatchReader;
-import io.hearsay.internal.core.table.Versions;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.MemberRecordFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
@@ -42,6 +41,7 @@ public final class MemberSync
     /** The interval doubles up to this limit while requests do not change the local digest. */
     private static final long MAX_REQUEST_INTERVAL_NS = 800 * CycleClock.MS_NS;
     private static final long MIN_LOOKUP_INTERVAL_NS = 10 * CycleClock.MS_NS;
+    private static final long MAX_VERSION_AHEAD_US = 3_600_000_000L;
     private static final int MAX_TRANSFERS = 64;
     private static final int RECORDS_PER_CYCLE = 64;
     private static final int RANGES_OFFSET = PacketFlyweight.BODY_OFFSET + RangeFlyweight.TO_LENGTH;
@@ -51,7 +51,7 @@ public final class MemberSync
     private final EngineCounters counters;
     private final Members members;
     private final MemberRegistry registry;
-    private final TablePublisher publisher;
+    private final InternalPublisher publisher;
     private final BatchReader reader;
     private final long recentlyLeftNs;
     private final ArrayDeque<Transfer> transfers = new ArrayDeque<>();
@@ -80,7 +80,7 @@ public final class MemberSync
         final Settings settings,
         final EngineCounters counters,
         final Members members,
-        final TablePublisher publisher)
+        final InternalPublisher publisher)
     {
         this.clock = clock;
         this.sender = sender;
@@ -289,6 +289,6 @@ public final class MemberSync
     {
         return MemberRecordFlyweight.isValid(buffer, offset, length) &&
             (source.isPointToPoint() || MemberRecordFlyweight.nodeId(buffer, offset) == source.publisher()) &&
-            Versions.isAcceptable(MemberRecordFlyweight.version(buffer, offset), clock.nowUs());
+            MemberRecordFlyweight.version(buffer, offset) <= clock.nowUs() + MAX_VERSION_AHEAD_US;
     }
 }

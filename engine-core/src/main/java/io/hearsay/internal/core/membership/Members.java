@@ -17,7 +17,7 @@ import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
-import io.hearsay.internal.core.replication.TablePublisher;
+import io.hearsay.internal.core.replication.InternalPublisher;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.spi.SenderKeys;
@@ -84,7 +84,7 @@ public final class Members
         final EngineCounters counters,
         final ErrorHandler errorHandler,
         final PacketTransport transport,
-        final TablePublisher publisher,
+        final InternalPublisher publisher,
         final MemberEntry self,
         final Listener listener)
     {

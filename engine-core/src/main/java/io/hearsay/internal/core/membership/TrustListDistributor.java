@@ -8,10 +8,10 @@ import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.peer.PeerTable;
-import io.hearsay.internal.core.replication.TablePublisher;
+import io.hearsay.internal.core.replication.InternalPublisher;
 import io.hearsay.internal.core.spi.SenderKeys;
 import io.hearsay.internal.core.table.EntryFlyweight;
-import io.hearsay.internal.core.table.TableStore;
+import io.hearsay.internal.core.table.TableReplica;
 import io.hearsay.internal.core.table.TrustEntry;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.DirectBuffer;
@@ -36,13 +36,13 @@ public final class TrustListDistributor
     private final LocalNode localNode;
     private final Topology topology;
     private final PeerTable peers;
-    private final TableStore table;
+    private final TableReplica table;
     private final SenderKeys keys;
     private final RandomGenerator random;
     private final ErrorHandler errorHandler;
     private final KeyExchange keyExchange;
     private final Members members;
-    private final TablePublisher tablePublisher;
+    private final InternalPublisher internalPublisher;
 
     /** The list of trusted members that is currently stored in the replicated table, or null if there is none. */
     private byte[] inTable;
@@ -55,13 +55,13 @@ public final class TrustListDistributor
         final LocalNode localNode,
         final Topology topology,
         final PeerTable peers,
-        final TableStore table,
+        final TableReplica table,
         final SenderKeys keys,
         final RandomGenerator random,
         final ErrorHandler errorHandler,
         final KeyExchange keyExchange,
         final Members members,
-        final TablePublisher tablePublisher)
+        final InternalPublisher internalPublisher)
     {
         this.clock = clock;
         this.localNode = localNode;
@@ -73,7 +73,7 @@ public final class TrustListDistributor
         this.errorHandler = errorHandler;
         this.keyExchange = keyExchange;
         this.members = members;
-        this.tablePublisher = tablePublisher;
+        this.internalPublisher = internalPublisher;
         table.onTrustList(this::onEntry);
     }
 
@@ -105,7 +105,8 @@ public final class TrustListDistributor
     private boolean put()
     {
         final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
-        return tablePublisher.publish(BatchFlyweight.TABLE_TOPIC, buffer, TrustEntry.put(buffer, 0, keys.list()));
+        final int length = TrustEntry.put(buffer, 0, keys.list());
+        return internalPublisher.publish(BatchFlyweight.TABLE_TOPIC, buffer, length);
     }
 
     private void onAdopted()
@@ -124,12 +125,11 @@ public final class TrustListDistributor
         }
     }
 
-    private boolean onEntry(final DirectBuffer buffer, final int offset, final int length)
+    private void onEntry(final DirectBuffer buffer, final int offset, final int length)
     {
-        final int keyEnd = EntryFlyweight.keyEnd(buffer, offset);
-        inTable = new byte[length - keyEnd];
-        buffer.getBytes(offset + keyEnd, inTable);
+        final int valueOffset = EntryFlyweight.valueOffset(buffer, offset);
+        inTable = new byte[length - valueOffset];
+        buffer.getBytes(offset + valueOffset, inTable);
         keys.onList(inTable);
-        return true;
     }
 }

@@ -9,6 +9,7 @@ import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.spi.OriginAuthenticator;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.spi.PacketTransport;
+import io.hearsay.internal.core.spi.TableMemory;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.EpochMicroClock;
 import org.agrona.concurrent.NanoClock;
@@ -26,9 +27,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * @param settings the engine options, on which <code>conclude()</code> must have been called.
  * @param counters the counters that the agent updates.
  * @param errorHandler receives problems that need an operator's attention. Individual invalid packets are only counted.
- * @param logMemory zeroed memory for the message log and its trailer, or null to let the agent allocate it.
- * @param tableMemory memory for the replicated table, either zeroed or preserved from before a restart, or null to let
- *     the agent allocate it.
+ * @param logMemory zeroed memory for the message log, or null to let the agent allocate it.
+ * @param tableMemory memory for the replicated tables, or null to let the agent allocate it.
  * @param journal persistent message storage, or null. The agent restores from the journal but does not close it.
  * @param authenticator authenticates the origin of messages, or null if origin authentication is disabled.
  */
@@ -43,7 +43,7 @@ public record GossipContext(
     EngineCounters counters,
     ErrorHandler errorHandler,
     UnsafeBuffer logMemory,
-    UnsafeBuffer tableMemory,
+    TableMemory tableMemory,
     MessageJournal journal,
     OriginAuthenticator authenticator)
 {

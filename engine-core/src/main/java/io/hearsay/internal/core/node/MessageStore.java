@@ -415,12 +415,10 @@ public final class MessageStore implements EvictionHandler
 
     private static UnsafeBuffer requireLength(final UnsafeBuffer memory, final int logLength)
     {
-        if (memory.capacity() != logLength + MessageLog.TRAILER_LENGTH)
+        if (memory.capacity() != logLength)
         {
             throw new IllegalArgumentException(
-                "The log buffer has " + memory.capacity() + " bytes, but a log of " + logLength +
-                " bytes requires exactly " + (logLength + MessageLog.TRAILER_LENGTH) +
-                " bytes, including its trailer.");
+                "The log buffer has " + memory.capacity() + " bytes, but logLength is " + logLength + " bytes.");
         }
 
         return memory;

@@ -27,6 +27,7 @@ public final class ReceiveWindow
     private long contiguous;
     private long highest;
     private long highestSkipped;
+    private long highestNotStored;
     private long acceptedCount;
     private long lostCount;
     private long restoredEnd;
@@ -52,6 +53,7 @@ public final class ReceiveWindow
         contiguous = newBase;
         highest = newBase;
         highestSkipped = newBase;
+        highestNotStored = 0;
         acceptedCount = 0;
         lostCount = 0;
         restored = null;
@@ -86,6 +88,18 @@ public final class ReceiveWindow
     public long highestSkipped()
     {
         return highestSkipped;
+    }
+
+    /** Records that a table write in the messages up to a sequence number was received but could not be stored. */
+    public void onNotStored(final long sequence)
+    {
+        highestNotStored = Math.max(highestNotStored, sequence);
+    }
+
+    /** Returns the highest sequence number whose receipt must fail, because it was skipped or not stored. */
+    public long highestRefused()
+    {
+        return Math.max(highestSkipped, highestNotStored);
     }
 
     /** Returns the highest sequence number that was restored from the journal, or 0. */

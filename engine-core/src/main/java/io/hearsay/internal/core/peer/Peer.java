@@ -43,6 +43,7 @@ public final class Peer extends Liveness<Peer>
     private byte responseSlot = NONE;
     /** True if the peer has not yet finished its initial sync of the replicated table. */
     private boolean isNew;
+    private long liveSinceNs;
     /** True if the peer receives the datagrams that this node sends to the multicast group. */
     private boolean isMulticastReachable;
     private int consecutiveLosses;
@@ -273,6 +274,17 @@ public final class Peer extends Liveness<Peer>
     public boolean isNew()
     {
         return isNew;
+    }
+
+    /** Returns the time at which the failure detector last declared the peer live. */
+    public long liveSinceNs()
+    {
+        return liveSinceNs;
+    }
+
+    public void onLive(final long nowNs)
+    {
+        liveSinceNs = nowNs;
     }
 
     /**

@@ -1,5 +1,8 @@
 package io.hearsay.internal.core.pull;
 
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
@@ -11,10 +14,7 @@ import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.PacketTransport;
-import io.hearsay.internal.core.table.TableStore;
-
-import java.util.function.Predicate;
-import java.util.random.RandomGenerator;
+import io.hearsay.internal.core.table.TableReplica;
 
 /**
  * Drives anti-entropy by sending a sync packet to a random peer every <code>syncInterval</code>, and to each new peer
@@ -39,7 +39,7 @@ public final class PeriodicSync
     private final OriginTable origins;
     private final PeerTable peers;
     private final PacketSender sender;
-    private final TableStore table;
+    private final TableReplica table;
     private final EngineCounters counters;
     private final SyncWriter writer;
     private final long intervalNs;
@@ -60,7 +60,7 @@ public final class PeriodicSync
         final OriginTable origins,
         final PeerTable peers,
         final PacketSender sender,
-        final TableStore table,
+        final TableReplica table,
         final RandomGenerator random,
         final Settings settings,
         final EngineCounters counters,

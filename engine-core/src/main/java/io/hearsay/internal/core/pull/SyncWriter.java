@@ -12,7 +12,7 @@ import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerProgress;
 import io.hearsay.internal.core.peer.PeerTable;
-import io.hearsay.internal.core.table.TableStore;
+import io.hearsay.internal.core.table.TableReplica;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.RangeFlyweight;
 import io.hearsay.internal.core.wire.StatusFlyweight;
@@ -30,7 +30,7 @@ public final class SyncWriter
     private final MessageStore store;
     private final PeerTable peers;
     private final PacketSender sender;
-    private final TableStore table;
+    private final TableReplica table;
     private final EngineCounters counters;
     private final MutableDirectBuffer buffer;
     private ObjIntConsumer<MutableDirectBuffer> memberDigestWriter;
@@ -43,7 +43,7 @@ public final class SyncWriter
         final MessageStore store,
         final PeerTable peers,
         final PacketSender sender,
-        final TableStore table,
+        final TableReplica table,
         final EngineCounters counters)
     {
         this.clock = clock;
@@ -97,19 +97,10 @@ public final class SyncWriter
     /** Adds the digests of the whole replicated table and of the members. Digests must be added before any stream. */
     public void addDigests()
     {
-        addBuckets(0, TableStore.BUCKET_COUNT - 1);
-        memberDigestWriter.accept(buffer, at);
-        at += RangeFlyweight.LENGTH;
-        digestCount++;
-    }
-
-    /** Adds the digest of the table's hash buckets {@code first} to {@code last}. */
-    public void addBuckets(final int first, final int last)
-    {
-        RangeFlyweight.put(buffer, at, table.digest(first, last), RangeFlyweight.FIRST_BUCKET + first,
-            RangeFlyweight.FIRST_BUCKET + last);
-        at += RangeFlyweight.LENGTH;
-        digestCount++;
+        RangeFlyweight.put(buffer, at, table.digest(), RangeFlyweight.TABLE_DIGEST, RangeFlyweight.TABLE_DIGEST);
+        memberDigestWriter.accept(buffer, at + RangeFlyweight.LENGTH);
+        at += 2 * RangeFlyweight.LENGTH;
+        digestCount += 2;
     }
 
     /**

@@ -1,7 +1,5 @@
 package io.hearsay.internal.core.push;
 
-import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.congestion.NetworkPath;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
@@ -18,7 +16,6 @@ import io.hearsay.internal.core.reliability.OutboundStreams;
 import io.hearsay.internal.core.reliability.SlowMemberMonitor;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.spi.OriginAuthenticator;
-import io.hearsay.internal.core.table.TableStore;
 import io.hearsay.internal.core.table.TableWriter;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.DirectBuffer;
@@ -36,7 +33,6 @@ public final class Publisher
     private static final int MAX_QUEUED_DATAGRAMS = 64;
     private static final long MAX_QUEUE_NS = 4 * CycleClock.MS_NS;
 
-    private final CycleClock clock;
     private final LocalNode localNode;
     private final MessageStore store;
     private final PacketSender sender;
@@ -56,15 +52,13 @@ public final class Publisher
         final LocalNode localNode,
         final MessageStore store,
         final PacketSender sender,
-        final TableStore table,
+        final TableWriter tableWriter,
         final OriginAuthenticator authenticator,
-        final Settings settings,
         final EngineCounters counters,
         final OutboundStreams streams,
         final OriginLifecycle lifecycle,
         final SlowMemberMonitor monitor)
     {
-        this.clock = clock;
         this.localNode = localNode;
         this.store = store;
         this.sender = sender;
@@ -73,7 +67,7 @@ public final class Publisher
         this.lifecycle = lifecycle;
         this.monitor = monitor;
         batch = new LocalBatch(clock, store, sender, authenticator);
-        tableWriter = new TableWriter(table, settings.get(EngineOption.MAX_CLOCK_SKEW));
+        this.tableWriter = tableWriter;
     }
 
     /**
@@ -199,12 +193,12 @@ public final class Publisher
 
     /**
      * Applies the most recently appended message to this node's copy of the replicated table. The message must contain
-     * a table entry or a fragment of a table entry.
+     * a table entry or a fragment of a table entry. Returns false if the entry was rejected.
      */
-    public TableWriter.Result storeEntry(final int length)
+    public boolean storeEntry(final int length)
     {
         final int at = batch.lastMessage(length) - BatchFlyweight.ENTRY_HEADER_LENGTH;
-        return tableWriter.write(store.log().buffer(), at, lastNumber(), localNode.id(), clock.nowUs());
+        return tableWriter.write(store.log().buffer(), at, lastNumber(), localNode.id());
     }
 
     /** Removes the most recently appended message from the open batch. */

@@ -15,6 +15,7 @@ import io.hearsay.internal.core.pull.OriginLifecycle;
 import io.hearsay.internal.core.pull.PullRequester;
 import io.hearsay.internal.core.pull.StartPositions;
 import io.hearsay.internal.core.reliability.AckSender;
+import io.hearsay.internal.core.replication.TableSync;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.spi.OriginAuthenticator;
 import io.hearsay.internal.core.table.EntryReceiver;
@@ -34,6 +35,7 @@ public final class Acceptor
     private final LocalNode localNode;
     private final MessageStore store;
     private final EntryReceiver entryReceiver;
+    private final TableSync tableSync;
     private final MemberSync memberSync;
     private final OriginAuthenticator authenticator;
     private final EngineCounters counters;
@@ -52,6 +54,7 @@ public final class Acceptor
         final LocalNode localNode,
         final MessageStore store,
         final EntryReceiver entryReceiver,
+        final TableSync tableSync,
         final MemberSync memberSync,
         final OriginAuthenticator authenticator,
         final EngineCounters counters,
@@ -64,6 +67,7 @@ public final class Acceptor
         this.localNode = localNode;
         this.store = store;
         this.entryReceiver = entryReceiver;
+        this.tableSync = tableSync;
         this.memberSync = memberSync;
         this.authenticator = authenticator;
         this.counters = counters;
@@ -255,8 +259,11 @@ public final class Acceptor
         }
         else if (topic == BatchFlyweight.TABLE_TOPIC)
         {
-            entryReceiver.onMessages(origin.id(), first, count, logBuffer, body + BatchFlyweight.HEADER_LENGTH,
-                origin.isPointToPoint(), clock.nowUs());
+            entryReceiver.onMessages(origin, first, count, logBuffer, body + BatchFlyweight.HEADER_LENGTH);
+        }
+        else if (topic == BatchFlyweight.TABLE_SYNC_TOPIC && origin.isPointToPoint())
+        {
+            tableSync.onMessages(origin, first, count, logBuffer, body + BatchFlyweight.HEADER_LENGTH);
         }
     }
 

@@ -7,7 +7,6 @@ import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.pull.PullResponder;
 import io.hearsay.internal.core.reliability.AckSender;
-import io.hearsay.internal.core.replication.TableSync;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.RangeFlyweight;
 
@@ -26,7 +25,6 @@ public final class PacketDispatcher
     private final AckReceiver ackReceiver;
     private final SyncReceiver syncReceiver;
     private final PullResponder responder;
-    private final TableSync tableSync;
     private final MemberSync memberSync;
     private final StreamLeases leases;
 
@@ -39,7 +37,6 @@ public final class PacketDispatcher
         final AckReceiver ackReceiver,
         final SyncReceiver syncReceiver,
         final PullResponder responder,
-        final TableSync tableSync,
         final MemberSync memberSync,
         final StreamLeases leases)
     {
@@ -51,7 +48,6 @@ public final class PacketDispatcher
         this.ackReceiver = ackReceiver;
         this.syncReceiver = syncReceiver;
         this.responder = responder;
-        this.tableSync = tableSync;
         this.memberSync = memberSync;
         this.leases = leases;
     }
@@ -114,10 +110,6 @@ public final class PacketDispatcher
         if (packet.buffer.getLong(packet.body, BIG_ENDIAN) != localNode.id())
         {
             counters.increment(CounterDescriptor.REQUESTS_MISDIRECTED);
-        }
-        else if (packet.peer != null && length > 0 && RangeFlyweight.isTable(packet.buffer, ranges))
-        {
-            tableSync.onRequest(packet.peer, packet.buffer, ranges, length);
         }
         else if (packet.peer != null && length > 0 && RangeFlyweight.isMembers(packet.buffer, ranges))
         {

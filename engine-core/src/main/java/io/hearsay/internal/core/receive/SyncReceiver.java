@@ -15,7 +15,7 @@ import io.hearsay.internal.core.pull.PullRequester;
 import io.hearsay.internal.core.pull.StartPositions;
 import io.hearsay.internal.core.pull.SyncWriter;
 import io.hearsay.internal.core.replication.TableSync;
-import io.hearsay.internal.core.table.TableStore;
+import io.hearsay.internal.core.table.TableReplica;
 import io.hearsay.internal.core.wire.RangeFlyweight;
 import io.hearsay.internal.core.wire.StatusFlyweight;
 import org.agrona.DirectBuffer;
@@ -32,7 +32,7 @@ public final class SyncReceiver
     private final RttStats rtt;
     private final OriginTable origins;
     private final PacketSender sender;
-    private final TableStore table;
+    private final TableReplica table;
     private final EngineCounters counters;
     private final OriginLifecycle lifecycle;
     private final StartPositions startPositions;
@@ -49,7 +49,7 @@ public final class SyncReceiver
         final RttStats rtt,
         final OriginTable origins,
         final PacketSender sender,
-        final TableStore table,
+        final TableReplica table,
         final EngineCounters counters,
         final OriginLifecycle lifecycle,
         final StartPositions startPositions,
@@ -83,7 +83,7 @@ public final class SyncReceiver
         {
             if (RangeFlyweight.isTable(buffer, at))
             {
-                tableSync.onDigest(peer, buffer, at);
+                tableSync.onDigest(peer, RangeFlyweight.origin(buffer, at));
             }
             else if (RangeFlyweight.isMembers(buffer, at))
             {
@@ -102,7 +102,6 @@ public final class SyncReceiver
             }
         }
         memberSync.onSyncRead(peer);
-        tableSync.onSyncRead(peer);
         reply(peer);
     }
 

@@ -213,7 +213,7 @@ public final class AckSender
     {
         if (origin != null && origin.window.isStarted())
         {
-            AckFlyweight.putStream(sender.packet(), offset, origin.window.contiguous(), origin.window.highestSkipped());
+            AckFlyweight.putStream(sender.packet(), offset, origin.window.contiguous(), origin.window.highestRefused());
         }
         else
         {

@@ -103,6 +103,7 @@ public final class OutboundStreams implements PeerHandler
     @Override
     public void onLive(final Peer peer)
     {
+        peer.onLive(clock.nowNs());
         peer.broadcastProgress().onLive(broadcast.startPosition(), clock.nowNs());
         broadcast.members().add(peer);
         isChanged = true;

@@ -1,6 +1,5 @@
 /**
- * Table replication by anti-entropy. Table entries are grouped into buckets by key hash. Nodes compare the digests of
- * these buckets and transfer the entries of the buckets that differ. The <code>table</code> package stores and merges
- * the entries.
+ * Anti-entropy for the replicated tables: decides when to sync with a peer, and exchanges the messages of a sync
+ * session. The <code>table</code> package computes and applies the differences.
  */
 package io.hearsay.internal.core.replication;

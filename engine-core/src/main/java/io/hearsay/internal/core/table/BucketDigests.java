@@ -1,72 +1,59 @@
 package io.hearsay.internal.core.table;
 
-import org.agrona.concurrent.UnsafeBuffer;
-
-import static io.hearsay.internal.core.wire.RangeFlyweight.BUCKET_COUNT;
-
 /**
- * Maintains the digests that nodes compare to find differences between their tables (anti-entropy). Entries are divided
- * into buckets by key hash. A bucket's digest is the XOR of its entries' digests, so it can be updated incrementally
- * and does not depend on the order in which the entries arrived.
+ * Maintains the sums of the digests of a replica's values, which nodes compare to find differences. The most
+ * significant bits of a value's digest select its bucket. Tombstones do not count, because nodes purge them at
+ * different times.
  */
 final class BucketDigests
 {
-    private final long[] digests = new long[BUCKET_COUNT];
-    private final UnsafeBuffer memory;
+    static final int MAX_BITS = 12;
 
-    /** The digest of all buckets, which every periodic sync contains. */
+    /** Smaller tables use fewer buckets, so that the digests are shorter than the keys that they stand for. */
+    private static final int MIN_VALUES_PER_BUCKET = 8;
+
+    /** Allocated with the first value. */
+    private long[] sums;
     private long total;
+    private int valueCount;
 
-    BucketDigests(final UnsafeBuffer memory)
+    static int bucket(final long digest, final int bits)
     {
-        this.memory = memory;
+        return (int)(digest >>> Long.SIZE - MAX_BITS) >>> MAX_BITS - bits;
     }
 
-    static int bucket(final long hash)
+    /** Adds (+1) or removes (-1) the digest of a value. */
+    void update(final long digest, final int change)
     {
-        return (int)(hash >>> Long.SIZE - Integer.numberOfTrailingZeros(BUCKET_COUNT));
+        sums = sums == null ? new long[1 << MAX_BITS] : sums;
+        sums[bucket(digest, MAX_BITS)] += change * digest;
+        total += change * digest;
+        valueCount += change;
     }
 
-    /** Returns the digest of all table entries in an inclusive range of key hash buckets. */
-    long of(final int firstBucket, final int lastBucket)
+    long total()
     {
-        if (firstBucket == 0 && lastBucket == BUCKET_COUNT - 1)
+        return total;
+    }
+
+    int valueCount()
+    {
+        return valueCount;
+    }
+
+    int preferredBits()
+    {
+        return Math.min(MAX_BITS, Integer.numberOfTrailingZeros(
+            Integer.highestOneBit(Math.max(1, valueCount / MIN_VALUES_PER_BUCKET))));
+    }
+
+    long sum(final int bucket, final int bits)
+    {
+        long sum = 0;
+        for (int i = bucket << MAX_BITS - bits; sums != null && i < bucket + 1 << MAX_BITS - bits; i++)
         {
-            return total;
+            sum += sums[i];
         }
-
-        long digest = 0;
-        for (int i = firstBucket; i <= lastBucket; i++)
-        {
-            digest ^= digests[i];
-        }
-
-        return digest;
-    }
-
-    /**
-     * Adds a table record to the digest of its key's hash bucket, and stores the bucket number in the record header.
-     */
-    void add(final int record)
-    {
-        final int entry = TableDescriptor.entry(record);
-        final long hash = EntryFlyweight.hash(memory, entry);
-        final int bucket = bucket(hash);
-        memory.putShort(record + TableDescriptor.BUCKET_OFFSET, (short)bucket);
-        toggle(bucket, EntryFlyweight.digest(memory, entry, hash));
-    }
-
-    void remove(final int record)
-    {
-        final int entry = TableDescriptor.entry(record);
-        toggle(
-            memory.getShort(record + TableDescriptor.BUCKET_OFFSET),
-            EntryFlyweight.digest(memory, entry, EntryFlyweight.hash(memory, entry)));
-    }
-
-    private void toggle(final int bucket, final long digest)
-    {
-        digests[bucket] ^= digest;
-        total ^= digest;
+        return sum;
     }
 }

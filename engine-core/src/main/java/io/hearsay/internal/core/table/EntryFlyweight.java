@@ -1,11 +1,11 @@
 package io.hearsay.internal.core.table;
 
 import io.hearsay.internal.core.wire.BatchFlyweight;
-import io.hearsay.internal.core.wire.PacketValidator;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 import static java.nio.ByteOrder.BIG_ENDIAN;
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * Accessors for a table entry, which is either a key with a value or a tombstone for a removed key. The same big-endian
@@ -16,18 +16,23 @@ import static java.nio.ByteOrder.BIG_ENDIAN;
  *  +---------------------------------------------------------------+
  *  |      version (8): a timestamp in microseconds since 1970      |
  *  +---------------------------------------------------------------+
- *  |          writer (8): ID of the node that published it         |
+ *  |            writer (8): ID of the node that wrote it           |
+ *  +---------------------------------------------------------------+
+ *  |        counter (8): the number of that writer's write         |
  *  +---------------+---------------+-------------------------------+
  *  |     flags     |  name length  |           key length          |
  *  +---------------+---------------+-------------------------------+
- *  |                    table name, key, value                    ...
+ *  |       table name, key, expiry (8, only with a TTL), value    ...
  * </pre>
+ * In a message, the expiry field is the remaining time in microseconds. In table memory, it is the deadline according
+ * to the {@link TableClock}.
  */
 public final class EntryFlyweight
 {
     public static final int VERSION_OFFSET = 0;
     public static final int WRITER_OFFSET = VERSION_OFFSET + Long.BYTES;
-    public static final int FLAGS_OFFSET = WRITER_OFFSET + Long.BYTES;
+    public static final int COUNTER_OFFSET = WRITER_OFFSET + Long.BYTES;
+    public static final int FLAGS_OFFSET = COUNTER_OFFSET + Long.BYTES;
     public static final int NAME_LENGTH_OFFSET = FLAGS_OFFSET + Byte.BYTES;
     public static final int KEY_LENGTH_OFFSET = NAME_LENGTH_OFFSET + Byte.BYTES;
     public static final int HEADER_LENGTH = KEY_LENGTH_OFFSET + Short.BYTES;
@@ -35,24 +40,36 @@ public final class EntryFlyweight
     public static final int MAX_NAME_LENGTH = 255;
     public static final int MAX_KEY_LENGTH = 256;
     public static final int MAX_VALUE_LENGTH = 64 * 1024;
-    public static final int MAX_LENGTH = HEADER_LENGTH + MAX_NAME_LENGTH + MAX_KEY_LENGTH + MAX_VALUE_LENGTH;
+    public static final int MAX_LENGTH =
+        HEADER_LENGTH + MAX_NAME_LENGTH + MAX_KEY_LENGTH + Long.BYTES + MAX_VALUE_LENGTH;
 
-    /** Exclusive upper bound of entry versions, which ensures that incrementing a version cannot overflow. */
-    public static final long VERSION_LIMIT = 1L << 62;
+    /** The longest TTL, which is about 9,000 years. */
+    public static final long MAX_TTL_US = 1L << 58;
 
-    /** The flag that marks a table entry as a tombstone, which records the removal of a key. */
-    public static final byte REMOVED = 1;
+    /** Flag: the entry is a tombstone, which records the removal of a key. */
+    public static final int REMOVED = 0x01;
 
-    private static final long FNV_BASIS = 0xcbf29ce484222325L;
-    private static final long FNV_PRIME = 0x100000001b3L;
+    /** Flag of a tombstone: the value has expired. */
+    public static final int EXPIRED = 0x02;
+
+    /** Flag of a value: the entry has an expiry field. */
+    public static final int HAS_EXPIRY = 0x10;
+
+    /** Flag of a value: the entry is visible only while its writer is a live member. */
+    public static final int EPHEMERAL = 0x20;
+
+    /** The bound on received durations, which ensures that adding them to a time cannot overflow. */
+    static final long MAX_DURATION_US = 4 * MAX_TTL_US;
+
+    private static final int UNKNOWN_CRITICAL_FLAGS = 0xC0;
 
     private EntryFlyweight()
     {
     }
 
     /**
-     * Writes the header, table name and key of a table entry. The header's version and writer ID fields are set to 0.
-     * Returns the offset at which the caller should write the entry's value.
+     * Writes the header, table name and key of a table entry. The version and the dot are set to 0. Returns the offset
+     * at which the caller should write the entry's value.
      */
     public static int put(
         final MutableDirectBuffer buffer,
@@ -63,27 +80,42 @@ public final class EntryFlyweight
         final int keyOffset,
         final int keyLength)
     {
-        buffer.putLong(offset + VERSION_OFFSET, 0);
-        buffer.putLong(offset + WRITER_OFFSET, 0);
+        stamp(buffer, offset, 0, 0, 0);
         buffer.putByte(offset + FLAGS_OFFSET, (byte)flags);
         buffer.putByte(offset + NAME_LENGTH_OFFSET, (byte)name.length);
         buffer.putShort(offset + KEY_LENGTH_OFFSET, (short)keyLength, BIG_ENDIAN);
         buffer.putBytes(offset + HEADER_LENGTH, name);
         buffer.putBytes(offset + HEADER_LENGTH + name.length, key, keyOffset, keyLength);
-        return offset + HEADER_LENGTH + name.length + keyLength;
+        return offset + valueOffset(buffer, offset);
     }
 
-    /** Returns true if the entry's lengths and flags are valid. Does not check the version. */
+    /** Returns true if the entry's lengths, flags and expiry are valid. Does not check the version or the dot. */
     public static boolean isValid(final DirectBuffer buffer, final int offset, final int length)
     {
         if (length < HEADER_LENGTH || keyLength(buffer, offset) > MAX_KEY_LENGTH ||
-            !PacketValidator.areFlagsKnown(buffer.getByte(offset + FLAGS_OFFSET)))
+            hasFlag(buffer, offset, UNKNOWN_CRITICAL_FLAGS))
         {
             return false;
         }
 
-        final int valueLength = length - keyEnd(buffer, offset);
-        return valueLength >= 0 && valueLength <= (isRemoved(buffer, offset) ? 0 : MAX_VALUE_LENGTH);
+        final int valueLength = length - valueOffset(buffer, offset);
+        return isRemoved(buffer, offset) ? valueLength == 0 && !hasLifetime(buffer, offset) :
+            valueLength >= 0 && valueLength <= MAX_VALUE_LENGTH &&
+            (!hasExpiry(buffer, offset) || isDuration(expiry(buffer, offset)));
+    }
+
+    /**
+     * Returns true if a version or a counter is in range. The upper bound grows with time, so that no member can make a
+     * key unwritable by choosing the highest value.
+     */
+    static boolean isPlausible(final long value, final long nowUs)
+    {
+        return value > 0 && value <= 2 * MAX_DURATION_US + nowUs;
+    }
+
+    static boolean isDuration(final long durationUs)
+    {
+        return durationUs >= 0 && durationUs <= MAX_DURATION_US;
     }
 
     public static long version(final DirectBuffer buffer, final int offset)
@@ -96,16 +128,55 @@ public final class EntryFlyweight
         return buffer.getLong(offset + WRITER_OFFSET, BIG_ENDIAN);
     }
 
+    public static long counter(final DirectBuffer buffer, final int offset)
+    {
+        return buffer.getLong(offset + COUNTER_OFFSET, BIG_ENDIAN);
+    }
+
     public static void stamp(
-        final MutableDirectBuffer buffer, final int offset, final long version, final long writer)
+        final MutableDirectBuffer buffer, final int offset, final long version, final long writer, final long counter)
     {
         buffer.putLong(offset + VERSION_OFFSET, version, BIG_ENDIAN);
         buffer.putLong(offset + WRITER_OFFSET, writer, BIG_ENDIAN);
+        buffer.putLong(offset + COUNTER_OFFSET, counter, BIG_ENDIAN);
+    }
+
+    /** Returns true if the entry has any of the given flags. */
+    public static boolean hasFlag(final DirectBuffer buffer, final int offset, final int flags)
+    {
+        return (buffer.getByte(offset + FLAGS_OFFSET) & flags) != 0;
     }
 
     public static boolean isRemoved(final DirectBuffer buffer, final int offset)
     {
-        return (buffer.getByte(offset + FLAGS_OFFSET) & REMOVED) != 0;
+        return hasFlag(buffer, offset, REMOVED);
+    }
+
+    public static boolean isEphemeral(final DirectBuffer buffer, final int offset)
+    {
+        return hasFlag(buffer, offset, EPHEMERAL);
+    }
+
+    static boolean hasExpiry(final DirectBuffer buffer, final int offset)
+    {
+        return hasFlag(buffer, offset, HAS_EXPIRY);
+    }
+
+    /** Returns true if the entry can disappear without a write. */
+    static boolean hasLifetime(final DirectBuffer buffer, final int offset)
+    {
+        return hasFlag(buffer, offset, HAS_EXPIRY | EPHEMERAL);
+    }
+
+    static long expiry(final DirectBuffer buffer, final int offset)
+    {
+        return buffer.getLong(offset + keyEnd(buffer, offset), BIG_ENDIAN);
+    }
+
+    /** Sets the expiry field of an entry that has the {@link #HAS_EXPIRY} flag. */
+    public static void expiry(final MutableDirectBuffer buffer, final int offset, final long timeUs)
+    {
+        buffer.putLong(offset + keyEnd(buffer, offset), timeUs, BIG_ENDIAN);
     }
 
     public static int nameLength(final DirectBuffer buffer, final int offset)
@@ -124,14 +195,38 @@ public final class EntryFlyweight
         return HEADER_LENGTH + nameLength(buffer, offset) + keyLength(buffer, offset);
     }
 
-    /** Returns true if the first entry has the higher version or, if the versions are equal, the higher writer ID. */
+    /** Returns the offset of the value from the start of the entry. */
+    public static int valueOffset(final DirectBuffer buffer, final int offset)
+    {
+        return keyEnd(buffer, offset) + (hasExpiry(buffer, offset) ? Long.BYTES : 0);
+    }
+
+    /** Orders entries by version, writer and counter. If these are equal, a tombstone is newer than a value. */
     static boolean isNewer(
         final DirectBuffer buffer, final int offset, final DirectBuffer otherBuffer, final int otherOffset)
     {
-        final long version = version(buffer, offset);
-        final long other = version(otherBuffer, otherOffset);
-        return version > other || version == other &&
-            Long.compareUnsigned(writer(buffer, offset), writer(otherBuffer, otherOffset)) > 0;
+        for (int field = VERSION_OFFSET; field < FLAGS_OFFSET; field += Long.BYTES)
+        {
+            final int order = Long.compareUnsigned(
+                buffer.getLong(offset + field, BIG_ENDIAN), otherBuffer.getLong(otherOffset + field, BIG_ENDIAN));
+            if (order != 0)
+            {
+                return order > 0;
+            }
+        }
+
+        return isRemoved(buffer, offset) && !isRemoved(otherBuffer, otherOffset);
+    }
+
+    /** Returns true if an entry, which may be malformed, belongs to the table with the given name. */
+    public static boolean hasName(final DirectBuffer buffer, final int offset, final int length, final byte[] name)
+    {
+        boolean isEqual = length >= HEADER_LENGTH + name.length && nameLength(buffer, offset) == name.length;
+        for (int i = 0; isEqual && i < name.length; i++)
+        {
+            isEqual = buffer.getByte(offset + HEADER_LENGTH + i) == name[i];
+        }
+        return isEqual;
     }
 
     /** Returns true if two entries have the same table name and key. */
@@ -150,53 +245,23 @@ public final class EntryFlyweight
         return true;
     }
 
-    /**
-     * Returns a hash of the table name and key. Every node computes the same value. The top bits select the bucket in
-     * which the entry is compared during anti-entropy.
-     */
-    public static long hash(final DirectBuffer buffer, final int offset)
+    /** Hashes the table name and the key. An attacker cannot predict the result if the seed is secret. */
+    public static int keyHash(final DirectBuffer buffer, final int offset, final long seed)
     {
-        final int end = offset + keyEnd(buffer, offset);
-        long hash = FNV_BASIS;
-        for (int i = offset + NAME_LENGTH_OFFSET; i < end; i++)
-        {
-            hash = (hash ^ buffer.getByte(i) & 0xFF) * FNV_PRIME;
-        }
-
-        return mix(hash);
-    }
-
-    /**
-     * Returns the digest of an entry, which nodes compare to detect differences between their tables. A tombstone has
-     * the digest 0, like an absent entry. Nodes expire tombstones at different times, and that must not count as a
-     * difference.
-     */
-    static long digest(final DirectBuffer buffer, final int offset, final long hash)
-    {
-        return isRemoved(buffer, offset) ?
-            0 : mix(mix(hash + version(buffer, offset)) + writer(buffer, offset));
-    }
-
-    /** Hashes the table name and key with a secret seed, so that an attacker cannot predict the hash. */
-    static long secretHash(final DirectBuffer buffer, final int offset, final long secret)
-    {
-        final int end = offset + keyEnd(buffer, offset);
-        long hash = secret;
+        // The entry's header precedes these fields, so the last 8 bytes can be read even if the key is short.
+        final int last = offset + keyEnd(buffer, offset) - Long.BYTES;
+        long hash = seed;
         int i = offset + NAME_LENGTH_OFFSET;
-        for (; i <= end - Long.BYTES; i += Long.BYTES)
+        for (; i < last; i += Long.BYTES)
         {
-            hash = mix(hash ^ buffer.getLong(i));
-        }
-        for (; i < end; i++)
-        {
-            hash = mix(hash ^ buffer.getByte(i));
+            hash = mix(hash ^ buffer.getLong(i, LITTLE_ENDIAN));
         }
 
-        return hash;
+        return (int)mix(hash ^ buffer.getLong(last, LITTLE_ENDIAN) >>> (i - last) * Byte.SIZE);
     }
 
     /** Applies the finalizer of SplitMix64 (Steele, Lea and Flood, 2014). */
-    private static long mix(final long value)
+    static long mix(final long value)
     {
         final long first = (value ^ value >>> 30) * 0xbf58476d1ce4e5b9L;
         final long second = (first ^ first >>> 27) * 0x94d049bb133111ebL;

@@ -1,87 +1,56 @@
 package io.hearsay.internal.core.table;
 
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.rings.BatchReader;
 import org.agrona.DirectBuffer;
-import org.agrona.ErrorHandler;
+import org.agrona.concurrent.NanoClock;
 
-/** Reassembles the table entries that peers send, checks their versions, and stores them. */
+/** Reassembles and stores the table writes that peers broadcast. */
 public final class EntryReceiver
 {
-    private static final long REPORT_INTERVAL_US = 60_000_000L;
-
-    private final TableStore store;
-    private final EngineCounters counters;
-    private final ErrorHandler errorHandler;
+    private final TableReplica replica;
+    private final TableHealth health;
     private final BatchReader reader;
-    private long nowUs;
-    private long reportedUs = -REPORT_INTERVAL_US;
-    private long responseCount;
-    private int newCount;
+    private long publisherId;
+    private boolean hasRejected;
 
-    public EntryReceiver(final TableStore store, final EngineCounters counters, final ErrorHandler errorHandler)
+    public EntryReceiver(final TableReplica replica, final TableHealth health, final NanoClock clock)
     {
-        this.store = store;
-        this.counters = counters;
-        this.errorHandler = errorHandler;
-        reader = new BatchReader(
-            EntryFlyweight.MAX_LENGTH,
-            () -> nowUs * 1_000,
-            (buffer, offset, length) -> newCount += apply(buffer, offset, length) ? 1 : 0,
-            () -> counters.increment(CounterDescriptor.TABLE_ENTRIES_REJECTED));
-    }
-
-    /** Returns the number of messages received in response to this node's requests for table entries. */
-    public long responseCount()
-    {
-        return responseCount;
+        this.replica = replica;
+        this.health = health;
+        reader = new BatchReader(EntryFlyweight.MAX_LENGTH, clock, this::onEntry, this::onMalformed);
     }
 
     /**
-     * Updates the local copy of the replicated table with the entries carried by a batch of received messages.
+     * Applies consecutive messages of a stream. If a write is not stored, the stream's ACKs fail its receipt.
      *
-     * @param originId the ID of the stream that the messages belong to.
      * @param first the sequence number of the first message.
      * @param at the offset of the first message's length field.
-     * @param isPointToPoint true if a peer sent the messages in response to this node's request for table entries.
      */
     public void onMessages(
-        final long originId,
-        final long first,
-        final int count,
-        final DirectBuffer buffer,
-        final int at,
-        final boolean isPointToPoint,
-        final long timeUs)
+        final Origin stream, final long first, final int count, final DirectBuffer buffer, final int at)
     {
-        nowUs = timeUs;
-        newCount = 0;
-        reader.read(originId, first, count, buffer, at);
-        if (isPointToPoint)
+        publisherId = stream.publisher();
+        hasRejected = false;
+        reader.read(stream.id(), first, count, buffer, at);
+        if (hasRejected)
         {
-            responseCount += count;
-            counters.add(CounterDescriptor.TABLE_REPAIRED, newCount);
+            stream.window.onNotStored(first + count - 1);
         }
     }
 
-    private boolean apply(final DirectBuffer buffer, final int entry, final int length)
+    private void onEntry(final DirectBuffer buffer, final int entry, final int length)
     {
-        if (length < EntryFlyweight.HEADER_LENGTH ||
-            Versions.isAcceptable(EntryFlyweight.version(buffer, entry), nowUs))
-        {
-            return store.apply(buffer, entry, length, nowUs);
-        }
+        final boolean isByPublisher =
+            length >= EntryFlyweight.HEADER_LENGTH && EntryFlyweight.writer(buffer, entry) == publisherId;
+        final MergeResult result = isByPublisher ? replica.apply(buffer, entry, length) : MergeResult.INVALID;
+        hasRejected |= result.isRejected();
+        health.onMerged(result, publisherId, buffer, entry);
+    }
 
-        counters.increment(CounterDescriptor.TABLE_ENTRIES_REJECTED);
-        if (Math.abs(nowUs - reportedUs) >= REPORT_INTERVAL_US)
-        {
-            // Keep the error text constant. Each distinct text uses space in the error log, so a peer could fill the
-            // log if the text included received values.
-            reportedUs = nowUs;
-            errorHandler.onError(new IllegalStateException(
-                "Rejected a table entry dated more than one hour in the future. Check the clocks of all nodes."));
-        }
-        return false;
+    private void onMalformed()
+    {
+        hasRejected = true;
+        health.onMalformed();
     }
 }

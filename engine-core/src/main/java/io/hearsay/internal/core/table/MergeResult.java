@@ -1,16 +1,22 @@
 package io.hearsay.internal.core.table;
 
-/** The result of merging an entry into a table. */
-enum MergeResult
+/** The result of merging an entry into a replica. */
+public enum MergeResult
 {
     STORED,
 
-    /**
-     * The merge ignored the incoming entry as outdated. Either the table already has the same or a newer version, or
-     * the entry is an expired tombstone (deletion marker).
-     */
+    /** The replica already has the entry, has a newer one for the key, or has seen the entry's removal. */
     SUPERSEDED,
 
-    /** The result of a merge that was rejected because the entry is malformed or does not fit into the table. */
-    REJECTED
+    /** The replica has no space for the entry. */
+    FULL,
+
+    /** The entry is malformed. */
+    INVALID;
+
+    /** Returns true if the replica does not reflect the write. */
+    public boolean isRejected()
+    {
+        return this == FULL || this == INVALID;
+    }
 }

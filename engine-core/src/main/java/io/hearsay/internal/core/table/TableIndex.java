@@ -1,74 +1,151 @@
 package io.hearsay.internal.core.table;
 
-import io.hearsay.internal.core.ids.SecretHash;
+import java.lang.invoke.VarHandle;
+
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A chained hash index from keys to records in table memory. A <em>link</em> is the offset of the field that points to
- * a record. That field is either an index slot or the {@code next} field of the previous record in the chain.
+ * A chained hash index from keys to records, which grows one slot at a time by linear hashing (Litwin, 1980). A
+ * <em>link</em> is the offset of a slot or of a record's <code>next</code> field.
  * <p>
- * The hash function is seeded with a secret, so that an attacker cannot slow down lookups by choosing colliding keys.
+ * The index is consistent after every single write, so a reader never waits for the writer. Chains are split by
+ * unzipping them (Triplett, McKenney and Walpole, 2011). Instead of waiting for readers between the steps, the writer
+ * changes the epoch, and a reader whose lookup overlaps such a change repeats the lookup.
+ * <p>
+ * A <em>cursor</em> enumerates the slots in the order of their bit-reversed numbers. A split therefore never moves a
+ * key across a cursor, and a scan visits each key at most once, even if the index grows in the meantime.
  */
 final class TableIndex
 {
-    static final int NONE = -1;
+    /** The cursor after the last slot. A scan starts at 0. */
+    static final long END = 1L << Integer.SIZE;
 
     private final UnsafeBuffer memory;
-    private final int capacity;
+    private final TableLayout layout;
+    private final long seed;
+    private int slotCount;
 
-    /** Creates an empty index, overwriting any index that the memory contains. */
-    TableIndex(final UnsafeBuffer memory, final int capacity)
+    /** Creates an empty index in the given number of segments, overwriting any index that they contain. */
+    TableIndex(final UnsafeBuffer memory, final TableLayout layout, final int segmentCount, final long seed)
     {
         this.memory = memory;
-        this.capacity = capacity;
-        final int slots = TableDescriptor.index(capacity);
-        memory.setMemory(slots, TableDescriptor.length(capacity) - slots, (byte)0);
-        memory.putLong(
-            TableDescriptor.metadataOffset(capacity) + TableDescriptor.SECRET_OFFSET, SecretHash.mix(capacity));
+        this.layout = layout;
+        this.seed = seed;
+        invalidateReaders();
+        for (int i = 0; i < segmentCount; i++)
+        {
+            memory.setMemory(layout.segment(i), layout.indexLength, (byte)0);
+        }
+        slotCount = segmentCount * layout.slotsPerSegment;
+        memory.putLong(TableLayout.SEED_OFFSET, seed);
+        memory.putIntRelease(TableLayout.SLOT_COUNT_OFFSET, slotCount);
     }
 
-    /**
-     * Searches the hash index for the record with the same table name and key as the given entry. Returns the offset at
-     * which the pointer to that record is stored, or {@link #NONE} if no record matches.
-     */
+    static int slot(final int hash, final int slotCount)
+    {
+        final int half = Integer.highestOneBit(slotCount);
+        final int slot = hash & 2 * half - 1;
+        return slot < slotCount ? slot : slot - half;
+    }
+
+    static int slotAt(final long cursor, final int slotCount)
+    {
+        return slot(Integer.reverse((int)cursor), slotCount);
+    }
+
+    static long advance(final long cursor, final int slotCount)
+    {
+        final int half = Integer.highestOneBit(slotCount);
+        final boolean isSplit = (slotAt(cursor, slotCount) & half - 1) < slotCount - half;
+        return cursor + (END >> Integer.numberOfTrailingZeros(half) + (isSplit ? 1 : 0));
+    }
+
+    /** Returns the first record of the slot at a cursor, or {@link TableRecord#NONE}. */
+    int first(final long cursor)
+    {
+        return memory.getInt(layout.slotOffset(slotAt(cursor, slotCount)));
+    }
+
+    long advance(final long cursor)
+    {
+        return advance(cursor, slotCount);
+    }
+
+    /** Returns the link to the record with an entry's table name and key, or the empty link that ends the chain. */
     int find(final DirectBuffer buffer, final int entry)
     {
-        int link = TableDescriptor.slot(memory, capacity, buffer, entry);
-        int record = record(link);
-        while (record != NONE && !EntryFlyweight.isSameKey(buffer, entry, memory, TableDescriptor.entry(record)))
+        int link = layout.slotOffset(slot(EntryFlyweight.keyHash(buffer, entry, seed), slotCount));
+        int record = memory.getInt(link);
+        while (record != TableRecord.NONE &&
+            !EntryFlyweight.isSameKey(buffer, entry, memory, TableRecord.entry(record)))
         {
-            link = record + TableDescriptor.NEXT_OFFSET;
-            record = record(link);
+            link = record + TableRecord.NEXT_OFFSET;
+            record = memory.getInt(link);
         }
-
-        return record == NONE ? NONE : link;
+        return link;
     }
 
-    /** Follows the hash chain pointer at offset {@code link}. Returns the record's offset, or {@link #NONE}. */
-    int record(final int link)
+    /** Atomically puts a record in the place of the record to which a link refers, if any. */
+    void replace(final int link, final int record)
     {
-        return memory.getInt(link) - 1;
-    }
-
-    void add(final int record)
-    {
-        final int slot = TableDescriptor.slot(memory, capacity, memory, TableDescriptor.entry(record));
-        memory.putInt(record + TableDescriptor.NEXT_OFFSET, memory.getInt(slot));
-        memory.putInt(slot, record + 1);
+        final int old = memory.getInt(link);
+        memory.putInt(record + TableRecord.NEXT_OFFSET, old == TableRecord.NONE ? old : TableRecord.next(memory, old));
+        memory.putIntRelease(link, record);
     }
 
     void remove(final int link)
     {
-        memory.putInt(link, memory.getInt(record(link) + TableDescriptor.NEXT_OFFSET));
+        memory.putIntRelease(link, TableRecord.next(memory, memory.getInt(link)));
     }
 
-    /**
-     * Updates a hash chain after a record has moved. {@code link} is the offset of the pointer to update, and
-     * {@code record} is the record's new offset.
-     */
-    void move(final int link, final int record)
+    /** Starts using the slots of the next segment. */
+    void grow()
     {
-        memory.putInt(link, record + 1);
+        for (int i = 0; i < layout.slotsPerSegment; i++)
+        {
+            split();
+        }
+    }
+
+    private void split()
+    {
+        final int half = Integer.highestOneBit(slotCount);
+        int lowLink = layout.slotOffset(slotCount - half);
+        int highLink = layout.slotOffset(slotCount);
+        int record = memory.getInt(lowLink);
+        memory.putInt(highLink, record);
+        memory.putIntRelease(TableLayout.SLOT_COUNT_OFFSET, ++slotCount);
+        for (; record != TableRecord.NONE; record = TableRecord.next(memory, record))
+        {
+            if ((EntryFlyweight.keyHash(memory, TableRecord.entry(record), seed) & half) == 0)
+            {
+                relink(lowLink, record);
+                lowLink = record + TableRecord.NEXT_OFFSET;
+            }
+            else
+            {
+                relink(highLink, record);
+                highLink = record + TableRecord.NEXT_OFFSET;
+            }
+        }
+        relink(lowLink, TableRecord.NONE);
+        relink(highLink, TableRecord.NONE);
+    }
+
+    private void relink(final int link, final int record)
+    {
+        if (memory.getInt(link) != record)
+        {
+            invalidateReaders();
+            memory.putIntRelease(link, record);
+        }
+    }
+
+    /** Makes the lookups that are in progress start again. Must precede the reuse of any record's memory. */
+    void invalidateReaders()
+    {
+        memory.putLongRelease(TableLayout.EPOCH_OFFSET, memory.getLong(TableLayout.EPOCH_OFFSET) + 1);
+        VarHandle.storeStoreFence();
     }
 }

@@ -1,78 +1,115 @@
 package io.hearsay.internal.core.table;
 
-import static io.hearsay.internal.core.log.RecordDescriptor.aligned;
+import java.util.ArrayList;
+import java.util.List;
 
-import java.nio.ByteBuffer;
-import java.util.function.IntPredicate;
-import java.util.zip.CRC32C;
-
-import io.hearsay.internal.core.log.MessageLog;
-import io.hearsay.internal.core.log.RecordDescriptor;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Computes checksums of a table's entries, and detects damage in a persisted table. */
+/** Detects damage in a persisted table, such as pages that did not reach the disk, and salvages intact entries. */
 final class TableIntegrity
 {
-    private final CRC32C crc = new CRC32C();
-    private final UnsafeBuffer buffer;
-    private final ByteBuffer bytes;
-    private final int capacity;
+    /** The segment count may be out of date, so salvaging continues until this many further segments are empty. */
+    private static final int MAX_EMPTY_SEGMENTS = 16;
 
-    TableIntegrity(final UnsafeBuffer buffer, final int capacity)
+    private final UnsafeBuffer memory;
+    private final TableLayout layout;
+    private final StagedEntry staged = new StagedEntry();
+
+    TableIntegrity(final UnsafeBuffer memory, final TableLayout layout)
     {
-        this.buffer = buffer;
-        this.capacity = capacity;
-        bytes = buffer.byteBuffer() == null ? ByteBuffer.wrap(buffer.byteArray()) : buffer.byteBuffer().duplicate();
+        this.memory = memory;
+        this.layout = layout;
     }
 
-    int checksum(final int entry, final int length)
+    /** Returns true if the memory has never contained a table. */
+    boolean isBlank()
     {
-        final int offset = buffer.wrapAdjustment() + entry;
-        bytes.limit(offset + length).position(offset);
-        crc.reset();
-        crc.update(bytes);
-        return (int)crc.getValue();
+        return memory.getInt(TableLayout.SEGMENT_COUNT_OFFSET) == 0 &&
+            memory.getLong(TableLayout.EPOCH_OFFSET) == 0 && memory.getInt(layout.segment(0) + layout.indexLength) == 0;
     }
 
-    boolean areRecordsValid()
+    /** Returns true if the log reaches at least the given position and all its records have valid checksums. */
+    boolean isIntact(final long minHead)
     {
-        final long head = buffer.getLong(capacity + MessageLog.HEAD_OFFSET);
-        long position = buffer.getLong(capacity + MessageLog.TAIL_OFFSET);
-        boolean isValid = position >= 0 && position <= head && head - position <= capacity &&
-            ((position | head) & RecordDescriptor.ALIGNMENT - 1) == 0;
-        while (isValid && position < head)
+        if (!SegmentLog.isValid(memory, layout))
         {
-            final int record = (int)position & capacity - 1;
-            final int length = RecordDescriptor.length(buffer, record);
-            isValid = length >= RecordDescriptor.ALIGNMENT && length <= Math.min(capacity - record, head - position) &&
-                (RecordDescriptor.kind(buffer, record) == RecordDescriptor.PADDING ||
-                    EntryFlyweight.isValid(buffer, TableDescriptor.entry(record), length - TableDescriptor.entry(0)));
-            position += aligned(length);
+            return false;
         }
 
-        return isValid;
+        final SegmentLog log = new SegmentLog(memory, layout);
+        long position = layout.firstPosition(log.tail());
+        while (position < log.head() && hasValidChecksum(position))
+        {
+            position = log.next(position);
+        }
+        return position == log.head() && position >= minHead;
+    }
+
+    private boolean hasValidChecksum(final long position)
+    {
+        final int record = layout.offset(memory, position);
+        final int checksum = memory.getInt(record + TableRecord.CHECKSUM_OFFSET) ^ TableRecord.positionHash(position);
+        if (TableRecord.entryLength(memory, record) == TableRecord.END)
+        {
+            return checksum == 0;
+        }
+        if (!isWellFormed(record))
+        {
+            return false;
+        }
+
+        staged.copyRecord(memory, record);
+        return staged.checksum() == checksum;
+    }
+
+    private boolean isWellFormed(final int record)
+    {
+        final int length = TableRecord.entryLength(memory, record);
+        return layout.isRecord(record, length) && EntryFlyweight.isValid(memory, TableRecord.entry(record), length);
     }
 
     /**
-     * Calls the consumer with the offset of each intact table record. A record is intact if its checksum is valid and
-     * no newer record has replaced it. Returns the number of records for which the consumer returned true.
+     * Returns the entries of the current records whose digests are valid, and erases the segments. The search does not
+     * depend on the metadata.
      */
-    int forEachIntact(final IntPredicate consumer)
+    List<byte[]> salvage()
     {
-        int count = 0;
-        int record = 0;
-        while (record <= capacity - TableDescriptor.entry(EntryFlyweight.HEADER_LENGTH))
+        final List<byte[]> entries = new ArrayList<>();
+        int end = SegmentLog.isValid(memory, layout) ? memory.getInt(TableLayout.SEGMENT_COUNT_OFFSET) : 0;
+        for (int i = 0; i < Math.min(layout.maxSegments, end + MAX_EMPTY_SEGMENTS); i++)
         {
-            final int entry = TableDescriptor.entry(record);
-            final int entryLength = TableDescriptor.entryLength(buffer, record);
-            final boolean isIntact = RecordDescriptor.kind(buffer, record) == RecordDescriptor.ENTRY &&
-                !RecordDescriptor.is(buffer, record, TableDescriptor.REPLACED) && entryLength <= capacity - entry &&
-                EntryFlyweight.isValid(buffer, entry, entryLength) &&
-                buffer.getInt(record + TableDescriptor.CHECKSUM_OFFSET) == checksum(entry, entryLength);
-            count += isIntact && consumer.test(record) ? 1 : 0;
-            record += isIntact ? aligned(RecordDescriptor.length(buffer, record)) : RecordDescriptor.ALIGNMENT;
+            boolean isUsed = false;
+            int record = layout.segment(i) + layout.indexLength;
+            while (record < layout.segment(i + 1))
+            {
+                final boolean isIntact = hasValidDigest(record);
+                final int length = TableRecord.entryLength(memory, record);
+                if (isIntact && TableRecord.isCurrent(memory, record))
+                {
+                    final byte[] entry = new byte[length];
+                    memory.getBytes(TableRecord.entry(record), entry);
+                    entries.add(entry);
+                }
+                isUsed |= isIntact;
+                record += isIntact ? TableRecord.footprint(length) : TableRecord.ALIGNMENT;
+            }
+            if (isUsed)
+            {
+                end = Math.max(end, i + 1);
+                memory.setMemory(layout.segment(i), layout.segmentLength, (byte)0);
+            }
+        }
+        return entries;
+    }
+
+    private boolean hasValidDigest(final int record)
+    {
+        if (!isWellFormed(record))
+        {
+            return false;
         }
 
-        return count;
+        staged.copyEntry(memory, TableRecord.entry(record), TableRecord.entryLength(memory, record));
+        return staged.digest() == TableRecord.digest(memory, record);
     }
 }

@@ -26,7 +26,7 @@ public final class TableLimits
         }
 
         return "The table entry is too long: its key and value have " + (keyLength + valueLength) + " bytes. " +
-            "Including its header, an entry must fit into 1/32 of hearsay.tableLength and half of " +
+            "Including its header, an entry must fit into 1/128 of hearsay.tableLength and half of " +
             "hearsay.publicationRingLength. Shorten the value or increase the limiting option on all nodes.";
     }
 }

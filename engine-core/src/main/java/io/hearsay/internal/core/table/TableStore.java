@@ -1,438 +1,288 @@
 package io.hearsay.internal.core.table;
 
-import java.lang.invoke.VarHandle;
-import java.nio.ByteBuffer;
-
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.counters.EngineCounters;
-import io.hearsay.internal.core.log.EvictionHandler;
-import io.hearsay.internal.core.log.MessageLog;
-import io.hearsay.internal.core.log.RecordDescriptor;
-import io.hearsay.internal.core.wire.RangeFlyweight;
+import io.hearsay.internal.core.spi.TableMemory;
 import org.agrona.DirectBuffer;
-import org.agrona.ErrorHandler;
 import org.agrona.concurrent.UnsafeBuffer;
 
-import static io.hearsay.internal.core.log.RecordDescriptor.aligned;
-
 /**
- * Stores this node's copy of the replicated table. The newest entry for each key is kept in a compacting
- * {@link MessageLog} and located through a {@link TableIndex}. Keys are hashed into {@link #BUCKET_COUNT} buckets.
- * Nodes compare a digest of each bucket to find differences between their copies.
+ * Stores one record for each key in a {@link SegmentLog} with a {@link TableIndex}, and allocates memory on demand. The
+ * store knows nothing about replication.
  * <p>
- * Local clients can add entries until the store is half full. Entries received from peers may fill it to five eighths,
- * because several nodes can add entries at the same time. The remaining free space keeps compaction cheap.
+ * Only values count toward the capacity. A value is admitted only if all values fit into the allocated segments with
+ * enough segments to spare for compaction. Replacing a record with a shorter one or with a tombstone therefore always
+ * succeeds, even if no more memory is available.
  */
-public final class TableStore implements EvictionHandler
+final class TableStore
 {
-    public static final int BUCKET_COUNT = RangeFlyweight.BUCKET_COUNT;
-
-    private static final int NONE = TableIndex.NONE;
-
-    /**
-     * The sentinel value that is passed instead of the current time while the table is being restored. It disables both
-     * the expiry of tombstones and the rejection of entries with future timestamps.
-     */
-    private static final long UNKNOWN_TIME = 0;
-
-    /** The maximum number of table records that a scan examines in one call. */
-    private static final int MAX_RECORDS_PER_SCAN = 1_024;
-
-    /**
-     * The number of bytes that table compaction processes for each byte written. This ratio lets compaction free space
-     * faster than writes consume it.
-     */
+    /** The number of segments compacted for each segment written, while the log contains too much garbage. */
     private static final int COMPACTION_FACTOR = 4;
+    private static final int SPARE_SEGMENTS = TableLayout.MIN_SEGMENTS - 1;
+    private static final long GROWTH_RETRY_US = 1_000_000;
 
-    private final int capacity;
-    private final int maxRecordLength;
-    private final EngineCounters counters;
-    private final ErrorHandler errorHandler;
-    private EntryConsumer trustList = (buffer, offset, length) -> true;
+    private final TableMemory tableMemory;
+    private final UnsafeBuffer memory;
+    private final TableLayout layout;
+    private final TableClock clock;
+    private final Listener listener;
+    private final SegmentLog log;
+    private final TableIndex index;
+    private long valueLength;
+    private long tombstoneLength;
+    private int largestRecord;
+    private long growthRetryUs = Long.MIN_VALUE;
 
-    /** The table memory. Unless it is passed to the constructor, it is allocated when the first entry arrives. */
-    private UnsafeBuffer memory;
-    private TableIntegrity integrity;
-    private MessageLog log;
-    private TableIndex index;
-    private CurrentRecords records;
-    private long latestChange;
-    private long nowUs;
-    private boolean isFull;
-    private boolean isComplete;
+    /** Receives the changes of the store. */
+    interface Listener
+    {
+        /** Called when a record has become current, or stops being current. A relocation causes both calls. */
+        void onCurrent(int record, boolean isCurrent);
+
+        /**
+         * Decides whether compaction discards a tombstone.
+         *
+         * @param isWanted true if the tombstones exceed their share of the memory.
+         * @param isRequired true if the store has run out of memory, in which case the result must be true.
+         */
+        boolean purge(int record, boolean isWanted, boolean isRequired);
+
+        /** Called before the records below a position are released. */
+        void onRelease(long position);
+    }
+
+    /** Opens a formatted or validated log. The store is empty until {@link #restore()} is called. */
+    TableStore(final TableMemory tableMemory, final TableLayout layout, final TableClock clock, final Listener listener)
+    {
+        this.tableMemory = tableMemory;
+        this.layout = layout;
+        this.clock = clock;
+        this.listener = listener;
+        memory = tableMemory.buffer();
+        log = new SegmentLog(memory, layout);
+        index = new TableIndex(memory, layout, log.segmentCount(), tableMemory.hashSeed());
+    }
+
+    /** Indexes the last record of each key. The flags are recomputed, because a crash can leave them inconsistent. */
+    void restore()
+    {
+        for (long position = layout.firstPosition(log.tail()); position < log.head(); position = log.next(position))
+        {
+            final int record = log.recordAt(position);
+            if (record != TableRecord.NONE)
+            {
+                final int entry = TableRecord.entry(record);
+                final int flags = EntryFlyweight.isEphemeral(memory, entry) ? TableRecord.HIDDEN : 0;
+                TableRecord.putHeader(memory, record, TableRecord.entryLength(memory, record), flags);
+                memory.putShort(record + TableRecord.MARK_OFFSET, (short)0);
+                link(index.find(memory, entry), record, TableRecord.REPLACED);
+            }
+        }
+        memory.putLongRelease(TableLayout.USED_OFFSET, valueLength);
+    }
+
+    SegmentLog log()
+    {
+        return log;
+    }
+
+    TableIndex index()
+    {
+        return index;
+    }
+
+    long valueLength()
+    {
+        return valueLength;
+    }
+
+    /** Returns the current record for an entry's key, or {@link TableRecord#NONE}. */
+    int find(final DirectBuffer buffer, final int entry)
+    {
+        return memory.getInt(index.find(buffer, entry));
+    }
 
     /**
-     * Creates the storage for a replicated table. If {@code memory} contains a persisted table, restores that table's
-     * entries.
+     * Returns true if an entry may replace a record, and allocates the memory that the entry needs.
      *
-     * @param length the number of bytes available for entry records, which must be a power of two.
-     * @param memory a zeroed buffer, a buffer with a persisted table, or null to allocate a buffer when the first entry
-     *     arrives.
+     * @param old the current record for the key, or {@link TableRecord#NONE}.
      */
-    public TableStore(
-        final int length, final UnsafeBuffer memory, final EngineCounters counters, final ErrorHandler errorHandler)
+    boolean admit(final StagedEntry entry, final int old)
     {
-        capacity = length;
-        maxRecordLength = Math.min(aligned(TableDescriptor.entry(EntryFlyweight.MAX_LENGTH)), length / 16);
-        this.counters = counters;
-        this.errorHandler = errorHandler;
-        if (memory != null)
+        final int footprint = TableRecord.footprint(entry.length());
+        final int growth = footprint - (old == TableRecord.NONE || isTombstone(old) ? 0 : footprint(old));
+        if (footprint > layout.maxRecordLength)
         {
-            initialize(memory);
+            return false;
         }
-    }
-
-    /** Returns the total memory required for a table, including its metadata and index. */
-    public static int memoryLength(final int length)
-    {
-        return TableDescriptor.length(length);
-    }
-
-    private void initialize(final UnsafeBuffer buffer)
-    {
-        integrity = new TableIntegrity(buffer, capacity);
-        final UnsafeBuffer damaged = integrity.areRecordsValid() ? null : new UnsafeBuffer(new byte[capacity]);
-        if (damaged != null)
+        if (growth <= 0 || EntryFlyweight.isRemoved(entry.buffer(), StagedEntry.ENTRY))
         {
-            damaged.putBytes(0, buffer, 0, capacity);
-            buffer.setMemory(0, TableDescriptor.metadataOffset(capacity), (byte)0);
-        }
-        log = new MessageLog(
-            new UnsafeBuffer(buffer, 0, TableDescriptor.metadataOffset(capacity)), maxRecordLength, this);
-        memory = buffer;
-        restore();
-        if (damaged != null)
-        {
-            errorHandler.onError(new IllegalStateException("The persisted table is damaged. Recovered " +
-                copy(damaged, capacity) + " keys; the remaining keys will be fetched from other nodes."));
-        }
-    }
-
-    /**
-     * Rebuilds the index of a persisted table from each key's latest record. Also recomputes the {@code REPLACED} flags
-     * that mark a key's older records, because a crash can leave these flags inconsistent.
-     */
-    private void restore()
-    {
-        memory.setMemory(TableDescriptor.metadataOffset(capacity), TableDescriptor.METADATA_LENGTH, (byte)0);
-        index = new TableIndex(memory, capacity);
-        records = new CurrentRecords(memory, index);
-        beginChange();
-        for (long position = log.tail(); position < log.head(); position = log.next(position))
-        {
-            final int record = log.offset(position);
-            if (RecordDescriptor.kind(memory, record) == RecordDescriptor.ENTRY)
-            {
-                RecordDescriptor.flags(memory, record, 0);
-                latestChange = Math.max(latestChange, TableDescriptor.change(memory, record));
-                final int entry = TableDescriptor.entry(record);
-                final int known = index.find(memory, entry);
-                if (known == NONE ||
-                    TableDescriptor.change(memory, record) > TableDescriptor.change(memory, index.record(known)))
-                {
-                    records.replace(known);
-                    records.add(record);
-                }
-                else
-                {
-                    RecordDescriptor.flags(memory, record, TableDescriptor.REPLACED);
-                }
-            }
-        }
-        endChange();
-    }
-
-    /**
-     * Copies all intact entries from another table's memory and returns their number. The source may be corrupt, for
-     * example if the machine crashed before all pages were written to disk.
-     */
-    public int copy(final UnsafeBuffer source, final int length)
-    {
-        return new TableIntegrity(source, length).forEachIntact(record ->
-            apply(source, TableDescriptor.entry(record), TableDescriptor.entryLength(source, record), UNKNOWN_TIME));
-    }
-
-    /** Passes the current {@linkplain TrustEntry trust list} and all later changes to the consumer. */
-    public void onTrustList(final EntryConsumer consumer)
-    {
-        trustList = consumer;
-        forEach((buffer, offset, length) ->
-            !TrustEntry.isTrustEntry(buffer, offset) || consumer.accept(buffer, offset, length));
-    }
-
-    /** Returns the memory for a {@link TableReader}, or null if it has not been allocated yet. */
-    public UnsafeBuffer memory()
-    {
-        return memory;
-    }
-
-    /** Marks the initial table sync as finished. */
-    public void complete()
-    {
-        isComplete = true;
-        if (memory != null)
-        {
-            beginChange();
-            endChange();
-        }
-    }
-
-    public boolean isComplete()
-    {
-        return isComplete;
-    }
-
-    /** Returns true if an entry was rejected because the table was full, and space has not been freed since. */
-    public boolean isFull()
-    {
-        return isFull;
-    }
-
-    /** Returns the digest of all table entries in an inclusive range of key hash buckets. */
-    public long digest(final int firstBucket, final int lastBucket)
-    {
-        return memory == null ? 0 : records.digest(firstBucket, lastBucket);
-    }
-
-    /** Returns the log position of the oldest record, where a scan starts. */
-    public long tail()
-    {
-        return log == null ? 0 : log.tail();
-    }
-
-    /** Returns the log position after the newest record. */
-    public long head()
-    {
-        return log == null ? 0 : log.head();
-    }
-
-    /** Visits all entries, including tombstones. The consumer must always return true. */
-    public void forEach(final EntryConsumer consumer)
-    {
-        long position = tail();
-        while (position < head())
-        {
-            position = forEach(position, head(), null, consumer);
-        }
-    }
-
-    /**
-     * Visits a limited number of table entries, including tombstones, starting at log position {@code from}. Call this
-     * method repeatedly to scan the whole table.
-     * <p>
-     * Between calls, compaction may move unvisited entries from the start of the log ({@link #tail}) to its end.
-     * Compaction discards only obsolete entries.
-     *
-     * @param buckets a bit set of the key hash buckets to visit, or null to visit all entries.
-     * @return the log position at which the next call should resume.
-     */
-    public long forEach(final long from, final long to, final long[] buckets, final EntryConsumer consumer)
-    {
-        long position = from;
-        for (int i = 0; i < MAX_RECORDS_PER_SCAN && position < to; i++)
-        {
-            final int record = log.offset(position);
-            final int bucket = memory.getShort(record + TableDescriptor.BUCKET_OFFSET);
-            if (RecordDescriptor.kind(memory, record) == RecordDescriptor.ENTRY &&
-                !RecordDescriptor.is(memory, record, TableDescriptor.REPLACED) &&
-                (buckets == null || (buckets[bucket / Long.SIZE] & 1L << bucket) != 0) && !consumer.accept(
-                    memory, TableDescriptor.entry(record), TableDescriptor.entryLength(memory, record)))
-            {
-                return position;
-            }
-            position = log.next(position);
-        }
-
-        return position;
-    }
-
-    /**
-     * Looks up the key of the given entry in the table. Returns the version of the stored entry, or 0 if the key is
-     * absent.
-     */
-    long version(final DirectBuffer buffer, final int offset)
-    {
-        final int link = memory == null ? NONE : index.find(buffer, offset);
-        return link == NONE ? 0 : EntryFlyweight.version(memory, TableDescriptor.entry(index.record(link)));
-    }
-
-    /**
-     * Finds table entries whose version, a timestamp, is far in the future, and sets their version to the current time.
-     * These entries were stored while the local clock was wrong. Without this correction, peers would keep requesting
-     * and rejecting them.
-     * <p>
-     * Call this method only after the timestamp in a peer's packet has shown that the local clock is correct. If the
-     * clock were set far in the past, this method would backdate valid entries.
-     */
-    public void correctFutureVersions(final long nodeId, final long timeUs)
-    {
-        if (memory == null || !Versions.isImplausible(records.highestVersion(), timeUs))
-        {
-            return;
-        }
-
-        records.resetHighestVersion();
-        beginChange();
-        forEach((buffer, entry, length) ->
-        {
-            if (Versions.isImplausible(EntryFlyweight.version(memory, entry), timeUs))
-            {
-                final int link = index.find(memory, entry);
-                final int record = index.record(link);
-                records.remove(link);
-                EntryFlyweight.stamp(memory, entry, timeUs, nodeId);
-                memory.putInt(record + TableDescriptor.CHECKSUM_OFFSET, integrity.checksum(entry, length));
-                records.add(record);
-            }
-            records.trackVersion(entry);
             return true;
-        });
-        endChange();
+        }
+
+        // If a member fills the table, the operator must still be able to store a trust list that excludes it.
+        final long needed = valueLength + growth;
+        boolean isAdmitted =
+            needed <= layout.replicaLimit() || TrustEntry.isTrustEntry(entry.buffer(), StagedEntry.ENTRY);
+        final long usable =
+            layout.segmentLength - layout.indexLength - Math.max(largestRecord, footprint) -
+            TableRecord.END_MARKER_LENGTH;
+        while (isAdmitted && needed + needed / 32 > (log.segmentCount() - SPARE_SEGMENTS) * usable)
+        {
+            isAdmitted = grow();
+        }
+        return isAdmitted;
     }
 
-    /** Stores an entry if it supersedes the current entry for its key. Returns true if the entry was stored. */
-    public boolean apply(final DirectBuffer source, final int offset, final int length, final long timeUs)
+    /** Returns true if the system has recently refused to provide more memory. */
+    boolean isOutOfMemory()
     {
-        return merge(source, offset, length, timeUs) == MergeResult.STORED;
+        return clock.nowUs() < growthRetryUs;
     }
 
-    MergeResult merge(final DirectBuffer source, final int offset, final int length, final long timeUs)
+    private boolean grow()
     {
-        nowUs = timeUs;
-        if (!EntryFlyweight.isValid(source, offset, length) || EntryFlyweight.version(source, offset) <= 0 ||
-            EntryFlyweight.version(source, offset) >= EntryFlyweight.VERSION_LIMIT)
-        {
-            counters.increment(CounterDescriptor.TABLE_ENTRIES_REJECTED);
-            return MergeResult.REJECTED;
-        }
-        if (memory == null)
-        {
-            initialize(new UnsafeBuffer(ByteBuffer.allocateDirect(memoryLength(capacity))));
-        }
-
-        final int known = index.find(source, offset);
-        if (known == NONE ? Versions.isExpired(source, offset, nowUs) :
-            !supersedes(source, offset, index.record(known)))
-        {
-            return MergeResult.SUPERSEDED;
-        }
-
-        beginChange();
-        final boolean isKept = insert(source, offset, length);
-        endChange();
-        if (!isKept)
-        {
-            onFull();
-        }
-        isFull &= !isKept || records.usedLength() > capacity / 2;
-        if (isKept && TrustEntry.isTrustEntry(source, offset))
-        {
-            trustList.accept(source, offset, length);
-        }
-        return isKept ? MergeResult.STORED : MergeResult.REJECTED;
-    }
-
-    private boolean supersedes(final DirectBuffer source, final int offset, final int record)
-    {
-        final int entry = TableDescriptor.entry(record);
-        return EntryFlyweight.isNewer(source, offset, memory, entry) ||
-            nowUs != UNKNOWN_TIME && Versions.isImplausible(EntryFlyweight.version(memory, entry), nowUs);
-    }
-
-    private boolean insert(final DirectBuffer source, final int offset, final int length)
-    {
-        final int recordLength = TableDescriptor.entry(length);
-        final int alignedLength = aligned(recordLength);
-        compact(alignedLength);
-        final int known = index.find(source, offset);
-        final int freed = known == NONE ? 0 : aligned(RecordDescriptor.length(memory, index.record(known)));
-        // Let the entry that lists the trusted members exceed the table's normal space limit. If a misbehaving member
-        // fills the table, the operator must still be able to store a new list that excludes that member.
-        final int limit = capacity / 8 * (TrustEntry.isTrustEntry(source, offset) ? 6 : 5);
-        if (recordLength > maxRecordLength || records.usedLength() - freed + alignedLength > limit)
+        if (log.segmentCount() == layout.maxSegments || isOutOfMemory())
         {
             return false;
         }
-
-        final int record = log.claim(recordLength);
-        if (record == MessageLog.FULL)
+        if (!tableMemory.reserve(layout.segment(log.segmentCount()), layout.segmentLength))
         {
+            growthRetryUs = clock.nowUs() + GROWTH_RETRY_US;
             return false;
         }
 
-        // Append the new entry before invalidating the old entry, so that a crash cannot lose both.
-        final int entry = TableDescriptor.entry(record);
-        memory.putBytes(entry, source, offset, length);
-        final int checksum = integrity.checksum(entry, length);
-        log.append(record, recordLength, RecordDescriptor.ENTRY, 0, 0, checksum, ++latestChange);
-        // Look up the key's old record again, because allocating the new record may have triggered compaction.
-        records.replace(index.find(source, offset));
-        records.add(record);
+        log.addSegment();
+        index.grow();
         return true;
     }
 
     /**
-     * Compacts a small part of the table's log if free space is low. Spreading the work over many writes avoids one
-     * long pause.
+     * Makes an entry the current one for its key. Compaction may invalidate all record offsets.
+     *
+     * @return false if compaction could not free enough space, which {@link #admit} is designed to prevent.
      */
-    private void compact(final int length)
+    boolean put(final StagedEntry entry, final int flags, final short mark)
     {
-        final long end = log.tail() + (long)COMPACTION_FACTOR * length;
-        while (log.usableLength() - (log.head() - log.tail()) < capacity / 4 && log.tail() < end && log.evictOldest())
+        final int footprint = TableRecord.footprint(entry.length());
+        if (!log.fits(footprint) && !makeSpace(footprint))
         {
-            // Each evictOldest() call discards the oldest record, or moves it to the end of the log if still needed.
+            return false;
         }
+
+        final int record = log.claim(footprint);
+        TableRecord.putHeader(memory, record, entry.length(), flags);
+        memory.putInt(record + TableRecord.CHECKSUM_OFFSET, entry.checksum() ^ TableRecord.positionHash(log.head()));
+        memory.putShort(record + TableRecord.MARK_OFFSET, mark);
+        memory.putBytes(record + TableRecord.DIGEST_OFFSET, entry.buffer(), 0, StagedEntry.ENTRY + entry.length());
+        // Update the index before the head, so that a watcher that sees the change can also look it up.
+        link(index.find(entry.buffer(), StagedEntry.ENTRY), record, TableRecord.REPLACED);
+        log.commit(footprint);
+        memory.putLongRelease(TableLayout.USED_OFFSET, valueLength);
+        return true;
     }
 
-    private void onFull()
+    private void link(final int link, final int record, final int flagOfOld)
     {
-        counters.increment(CounterDescriptor.TABLE_ENTRIES_REJECTED);
-        if (!isFull)
+        final int old = memory.getInt(link);
+        if (old != TableRecord.NONE)
         {
-            isFull = true;
-            errorHandler.onError(new IllegalStateException(
-                "The table is full, so this node rejected an entry and keeps the previous value, if any. " +
-                "Set a larger hearsay.tableLength on all nodes, or remove keys."));
+            TableRecord.addFlag(memory, old, flagOfOld);
+            account(old, false);
         }
+        index.replace(link, record);
+        largestRecord = Math.max(largestRecord, footprint(record));
+        account(record, true);
     }
 
-    private void beginChange()
+    private void account(final int record, final boolean isCurrent)
     {
-        final int changes = TableDescriptor.metadataOffset(capacity) + TableDescriptor.SEQUENCE_LOCK_OFFSET;
-        memory.putLong(changes, memory.getLong(changes) + 1);
-        VarHandle.storeStoreFence();
-    }
-
-    private void endChange()
-    {
-        final int counts = TableDescriptor.metadataOffset(capacity);
-        memory.putLong(counts + TableDescriptor.LATEST_OFFSET, latestChange);
-        memory.putLong(counts + TableDescriptor.USED_OFFSET, records.usedLength());
-        memory.putLong(counts + TableDescriptor.COMPLETE_OFFSET, isComplete ? 1 : 0);
-        counters.set(CounterDescriptor.TABLE_USED, records.usedLength());
-        final int changes = counts + TableDescriptor.SEQUENCE_LOCK_OFFSET;
-        memory.putLongRelease(changes, memory.getLong(changes) + 1);
-    }
-
-    @Override
-    public boolean isRetained(final int offset)
-    {
-        return !RecordDescriptor.is(memory, offset, TableDescriptor.REPLACED) &&
-            !Versions.isExpired(memory, TableDescriptor.entry(offset), nowUs);
-    }
-
-    @Override
-    public void onEvict(final int offset)
-    {
-        if (!RecordDescriptor.is(memory, offset, TableDescriptor.REPLACED))
+        final int change = isCurrent ? footprint(record) : -footprint(record);
+        if (isTombstone(record))
         {
-            records.remove(index.find(memory, TableDescriptor.entry(offset)));
+            tombstoneLength += change;
         }
+        else
+        {
+            valueLength += change;
+        }
+        listener.onCurrent(record, isCurrent);
     }
 
-    @Override
-    public void onMove(final int offset)
+    /** Ensures that a record can be appended while one segment remains free for compaction. */
+    private boolean makeSpace(final int footprint)
     {
-        records.move(offset);
+        for (int i = 0; i < COMPACTION_FACTOR && log.span() > targetSpan() && log.freeCount() > 0; i++)
+        {
+            compactTail(false);
+        }
+        for (int i = 2 * log.span(); !log.fits(footprint) && log.freeCount() < 2 && !grow(); i--)
+        {
+            if (i == 0 || log.freeCount() == 0)
+            {
+                return false;
+            }
+            compactTail(true);
+        }
+        return true;
+    }
+
+    /** Returns the log length that limits the garbage to a third, so that a record is copied about twice. */
+    private long targetSpan()
+    {
+        final long current = valueLength + Math.min(tombstoneLength, tombstoneBudget());
+        return Math.min(layout.maxSegments / 8 * 7, SPARE_SEGMENTS + (current + current / 2) / layout.segmentLength);
+    }
+
+    private long tombstoneBudget()
+    {
+        return Math.max(layout.segmentLength, valueLength / 8);
+    }
+
+    private void compactTail(final boolean isOutOfSpace)
+    {
+        long position = layout.firstPosition(log.tail());
+        for (int record = log.recordAt(position); record != TableRecord.NONE; record = log.recordAt(position))
+        {
+            if (TableRecord.isCurrent(memory, record))
+            {
+                final int link = index.find(memory, TableRecord.entry(record));
+                if (isTombstone(record) && listener.purge(record, tombstoneLength > tombstoneBudget(), isOutOfSpace))
+                {
+                    index.remove(link);
+                    account(record, false);
+                }
+                else
+                {
+                    relocate(link, record, position);
+                }
+            }
+            position = log.next(position);
+        }
+        listener.onRelease(position);
+        index.invalidateReaders();
+        log.releaseTail();
+    }
+
+    private void relocate(final int link, final int record, final long position)
+    {
+        final int footprint = footprint(record);
+        final int copy = log.claim(footprint);
+        memory.putBytes(copy, memory, record, footprint);
+        TableRecord.addFlag(memory, copy, TableRecord.COPY);
+        memory.putInt(
+            copy + TableRecord.CHECKSUM_OFFSET,
+            memory.getInt(record + TableRecord.CHECKSUM_OFFSET) ^
+            TableRecord.positionHash(position) ^ TableRecord.positionHash(log.head()));
+        link(link, copy, TableRecord.RELOCATED);
+        log.commit(footprint);
+    }
+
+    private int footprint(final int record)
+    {
+        return TableRecord.footprint(TableRecord.entryLength(memory, record));
+    }
+
+    private boolean isTombstone(final int record)
+    {
+        return EntryFlyweight.isRemoved(memory, TableRecord.entry(record));
     }
 }

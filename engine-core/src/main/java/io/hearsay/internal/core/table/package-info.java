@@ -1,5 +1,5 @@
 /**
- * Storage for the replicated key-value tables, in which the last writer wins. Only the agent thread writes table
- * memory, and any thread or process can read it. Anti-entropy between nodes is in the <code>replication</code> package.
+ * Storage and merge rules for the replicated key-value tables. Only the agent thread writes table memory, and any
+ * thread or process can read it. The <code>replication</code> package schedules anti-entropy and carries its messages.
  */
 package io.hearsay.internal.core.table;

@@ -15,7 +15,7 @@ import static java.nio.ByteOrder.BIG_ENDIAN;
  *      20       4  ACK delay in microseconds
  *      24       4  receive window in bytes
  *      28       4  push window in bytes
- *      32      16  broadcast stream: contiguous (8), highest sequence not received (8)
+ *      32      16  broadcast stream: contiguous (8), highest sequence not received or not stored (8)
  *      48      16  point-to-point stream: the same two fields
  * </pre>
  */

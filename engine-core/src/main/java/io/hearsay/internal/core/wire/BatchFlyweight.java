@@ -74,6 +74,9 @@ public final class BatchFlyweight
     /** The topic of {@linkplain MemberRecordFlyweight member records}. Only the engine may publish on it. */
     public static final int MEMBER_TOPIC = Integer.MIN_VALUE + 3;
 
+    /** The topic of {@linkplain TableSyncFlyweight table sync sessions}. Only the engine may publish on it. */
+    public static final int TABLE_SYNC_TOPIC = Integer.MIN_VALUE + 4;
+
     /** The flag that indicates that a message batch ends with MACs that authenticate its publisher. */
     static final byte HAS_AUTHENTICATOR = 0x10;
 
@@ -87,7 +90,7 @@ public final class BatchFlyweight
     /** Returns true if the engine consumes the messages of a topic, so that they are never delivered to clients. */
     public static boolean isInternalTopic(final int topic)
     {
-        return topic == TABLE_TOPIC || topic == MEMBER_TOPIC;
+        return topic >= TABLE_TOPIC && topic <= TABLE_SYNC_TOPIC;
     }
 
     /** Writes a batch header with the flags and the publication time set to 0. */

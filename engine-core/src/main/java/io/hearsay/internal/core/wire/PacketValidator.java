@@ -47,7 +47,7 @@ public final class PacketValidator
             CounterDescriptor.MALFORMED_TYPE : null;
     }
 
-    /** Returns true if this release supports every critical (must-understand) flag that is set in a table entry. */
+    /** Returns true if none of the critical (must-understand) flags is set. */
     public static boolean areFlagsKnown(final byte flags)
     {
         return (flags & CRITICAL_FLAGS) == 0;

@@ -28,19 +28,13 @@ public final class RangeFlyweight
     public static final int LENGTH = LAST_OFFSET + Long.BYTES;
 
     /**
-     * The base value for encoding the number of a table hash bucket: bucket n is sent as this value plus n.
-     * <p>
-     * Ranges of buckets and ranges of message sequence numbers use the same record format. A receiver can distinguish
-     * them because this base exceeds every sequence number. A record for a bucket range reuses the origin ID field for
-     * the digest of the entries in those buckets.
+     * The value that identifies the digest of the sender's tables, which is in the origin field. Digests and ranges of
+     * messages use the same record format, but this value exceeds every sequence number.
      */
-    public static final long FIRST_BUCKET = BatchFlyweight.MAX_BROADCAST_SEQUENCE / 2 * 3 + 1;
+    public static final long TABLE_DIGEST = BatchFlyweight.MAX_BROADCAST_SEQUENCE / 2 * 3 + 1;
 
-    /** Number of hash buckets into which table entries are divided for anti-entropy. */
-    public static final int BUCKET_COUNT = 4_096;
-
-    /** The value that identifies the first bucket of member records. The buckets follow those of the table. */
-    public static final long FIRST_MEMBER_BUCKET = FIRST_BUCKET + BUCKET_COUNT;
+    /** The value that identifies the first bucket of member records. */
+    public static final long FIRST_MEMBER_BUCKET = TABLE_DIGEST + 4_096;
 
     public static final int MEMBER_BUCKET_COUNT = 16;
 
@@ -80,13 +74,10 @@ public final class RangeFlyweight
         return BatchFlyweight.isPointToPoint(first(buffer, offset));
     }
 
-    /**
-     * Returns true if the range encoded at the given offset is a range of hash buckets in the replicated table. Returns
-     * false if it is a range of message sequence numbers.
-     */
+    /** Returns true if the record contains the digest of the sender's tables. */
     public static boolean isTable(final DirectBuffer buffer, final int offset)
     {
-        return first(buffer, offset) >= FIRST_BUCKET && last(buffer, offset) < FIRST_BUCKET + BUCKET_COUNT;
+        return first(buffer, offset) == TABLE_DIGEST;
     }
 
     /** Returns true if the range refers to member records. */

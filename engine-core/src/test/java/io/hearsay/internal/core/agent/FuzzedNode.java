@@ -9,7 +9,6 @@ import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.counters.EngineCounters;
-import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.node.GossipContext;
 import io.hearsay.internal.core.testing.FakeTransport;
 import io.hearsay.internal.core.testing.PassThroughProtection;
@@ -62,7 +61,7 @@ final class FuzzedNode
 
     static UnsafeBuffer logMemory()
     {
-        return new UnsafeBuffer(BufferUtil.allocateDirectAligned(LOG_LENGTH + MessageLog.TRAILER_LENGTH, 64));
+        return new UnsafeBuffer(BufferUtil.allocateDirectAligned(LOG_LENGTH, 64));
     }
 
     private static Settings settings()

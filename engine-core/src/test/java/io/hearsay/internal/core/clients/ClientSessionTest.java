@@ -12,6 +12,7 @@ import io.hearsay.internal.core.push.Publisher;
 import io.hearsay.internal.core.reliability.OutboundStreams;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.spi.ClientPort;
+import io.hearsay.internal.core.table.TableWriter;
 import io.hearsay.internal.core.testing.AcceptingJournal;
 import io.hearsay.internal.core.testing.TestPort;
 import io.hearsay.internal.core.wire.BatchFlyweight;
@@ -32,8 +33,8 @@ class ClientSessionTest
     {
         appendGap();
         final Publisher publisher = new Publisher(
-            node.clock, node.localNode, node.store, node.sender, node.table, node.authenticator,
-            node.settings, node.counters,
+            node.clock, node.localNode, node.store, node.sender, new TableWriter(node.table, node.tableHealth),
+            node.authenticator, node.counters,
             new OutboundStreams(
                 node.clock, node.localNode, node.store, node.peers, node.sender, node.settings, node.counters,
                 node.errorHandler), null, null);

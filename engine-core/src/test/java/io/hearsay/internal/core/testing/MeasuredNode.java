@@ -10,7 +10,6 @@ import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
-import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.node.GossipContext;
 import io.hearsay.internal.core.spi.PacketHandler;
 import io.hearsay.internal.core.spi.PacketTransport;
@@ -41,7 +40,6 @@ public final class MeasuredNode implements PacketTransport
     private final UnsafeBuffer received =
         new UnsafeBuffer(BufferUtil.allocateDirectAligned(PacketFlyweight.MAX_PACKET_LENGTH, 8));
     private final UnsafeBuffer log;
-    private final int logLength;
     private final GossipAgent agent;
     private final List<TestPort> clients = new ArrayList<>();
     /** Owned by discovery: the agent references the result without copying it. */
@@ -57,8 +55,8 @@ public final class MeasuredNode implements PacketTransport
     /** Creates a node without peers. */
     public MeasuredNode(final Settings settings)
     {
-        logLength = settings.getInt(EngineOption.LOG_LENGTH);
-        log = new UnsafeBuffer(BufferUtil.allocateDirectAligned(logLength + MessageLog.TRAILER_LENGTH, 64));
+        final int logLength = settings.getInt(EngineOption.LOG_LENGTH);
+        log = new UnsafeBuffer(BufferUtil.allocateDirectAligned(logLength, 64));
         agent = new GossipAgent(new GossipContext(
             NODE_ID,
             this,
@@ -100,7 +98,7 @@ public final class MeasuredNode implements PacketTransport
     /** Returns the total length in bytes of the records in the message log. */
     public long retainedLength()
     {
-        return log.getLong(logLength + MessageLog.HEAD_OFFSET) - log.getLong(logLength + MessageLog.TAIL_OFFSET);
+        return agent.state().store.log().head() - agent.state().store.log().tail();
     }
 
     /** Returns the value of an engine counter. */

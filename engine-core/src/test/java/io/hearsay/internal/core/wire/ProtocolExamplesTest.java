@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 
-import io.hearsay.internal.core.table.TableStore;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -85,8 +84,8 @@ class ProtocolExamplesTest
     void shouldMatchSyncExample()
     {
         packet.putByte(BODY_OFFSET, (byte)1);
-        RangeFlyweight.put(packet, BODY_OFFSET + StatusFlyweight.DIGEST_COUNT_LENGTH, 0xffc9_0418_0fc5_1939L,
-            RangeFlyweight.FIRST_BUCKET, RangeFlyweight.FIRST_BUCKET + TableStore.BUCKET_COUNT - 1);
+        RangeFlyweight.put(packet, BODY_OFFSET + StatusFlyweight.DIGEST_COUNT_LENGTH, 0xdc74_637e_3ece_ec27L,
+            RangeFlyweight.TABLE_DIGEST, RangeFlyweight.TABLE_DIGEST);
         final int status = StatusFlyweight.firstStatus(packet, BODY_OFFSET);
         StatusFlyweight.put(packet, status, A, 21, 50, 40);
         StatusFlyweight.putAges(packet, status, MINUTE_NS, 5 * MS_NS);

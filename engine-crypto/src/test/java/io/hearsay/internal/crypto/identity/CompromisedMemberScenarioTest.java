@@ -225,7 +225,7 @@ class CompromisedMemberScenarioTest
                     packet, batch, compromised.agent().nodeId(), 1_000, BatchFlyweight.TABLE_TOPIC, 1, 1);
                 final int entry = batch + BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH;
                 final int end = EntryFlyweight.put(packet, entry, 0, new byte[0], name, 0, name.capacity());
-                EntryFlyweight.stamp(packet, entry, EntryFlyweight.VERSION_LIMIT - 1, -1);
+                EntryFlyweight.stamp(packet, entry, Long.MAX_VALUE, compromised.agent().nodeId(), 1_000);
                 BatchFlyweight.entryLength(packet, batch + BatchFlyweight.HEADER_LENGTH, end - entry);
                 send(cluster, cluster.keys.get(COMPROMISED).localKeys(), compromised.agent().nodeId(), 1_000_000,
                     PacketFlyweight.PUSH_MESSAGE, 0,

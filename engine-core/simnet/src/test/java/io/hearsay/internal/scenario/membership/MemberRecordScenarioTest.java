@@ -39,7 +39,7 @@ class MemberRecordScenarioTest
         final TableClient client = new TableClient(cluster, 0);
         IntStream.range(0, 1_000).forEach((i) -> client.put("key " + i, ""));
         cluster.run(SECOND_NS);
-        assertTrue(cluster.node(0).agent().state().table.isFull());
+        assertTrue(cluster.node(0).counter(CounterDescriptor.TABLE_ENTRIES_REJECTED) > 0);
 
         joinThroughSeed(2);
 

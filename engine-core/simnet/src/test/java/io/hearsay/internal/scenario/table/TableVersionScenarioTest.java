@@ -3,7 +3,7 @@ package io.hearsay.internal.scenario.table;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.table.EntryFlyweight;
-import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.table.MergeResult;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import io.hearsay.internal.simnet.cluster.TableClient;
@@ -17,7 +17,6 @@ import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Future-dated entries and wrong clocks must not disable table writes or cause false receipts. */
@@ -25,14 +24,14 @@ class TableVersionScenarioTest
 {
     private static final long SECOND_US = 1_000_000L;
     private static final long HOUR_US = 3_600 * SECOND_US;
-    private static final int ENTRY = BatchFlyweight.ENTRY_HEADER_LENGTH;
     private static final long ATTACKER = 666;
 
-    private final SimulatedCluster cluster = new SimulatedCluster(1).set(EngineOption.TABLE_LENGTH, 65_536);
+    private final SimulatedCluster cluster = new SimulatedCluster(1).set(EngineOption.TABLE_LENGTH, 256 * 1024);
     private final UnsafeBuffer message = new UnsafeBuffer(new byte[256]);
     private SimulatedNode a;
     private SimulatedNode b;
     private TableClient client;
+    private long counter;
 
     @BeforeEach
     void start()
@@ -44,17 +43,21 @@ class TableVersionScenarioTest
     }
 
     @Test
-    void shouldCountEveryFutureEntryAndLogOnlyTheFirst()
+    void shouldCountEveryFutureDatedWriteAndLogOnlyTheFirst()
     {
-        receive(a, entry("key", 0), EntryFlyweight.VERSION_LIMIT - 1);
-        for (int i = 0; i < 2_000; i++)
+        b.clock().skewUs(30 * SECOND_US);
+        cluster.run(10 * SECOND_NS);
+        final int errorCount = a.errors().size();
+        final TableClient ahead = new TableClient(cluster, 1);
+        for (int i = 0; i < 100; i++)
         {
-            receive(a, entry("key" + i, EntryFlyweight.REMOVED), a.clock().microTime() + HOUR_US + 1);
+            ahead.put("key" + i, "early");
         }
+        cluster.run(SECOND_NS);
 
-        assertWritable("key");
-        assertEquals(2_001, a.counter(CounterDescriptor.TABLE_ENTRIES_REJECTED));
-        assertEquals(1, a.errors().size());
+        assertEquals(100, a.counter(CounterDescriptor.TABLE_FUTURE_DATED));
+        assertEquals(errorCount + 1, a.errors().size());
+        assertWritable("key0");
     }
 
     @Test
@@ -85,17 +88,12 @@ class TableVersionScenarioTest
     }
 
     @Test
-    void shouldNotConfirmAWriteThatAPeerWithASlowerClockRejects()
+    void shouldOverwriteAnEntryWithTheHighestAcceptableVersion()
     {
-        b.clock().skewUs(-SECOND_US * 9 / 10);
-        receive(a, entry("key", 0), a.clock().microTime() + HOUR_US);
-        client.put("key", "value");
-        cluster.run(SECOND_NS / 2);
-
-        assertNull(TableClient.values(b).get("key"));
-        assertTrue(client.hasFailed());
+        receive(a, entry("key", 0), (1L << 61) + a.clock().microTime() - 1_000);
         cluster.run(3 * SECOND_NS);
-        assertEverywhere("key", "value");
+
+        assertWritable("key");
         assertAntiEntropyEnds();
     }
 
@@ -114,15 +112,10 @@ class TableVersionScenarioTest
         assertWritable("key");
         assertEverywhere("untouched", "old");
         assertAntiEntropyEnds();
-        a.agent().state().table.forEach((buffer, offset, length) ->
-        {
-            assertTrue(EntryFlyweight.version(buffer, offset) <= a.clock().microTime());
-            return true;
-        });
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {900, 3_000, 10_000})
+    @ValueSource(ints = {900, 1_900, 10_000})
     void shouldFailTheReceiptOfAWriteThatDoesNotFit(final int length)
     {
         int count = 0;
@@ -162,13 +155,12 @@ class TableVersionScenarioTest
     private int entry(final String key, final int flags)
     {
         final UnsafeBuffer bytes = new UnsafeBuffer(key.getBytes(UTF_8));
-        return EntryFlyweight.put(message, ENTRY, flags, "limits".getBytes(UTF_8), bytes, 0, bytes.capacity()) - ENTRY;
+        return EntryFlyweight.put(message, 0, flags, "limits".getBytes(UTF_8), bytes, 0, bytes.capacity());
     }
 
     private void receive(final SimulatedNode node, final int length, final long version)
     {
-        BatchFlyweight.entryLength(message, 0, length);
-        EntryFlyweight.stamp(message, ENTRY, version, ATTACKER);
-        node.agent().state().entryReceiver.onMessages(ATTACKER, 1, 1, message, 0, false, node.clock().microTime());
+        EntryFlyweight.stamp(message, 0, version, ATTACKER, ++counter);
+        assertEquals(MergeResult.STORED, node.agent().state().table.apply(message, 0, length));
     }
 }

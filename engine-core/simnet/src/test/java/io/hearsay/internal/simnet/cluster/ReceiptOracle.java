@@ -188,12 +188,12 @@ final class ReceiptOracle
         return sequences;
     }
 
-    /** Clears the version and the writer of a table entry, which the engine assigns after the offer. */
+    /** Clears the version and the dot of a table entry, which the engine assigns after the offer. */
     private static void clearVersion(final UnsafeBuffer payload, final boolean isFragment)
     {
         if (!isFragment || FragmentFlyweight.offsetInMessage(payload, 0) == 0)
         {
-            EntryFlyweight.stamp(payload, isFragment ? FragmentFlyweight.HEADER_LENGTH : 0, 0, 0);
+            EntryFlyweight.stamp(payload, isFragment ? FragmentFlyweight.HEADER_LENGTH : 0, 0, 0, 0);
         }
     }
 

@@ -1,5 +1,15 @@
 package io.hearsay.internal.simnet.cluster;
 
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
 import io.hearsay.internal.core.agent.GossipAgent;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
@@ -8,7 +18,6 @@ import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.counters.CounterTableDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.counters.StatusDescriptor;
-import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.node.GossipContext;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.spi.OriginAuthenticator;
@@ -19,16 +28,6 @@ import io.hearsay.internal.simnet.SimulatedNetwork;
 import io.hearsay.internal.simnet.SimulatedTrace;
 import io.hearsay.internal.simnet.SimulatedTransport;
 import org.agrona.concurrent.UnsafeBuffer;
-
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collections;
-import java.util.List;
-import java.util.Map;
-import java.util.SplittableRandom;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * One incarnation of a node: a real {@link GossipAgent} with a simulated socket and clocks. The duty cycle runs when a
@@ -108,7 +107,7 @@ public final class SimulatedNode
         agent = new GossipAgent(new GossipContext(
             authenticator == null ? id : SimulatedAuthenticator.nodeId(id, index), transport, protection, clock, clock,
             random.split(), settings, counters, errors::add,
-            options.logMemory.apply((int)settings.get(EngineOption.LOG_LENGTH) + MessageLog.TRAILER_LENGTH), null,
+            options.logMemory.apply((int)settings.get(EngineOption.LOG_LENGTH)), null,
             journal, authenticator), TestMembers.entry("node-" + index, address));
         nodeId = agent.nodeId();
         onId(nodeId);

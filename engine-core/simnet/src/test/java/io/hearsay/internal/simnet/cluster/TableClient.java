@@ -9,7 +9,9 @@ import java.util.TreeMap;
 import io.hearsay.internal.core.rings.Fragmenter;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.table.EntryFlyweight;
+import io.hearsay.internal.core.table.TableIterator;
 import io.hearsay.internal.core.wire.BatchFlyweight;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBuffer;
@@ -44,6 +46,12 @@ public final class TableClient implements PublishingClient
         return write(key, value, 0);
     }
 
+    /** Writes a value that the node owns. Returns false if the publication ring is full. */
+    public boolean putEphemeral(final String key, final String value)
+    {
+        return write(key, value, EntryFlyweight.EPHEMERAL);
+    }
+
     /** Removes a table key. Returns false if the publication ring is full. */
     public boolean remove(final String key)
     {
@@ -70,22 +78,21 @@ public final class TableClient implements PublishingClient
         return isWritten;
     }
 
-    /** Returns the keys and values in a node's table replica, excluding member entries and tombstones. */
+    /** Returns the visible keys and values in a node's table replica. */
     public static Map<String, String> values(final SimulatedNode node)
     {
         final Map<String, String> values = new TreeMap<>();
-        node.agent().state().table.forEach((buffer, offset, length) ->
+        final TableIterator entries = new TableIterator(node.agent().state().table.newReader(), NAME);
+        while (entries.next())
         {
-            if (!EntryFlyweight.isRemoved(buffer, offset) && EntryFlyweight.nameLength(buffer, offset) > 0)
-            {
-                final int keyAt = offset + EntryFlyweight.HEADER_LENGTH + NAME.length;
-                final int keyEnd = EntryFlyweight.keyEnd(buffer, offset);
-                values.put(
-                    buffer.getStringWithoutLengthAscii(keyAt, EntryFlyweight.keyLength(buffer, offset)),
-                    buffer.getStringWithoutLengthAscii(offset + keyEnd, length - keyEnd));
-            }
-            return true;
-        });
+            final DirectBuffer buffer = entries.buffer();
+            final int offset = entries.offset();
+            final int valueOffset = EntryFlyweight.valueOffset(buffer, offset);
+            values.put(
+                buffer.getStringWithoutLengthAscii(
+                offset + EntryFlyweight.HEADER_LENGTH + NAME.length, EntryFlyweight.keyLength(buffer, offset)),
+                buffer.getStringWithoutLengthAscii(offset + valueOffset, entries.length() - valueOffset));
+        }
         return values;
     }
 

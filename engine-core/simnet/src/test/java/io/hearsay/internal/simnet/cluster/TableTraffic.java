@@ -6,7 +6,7 @@ import java.util.Map;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
-import io.hearsay.internal.core.replication.TablePublisher;
+import io.hearsay.internal.core.replication.InternalPublisher;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -60,7 +60,7 @@ final class TableTraffic
                 }
             }
             else if (RecordDescriptor.isReport(buffer, record) &&
-                RecordDescriptor.isReportFor(buffer, record, TablePublisher.ID) && lastCount++ == 0)
+                RecordDescriptor.isReportFor(buffer, record, InternalPublisher.ID) && lastCount++ == 0)
             {
                 counts.merge(
                     CounterDescriptor.MESSAGES_UNDELIVERABLE, RecordDescriptor.last(buffer, record), Long::sum);

@@ -26,7 +26,7 @@ final class ValidBody
                 break;
 
             case PacketFlyweight.PULL_SYNC:
-                datagram.raw((byte)1).range(9, RangeFlyweight.FIRST_BUCKET, RangeFlyweight.FIRST_BUCKET)
+                datagram.raw((byte)1).range(9, RangeFlyweight.TABLE_DIGEST, RangeFlyweight.TABLE_DIGEST)
                     .status(7, 1, 5).status(8, 2, Long.MAX_VALUE);
                 break;
 

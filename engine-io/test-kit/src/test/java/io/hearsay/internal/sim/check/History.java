@@ -40,6 +40,7 @@ public final class History
     private long disruptedNs = NEVER;
     private long recoveredNs = NEVER;
     private long endNs;
+    private boolean mayHavePurged;
 
     public NodeHistory addNode(final String name, final long nowNs, final NodeHistory journalPredecessor)
     {
@@ -84,6 +85,17 @@ public final class History
     public void onRecovered(final long nowNs)
     {
         recoveredNs = nowNs;
+    }
+
+    /** Records that so many keys are removed that replicas may purge tombstones. */
+    public void onKeyChurn()
+    {
+        mayHavePurged = true;
+    }
+
+    boolean mayHavePurged()
+    {
+        return mayHavePurged;
     }
 
     /** Ends the history and runs every checker. */

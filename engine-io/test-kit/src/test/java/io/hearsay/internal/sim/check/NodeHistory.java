@@ -24,7 +24,7 @@ public final class NodeHistory
     }
 
     /**
-     * A node's state at the end of the simulation. {@code table} holds the values read with {@code get}, and
+     * A node's state at the end of the simulation. {@code table} holds the values in the replica, and
      * {@code watchedTable} holds the values reported to the change listener.
      */
     public record Snapshot(

@@ -2,6 +2,8 @@ package io.hearsay.internal.sim.check;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
@@ -10,7 +12,13 @@ public final class Operation
 {
     public enum Type
     {
-        PUBLISH, PUT, REMOVE, REQUEST
+        PUBLISH,
+        PUT,
+        /** A put whose time to live ends before the history does. */
+        PUT_EXPIRING,
+        PUT_EPHEMERAL,
+        REMOVE,
+        REQUEST
     }
 
     private final int id;
@@ -23,6 +31,7 @@ public final class Operation
     private long nodeId;
     private String failure;
     private String response;
+    private Operation replaced;
 
     Operation(
         final int id, final NodeHistory node, final Type type, final String key, final int length, final long startNs)
@@ -130,7 +139,25 @@ public final class Operation
 
     boolean isWrite()
     {
-        return type == Type.PUT || type == Type.REMOVE;
+        return type != Type.PUBLISH && type != Type.REQUEST;
+    }
+
+    /** Returns true if this write leaves its key without a value at the end of the history. */
+    boolean isRemoval()
+    {
+        return type == Type.REMOVE || type == Type.PUT_EXPIRING || type == Type.PUT_EPHEMERAL && !node.isRunning();
+    }
+
+    /** Records the write whose value this operation's node read just before this write, or null. */
+    public void onReplacing(final Operation previous)
+    {
+        replaced = previous;
+    }
+
+    /** Returns true if this write is known to have replaced another write, directly or indirectly. */
+    boolean hasReplaced(final Operation other)
+    {
+        return Stream.iterate(replaced, Objects::nonNull, write -> write.replaced).anyMatch(write -> write == other);
     }
 
     String failure()

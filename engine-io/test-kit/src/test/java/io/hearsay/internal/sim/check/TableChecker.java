@@ -11,7 +11,8 @@ import java.util.stream.Stream;
 
 /**
  * Checks the guarantees of replicated tables. Every member stores a confirmed write unless a later write replaced it.
- * Replicas converge, removed keys stay removed, and a node reads its own writes.
+ * Replicas converge, removed keys stay removed, and a node reads its own writes. Expired entries, and the ephemeral
+ * entries of nodes that have ended, count as removals.
  */
 record TableChecker(History history, Consumer<Violation> report)
 {
@@ -63,17 +64,25 @@ record TableChecker(History history, Consumer<Violation> report)
             report.accept(new Violation(Rule.WRITE_LOST, node, writes.get(0), "has a value that was not written"));
             return;
         }
+        if (value != null && source.isRemoval())
+        {
+            report.accept(new Violation(Rule.KEY_RESURRECTED, node, source, "is visible after its lifetime"));
+            return;
+        }
 
-        final List<Operation> candidates = value != null ? List.of(source) :
-            writes.stream().filter(write -> write.type() == Operation.Type.REMOVE).toList();
+        final List<Operation> removals = writes.stream().filter(Operation::isRemoval).toList();
+        final List<Operation> candidates = value != null ? List.of(source) : removals;
         final long uncertaintyNs =
             CLOCK_RESOLUTION_NS + 2 * writes.stream().mapToLong(TableChecker::clockErrorNs).max().orElse(0);
         writes.stream()
             .filter(Operation::isConfirmed)
             .filter(write -> candidates.stream().allMatch(other -> precedes(other, write, uncertaintyNs)))
+            // Once its tombstone is purged, a removal applies only to the values that its writer has seen.
+            .filter(write -> value == null || !history.mayHavePurged() || write.hasReplaced(source) ||
+                removals.stream().allMatch(removal -> precedes(removal, write, uncertaintyNs)))
             .filter(this::hasSurvivingReplica).findFirst()
             .ifPresent(write -> report.accept(new Violation(
-                write.type() == Operation.Type.REMOVE ? Rule.KEY_RESURRECTED : Rule.WRITE_LOST, node, write,
+                write.isRemoval() ? Rule.KEY_RESURRECTED : Rule.WRITE_LOST, node, write,
                 "is newer than the stored value, " + source)));
     }
 

@@ -175,18 +175,65 @@ final class Application
 
     void put(final String key, final int length)
     {
-        submit(() ->
-        {
-            final Operation operation = begin(Operation.Type.PUT, key, length);
-            final String before = table.get(key);
-            track(operation, table.put(key, operation.payload()));
-            node.ownReads.add(new NodeHistory.OwnRead(operation, before, table.get(key)));
-        });
+        write(Operation.Type.PUT, key, length, value -> table.put(key, value));
+    }
+
+    /** Puts a value with a time to live, which must be either shorter than 20 s or longer than the scenario. */
+    void put(final String key, final int length, final Duration ttl)
+    {
+        final Operation.Type type = ttl.toSeconds() < 20 ? Operation.Type.PUT_EXPIRING : Operation.Type.PUT;
+        write(type, key, length, value -> table.put(key, value, ttl));
+    }
+
+    void putEphemeral(final String key, final int length)
+    {
+        write(Operation.Type.PUT_EPHEMERAL, key, length, value -> table.putEphemeral(key, value));
     }
 
     void remove(final String key)
     {
-        submit(() -> track(begin(Operation.Type.REMOVE, key, 0), table.remove(key)));
+        write(Operation.Type.REMOVE, key, 0, value -> table.remove(key));
+    }
+
+    /** Puts and removes distinct keys, which are long so that their tombstones are soon purged. */
+    void churnKeys(final int count)
+    {
+        history.onKeyChurn();
+        final String prefix = "churn-" + history.operations.size() + "-" + node + "-".repeat(200);
+        for (int i = 0; i < count; i++)
+        {
+            put(prefix + i, 10);
+            remove(prefix + i);
+        }
+    }
+
+    /** Returns the entries of this node's replica. */
+    Map<String, String> values()
+    {
+        final Map<String, String> values = new TreeMap<>();
+        table.forEach(values::put);
+        return values;
+    }
+
+    boolean isDegraded()
+    {
+        return hearsay.engine().counter("table-degraded") != 0;
+    }
+
+    private void write(
+        final Operation.Type type, final String key, final int length, final Function<String, CompletionStage<?>> action)
+    {
+        submit(() ->
+        {
+            final Operation operation = begin(type, key, length);
+            final String before = table.get(key);
+            operation.onReplacing(before == null ? null : history.find(before));
+            track(operation, action.apply(operation.payload()));
+            if (type == Operation.Type.PUT)
+            {
+                node.ownReads.add(new NodeHistory.OwnRead(operation, before, table.get(key)));
+            }
+        });
     }
 
     void request(final Application target, final Responder responder, final int length)
@@ -278,15 +325,13 @@ final class Application
         return isClosed || host.isDead();
     }
 
-    void recordFinalState(final Set<String> keys)
+    void recordFinalState()
     {
         if (node.isRunning())
         {
-            final Map<String, String> values = new TreeMap<>();
-            keys.forEach(key -> values.compute(key, (ignore, none) -> table.get(key)));
             node.onFinished(new NodeHistory.Snapshot(
                 hearsay.members().stream().filter(Member::isPresent).map(Member::nodeId).collect(Collectors.toSet()),
-                values,
+                values(),
                 watchedTable,
                 hearsay.health().problems()));
         }

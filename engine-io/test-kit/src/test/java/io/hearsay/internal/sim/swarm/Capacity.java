@@ -6,7 +6,7 @@ import java.util.function.IntUnaryOperator;
 enum Capacity
 {
     LOG("logLength", n -> n <= 100 ? 256 << 10 : 1 << 20),
-    TABLE("tableLength", n -> n <= 16 ? 128 << 10 : 512 << 10),
+    TABLE("tableLength", n -> n <= 16 ? 256 << 10 : 512 << 10),
     PUBLICATION_RING("publicationRingLength", n -> 64 << 10),
     DELIVERY_RING("deliveryRingLength", n -> 64 << 10),
     ACK_WINDOWS("ackWindows", n -> 16),

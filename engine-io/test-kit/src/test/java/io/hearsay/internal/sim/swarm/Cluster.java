@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +16,6 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.EngineProperty;
@@ -25,7 +25,6 @@ import io.hearsay.internal.sim.Simulation;
 import io.hearsay.internal.sim.check.History;
 import io.hearsay.internal.sim.check.Interval;
 import io.hearsay.internal.sim.check.NodeHistory;
-import io.hearsay.internal.sim.check.Operation;
 import io.hearsay.internal.sim.check.Violation;
 import io.hearsay.internal.simnet.SimulatedClock;
 import org.agrona.CloseHelper;
@@ -34,6 +33,7 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofNanos;
 import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * A simulated deployment with a fixed number of node positions, called slots. Each slot runs one process at a time. A
@@ -274,13 +274,30 @@ final class Cluster implements AutoCloseable
             }
         }
         run(Capacity.SENDERS.isShrunk(this) ? SENDER_EXPIRY : SETTLING_TIME);
+        freeTableSpace();
 
         log("the cluster has had time to recover");
         history.onRecovered(nowNs());
         history.performance.add(PerformanceProbe.measure(this));
-        final Set<String> keys = history.operations.stream().map(Operation::key).collect(Collectors.toSet());
-        seedByProcess.keySet().forEach(process -> process.recordFinalState(keys));
+        seedByProcess.keySet().forEach(Application::recordFinalState);
         return history.check(nowNs());
+    }
+
+    /** Removes keys while a replica is degraded, as an operator would. The other replicas must already agree. */
+    private void freeTableSpace()
+    {
+        for (int i = 0; i < size() && running().stream().anyMatch(Application::isDegraded); i++)
+        {
+            assertTrue(
+                running().stream().filter(node -> !node.isDegraded()).map(Application::values).distinct().count() <= 1,
+                "Replicas differ although they are not degraded");
+            disrupt("the bulk data is removed", Duration.ZERO);
+            history.onKeyChurn();
+            final Set<String> removed = new HashSet<>();
+            running().forEach(node -> node.values().keySet().stream()
+                .filter(key -> !key.startsWith("key-") && removed.add(key)).forEach(node::remove));
+            run(SETTLING_TIME);
+        }
     }
 
     /** Returns the running nodes that no chain of links, in either direction, connects to the oldest node. */

@@ -1,10 +1,7 @@
 package io.hearsay.internal.sim.swarm;
 
-import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -17,11 +14,10 @@ import io.hearsay.internal.sim.check.Violation;
  *
  * @param name the scenario name, or the seed of a random scenario.
  * @param steps the steps that were executed.
- * @param expected the known defects that occurred.
- * @param unexpected all other violations.
+ * @param violations the violated guarantees.
  * @param traceHash a hash of the time and content of every datagram.
  */
-record Outcome(String name, String steps, Set<ExpectedFailure> expected, List<Violation> unexpected, long traceHash)
+record Outcome(String name, String steps, List<Violation> violations, long traceHash)
 {
     private static final int MAX_SHOWN_PER_RULE = 2;
 
@@ -37,14 +33,8 @@ record Outcome(String name, String steps, Set<ExpectedFailure> expected, List<Vi
         try (cluster)
         {
             script.accept(cluster);
-            final Set<ExpectedFailure> expected = EnumSet.noneOf(ExpectedFailure.class);
-            final List<Violation> unexpected = new ArrayList<>();
-            for (final Violation violation : cluster.finish())
-            {
-                ExpectedFailure.explaining(violation, cluster)
-                    .ifPresentOrElse(expected::add, () -> unexpected.add(violation));
-            }
-            return new Outcome(name, cluster.toString(), expected, unexpected, cluster.network().traceHash());
+            final List<Violation> violations = cluster.finish();
+            return new Outcome(name, cluster.toString(), violations, cluster.network().traceHash());
         }
         catch (final Throwable ex)
         {
@@ -52,14 +42,14 @@ record Outcome(String name, String steps, Set<ExpectedFailure> expected, List<Vi
         }
     }
 
-    void assertNothingUnexpected()
+    void assertNoViolations()
     {
-        if (!unexpected.isEmpty())
+        if (!violations.isEmpty())
         {
             final Map<Rule, List<Violation>> byRule =
-                unexpected.stream().collect(Collectors.groupingBy(Violation::rule, TreeMap::new, Collectors.toList()));
+                violations.stream().collect(Collectors.groupingBy(Violation::rule, TreeMap::new, Collectors.toList()));
             throw new AssertionError("Scenario " + name + " violates " + byRule.keySet() + "\n" +
-                byRule.values().stream().flatMap(violations -> violations.stream().limit(MAX_SHOWN_PER_RULE))
+                byRule.values().stream().flatMap(group -> group.stream().limit(MAX_SHOWN_PER_RULE))
                 .map(violation -> "  " + violation + "\n").collect(Collectors.joining()) + steps);
         }
     }

@@ -14,6 +14,8 @@ import io.hearsay.internal.sim.check.Responder;
 import io.hearsay.internal.simnet.LinkRate;
 import io.hearsay.internal.simnet.SimulatedLink;
 
+import static java.time.Duration.ofDays;
+import static java.time.Duration.ofHours;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 
@@ -132,7 +134,9 @@ final class RandomScenario
             slot -> cluster.node(slot).joinIn(anyCallback(), otherNode(cluster.node(slot))),
             slot -> subscribers.stream().limit(1).forEach(subscriber -> subscriber.stall(faultDuration())),
             this::overload,
-            this::bulkLoad);
+            this::bulkLoad,
+            this::churnKeys,
+            this::hibernate);
     }
 
     private void generateTraffic()
@@ -144,10 +148,21 @@ final class RandomScenario
             {
                 case 0, 1, 2 -> node.publish(logUniform(1, 20), logUniform(10, 1_000));
                 case 3 -> node.publish(1, logUniform(1_000, 20_000));
-                case 4, 5 -> node.put("key-" + random.nextInt(KEYS), logUniform(10, 1_500));
+                case 4, 5 -> put(node, "key-" + random.nextInt(KEYS), logUniform(10, 1_500));
                 case 6 -> node.remove("key-" + random.nextInt(KEYS));
                 default -> node.request(otherNode(node), oneOf(List.of(Responder.values())), logUniform(10, 5_000));
             }
+        }
+    }
+
+    private void put(final Application node, final String key, final int length)
+    {
+        switch (random.nextInt(8))
+        {
+            case 0 -> node.put(key, length, duration(10, 10_000));
+            case 1 -> node.put(key, length, ofDays(365));
+            case 2, 3 -> node.putEphemeral(key, length);
+            default -> node.put(key, length);
         }
     }
 
@@ -225,6 +240,31 @@ final class RandomScenario
         final int count = logUniform(50, 6_000) / cluster.size() + 1;
         cluster.disrupt(cluster.node(slot) + " puts " + count + " values of 1 kB", Duration.ZERO);
         IntStream.range(0, count).forEach(i -> cluster.node(slot).put("bulk-" + slot + "-" + i, 1_000));
+    }
+
+    private void churnKeys(final int slot)
+    {
+        final int count = logUniform(200, 12_000) / cluster.size() + 1;
+        cluster.disrupt(cluster.node(slot) + " puts and removes " + count + " keys", Duration.ZERO);
+        cluster.node(slot).churnKeys(count);
+    }
+
+    /**
+     * Suspends all nodes for days, which takes no time to simulate. The nodes may resume in a partition. The total is
+     * limited to the period for which the tables remember removals.
+     */
+    private void hibernate(final int slot)
+    {
+        final Duration duration = ofHours(random.nextInt(2, 14 * 24));
+        if (cluster.nowNs() + duration.toNanos() < ofDays(22).toNanos())
+        {
+            if (chance(0.5))
+            {
+                cluster.network().partition(duration.plus(faultDuration()), island(slot));
+            }
+            IntStream.range(0, cluster.size()).forEach(other -> cluster.pause(other, duration));
+            cluster.run(duration);
+        }
     }
 
     private void injectGarbage(final int slot)

@@ -69,6 +69,9 @@ enum Scenario
     BULK_LOAD_BEYOND_CAPACITY(TableScripts::bulkLoadBeyondCapacity),
     READ_AFTER_WRITE(TableScripts::readAfterWrite),
     TABLE_OVERFLOWS_ON_HEALING(TableScripts::tableOverflowsOnHealing),
+    REPLICA_IS_ENLARGED(TableScripts::replicaIsEnlarged),
+    REMOVED_KEYS_STAY_REMOVED(TableScripts::removedKeysStayRemoved),
+    EPHEMERAL_ENTRIES_FOLLOW_THEIR_OWNER(TableScripts::ephemeralEntriesFollowTheirOwner),
 
     FULL_LOG_AND_RINGS(CapacityScripts::logAndRings),
     FULL_WINDOWS(CapacityScripts::windows),

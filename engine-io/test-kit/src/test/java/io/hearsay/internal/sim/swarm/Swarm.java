@@ -1,10 +1,8 @@
 package io.hearsay.internal.sim.swarm;
 
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 
@@ -35,16 +33,13 @@ public final class Swarm
         final long firstSeed = Long.parseLong(args[1]) == 0 ? System.currentTimeMillis() : Long.parseLong(args[1]);
         final long count = args.length > 2 ? Long.parseLong(args[2]) : 0;
         final boolean isReplay = count == 1 || count == 0 && durationNs == 0;
-        final Map<ExpectedFailure, Integer> expected = new EnumMap<>(ExpectedFailure.class);
         final List<Long> failed = new ArrayList<>();
         long seed = firstSeed;
         do
         {
             try
             {
-                final Outcome outcome = Outcome.ofSeed(seed);
-                outcome.expected().forEach(failure -> expected.merge(failure, 1, Integer::sum));
-                outcome.assertNothingUnexpected();
+                Outcome.ofSeed(seed).assertNoViolations();
             }
             catch (final AssertionError error)
             {
@@ -68,7 +63,6 @@ public final class Swarm
         {
             System.out.println("Replay with: mvn -q -Pswarm -Dswarm.minutes=0 -Dswarm.seed=" + failed.get(0));
         }
-        System.out.println("Seeds with expected failures: " + expected);
         System.exit(failed.isEmpty() ? 0 : 1);
     }
 

@@ -31,7 +31,7 @@ class SwarmTest
     @MethodSource("shortSeeds")
     void shouldKeepGuarantees(final long seed)
     {
-        Outcome.ofSeed(seed).assertNothingUnexpected();
+        Outcome.ofSeed(seed).assertNoViolations();
     }
 
     @Tag("long")
@@ -39,7 +39,7 @@ class SwarmTest
     @MethodSource("longSeeds")
     void shouldKeepGuaranteesWithMoreSeeds(final long seed)
     {
-        Outcome.ofSeed(seed).assertNothingUnexpected();
+        Outcome.ofSeed(seed).assertNoViolations();
     }
 
     /** Seeds that found a defect. They reproduce it only as long as {@link RandomScenario} is unchanged. */
@@ -50,7 +50,7 @@ class SwarmTest
         470_071, 476_681, 478_066, 491_337, 495_929, 495_953, 511_142, 542_544, 542_599, 580_593})
     void shouldKeepGuaranteesWithSeedsThatOnceFailed(final long seed)
     {
-        Outcome.ofSeed(seed).assertNothingUnexpected();
+        Outcome.ofSeed(seed).assertNoViolations();
     }
 
     @Test

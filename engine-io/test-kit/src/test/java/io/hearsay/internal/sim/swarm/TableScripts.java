@@ -1,11 +1,19 @@
 package io.hearsay.internal.sim.swarm;
 
 import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 
+import io.hearsay.internal.sim.check.Operation;
+
+import static java.time.Duration.ofDays;
+import static java.time.Duration.ofHours;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Scripts that put the table guarantee at risk. */
 final class TableScripts
@@ -31,11 +39,13 @@ final class TableScripts
 
     static void bulkLoadBeyondCapacity(final Cluster cluster)
     {
-        cluster.start(2).disrupt("the table is overloaded", Duration.ZERO);
+        cluster.option("tableLength", "4m").start(2).disrupt("the table is overloaded", Duration.ZERO);
         load(cluster.node(0), 4_000);
         cluster.node(0).publish(10, 100);
         cluster.run(ofSeconds(5));
         assertEquals(0, cluster.counter("publications-rejected"), "A put that the engine rejects fails other receipts");
+        assertTrue(cluster.node(0).values().size() < 4_000);
+        cluster.kill(1); // Its replacement must become a member although the table is full.
     }
 
     static void readAfterWrite(final Cluster cluster)
@@ -48,10 +58,71 @@ final class TableScripts
         Capacity.TABLE.shrink(cluster, 4);
         cluster.start(4).network().partition(ofSeconds(10), 2, 3);
         cluster.run(ofSeconds(7));
-        load(cluster.node(0), 55);
-        load(cluster.node(2), 55);
-        cluster.run(ofSeconds(10));
+        load(cluster.node(0), 110);
+        load(cluster.node(2), 110);
+        cluster.run(ofSeconds(40));
+        cluster.running().forEach(node -> assertFalse(node.hearsay().health().isHealthy()));
+
+        final long syncCount = cluster.counter("table-syncs");
+        cluster.run(ofSeconds(30));
+        assertEquals(syncCount, cluster.counter("table-syncs"), "Idle replicas that cannot converge must back off");
         cluster.kill(3); // Its replacement must become a member although every table is full.
+    }
+
+    /** The replica in slot 2 is too small, until it restarts from its journal with a higher limit. */
+    static void replicaIsEnlarged(final Cluster cluster)
+    {
+        cluster.start(3).option("tableLength", "256k").useJournal(2).kill(2);
+        cluster.replace(2);
+        cluster.run(ofSeconds(10));
+        load(cluster.node(0), 300);
+        cluster.run(ofSeconds(10));
+        final long confirmedCount =
+            cluster.history().operations.stream().filter(put -> put.key().startsWith("n0-"))
+            .filter(Operation::isConfirmed).count();
+        assertTrue(cluster.node(2).isDegraded() && !cluster.node(0).isDegraded());
+        assertTrue(confirmedCount <= cluster.node(2).values().size(), confirmedCount + " puts were confirmed");
+
+        cluster.option("tableLength", "64m").kill(2);
+        cluster.restart(2);
+        cluster.run(ofSeconds(5));
+        assertEquals(300, cluster.node(2).values().size());
+    }
+
+    /** Neither an empty node nor a node with an old journal may bring back keys whose tombstones have been purged. */
+    static void removedKeysStayRemoved(final Cluster cluster)
+    {
+        cluster.useJournal(2).start(4);
+        IntStream.range(0, 100).forEach(i -> cluster.node(i % 2).put("key-" + i, 100));
+        cluster.run(ofSeconds(2));
+        cluster.kill(2);
+        cluster.kill(3);
+        IntStream.range(0, 100).forEach(i -> cluster.node(1 - i % 2).remove("key-" + i));
+        cluster.run(ofSeconds(10));
+        cluster.node(0).churnKeys(8_000);
+        cluster.run(ofSeconds(20));
+        cluster.pause(0, ofDays(2));
+        cluster.pause(1, ofDays(2));
+        cluster.run(ofDays(2).plusSeconds(10));
+
+        cluster.replace(3);
+        cluster.restart(2);
+        cluster.run(ofSeconds(10));
+        cluster.running().forEach(node -> assertEquals(Map.of(), node.values()));
+    }
+
+    static void ephemeralEntriesFollowTheirOwner(final Cluster cluster)
+    {
+        cluster.start(4).running().forEach(node -> node.putEphemeral("key-" + node, 100));
+        cluster.run(ofSeconds(1));
+        cluster.network().partition(ofHours(2), 1);
+        cluster.stop(2);
+        cluster.skewClock(3, ofSeconds(10), ofSeconds(1)); // The node changes its ID twice.
+        cluster.run(ofSeconds(20));
+        assertEquals(Set.of("key-n0", "key-n3"), cluster.node(0).values().keySet());
+
+        cluster.run(ofHours(2));
+        cluster.running().forEach(node -> assertEquals(Set.of("key-n0", "key-n1", "key-n3"), node.values().keySet()));
     }
 
     private static void load(final Application node, final int count)

@@ -1,0 +1,167 @@
+package io.hearsay.internal.core.replication;
+
+import java.util.function.LongPredicate;
+
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.table.MergeResult;
+import io.hearsay.internal.core.table.Reconciliation;
+import io.hearsay.internal.core.table.TableHealth;
+import io.hearsay.internal.core.wire.TableSyncFlyweight;
+import org.agrona.DirectBuffer;
+
+/** Runs the one sync session in which this node pulls from a peer, and passes the response to a reconciliation. */
+final class SyncRequester
+{
+    /** A session ends if it makes no progress for this long. Retransmission is left to the point-to-point stream. */
+    static final long TIMEOUT_NS = 5_000 * CycleClock.MS_NS;
+
+    private static final int SLOTS_PER_CYCLE = 1_024;
+    private static final int UNKNOWN = -1;
+
+    enum State
+    {
+        IDLE, RECEIVING, SWEEPING, FINISHED, FAILED
+    }
+
+    private final CycleClock clock;
+    private final SyncChannel channel;
+    private final Reconciliation reconciliation;
+    private final TableHealth health;
+    private final LongPredicate isLive;
+    private final EngineCounters counters;
+    private State state = State.IDLE;
+    private long activeNs;
+    private int receivedCount;
+    private int expectedCount;
+    private long overheadLength;
+
+    SyncRequester(
+        final CycleClock clock,
+        final SyncChannel channel,
+        final Reconciliation reconciliation,
+        final TableHealth health,
+        final LongPredicate isLive,
+        final EngineCounters counters)
+    {
+        this.clock = clock;
+        this.channel = channel;
+        this.reconciliation = reconciliation;
+        this.health = health;
+        this.isLive = isLive;
+        this.counters = counters;
+    }
+
+    State state()
+    {
+        return state;
+    }
+
+    /** Returns the number of bytes in the session's response that were not new entries. */
+    long overheadLength()
+    {
+        return overheadLength;
+    }
+
+    void start(final long peerId)
+    {
+        channel.open(peerId, channel.session() + 1);
+        channel.addSummary(TableSyncFlyweight.REQUEST, reconciliation.begin(peerId));
+        state = State.RECEIVING;
+        activeNs = clock.nowNs();
+        receivedCount = 0;
+        expectedCount = UNKNOWN;
+        overheadLength = 0;
+        counters.increment(CounterDescriptor.TABLE_SYNCS);
+    }
+
+    /** Acknowledges that the session has finished or failed. */
+    void reset()
+    {
+        state = State.IDLE;
+    }
+
+    void onResponse(final long peerId, final DirectBuffer buffer, final int offset, final int length)
+    {
+        if (state != State.RECEIVING || peerId != channel.peerId())
+        {
+            return;
+        }
+
+        // The rest of an abandoned session precedes the current one in the stream, so it also counts as progress.
+        activeNs = clock.nowNs();
+        if (TableSyncFlyweight.session(buffer, offset) == channel.session() && !read(buffer, offset, length))
+        {
+            state = State.FAILED;
+        }
+    }
+
+    private boolean read(final DirectBuffer buffer, final int offset, final int length)
+    {
+        overheadLength += length;
+        final byte type = TableSyncFlyweight.type(buffer, offset);
+        receivedCount += type == TableSyncFlyweight.ENTRY || type == TableSyncFlyweight.KEY ? 1 : 0;
+        if (type == TableSyncFlyweight.ENTRY)
+        {
+            final int entry = offset + TableSyncFlyweight.BODY_OFFSET;
+            final MergeResult result = reconciliation.onEntry(buffer, entry, length - TableSyncFlyweight.BODY_OFFSET);
+            health.onMerged(result, channel.peerId(), buffer, entry);
+            if (result == MergeResult.STORED)
+            {
+                overheadLength -= length;
+                counters.increment(CounterDescriptor.TABLE_REPAIRED);
+            }
+            return true;
+        }
+        if (type == TableSyncFlyweight.END)
+        {
+            expectedCount = TableSyncFlyweight.count(buffer, offset);
+            return true;
+        }
+        if (type == TableSyncFlyweight.REFUSED)
+        {
+            return false;
+        }
+        return check(type == TableSyncFlyweight.SUMMARY ?
+            reconciliation.remote().addPart(buffer, offset, length) :
+            reconciliation.onKey(TableSyncFlyweight.digest(buffer, offset), buffer,
+                offset + TableSyncFlyweight.KEY_OFFSET, length - TableSyncFlyweight.KEY_OFFSET));
+    }
+
+    private boolean check(final boolean isWellFormed)
+    {
+        if (!isWellFormed)
+        {
+            health.onMalformed();
+        }
+        return isWellFormed;
+    }
+
+    int onCycle()
+    {
+        if (state == State.SWEEPING)
+        {
+            state = reconciliation.sweep(SLOTS_PER_CYCLE) ? State.FINISHED : state;
+            return 1;
+        }
+        if (state != State.RECEIVING)
+        {
+            return 0;
+        }
+        if (receivedCount == expectedCount && reconciliation.remote().isReceived())
+        {
+            state = check(reconciliation.beginSweep()) ? State.SWEEPING : State.FAILED;
+            return 1;
+        }
+        if (channel.isBroken() || !isLive.test(channel.peerId()) || clock.nowNs() - activeNs >= TIMEOUT_NS)
+        {
+            state = State.FAILED;
+            return 0;
+        }
+
+        final int work = channel.queuedLength() > 0 ? channel.flush() : 0;
+        activeNs = work > 0 ? clock.nowNs() : activeNs;
+        return work;
+    }
+}

@@ -1,0 +1,183 @@
+package io.hearsay.internal.core.replication;
+
+import java.util.ArrayList;
+
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.node.Topology;
+import io.hearsay.internal.core.push.Publisher;
+import io.hearsay.internal.core.table.DifferenceScan;
+import io.hearsay.internal.core.table.TableReplica;
+import io.hearsay.internal.core.wire.TableSyncFlyweight;
+import org.agrona.DirectBuffer;
+
+/** Serves the sync sessions that peers request, one session per duty cycle in round-robin order. */
+final class SyncResponder
+{
+    private static final int MAX_SESSIONS = 8;
+    private static final int SLOTS_PER_CYCLE = 1_024;
+    private static final int MAX_QUEUED_LENGTH = 64 * 1024;
+
+    private final CycleClock clock;
+    private final LocalNode localNode;
+    private final Topology topology;
+    private final TableReplica replica;
+    private final Publisher publisher;
+    private final EngineCounters counters;
+    private final SyncChannel refusals;
+
+    /** The first {@link #activeCount} sessions are in progress. The others are kept for reuse. */
+    private final ArrayList<Session> sessions = new ArrayList<>();
+    private int activeCount;
+    private int next;
+
+    private enum State
+    {
+        RECEIVING, SCANNING, FLUSHING
+    }
+
+    private final class Session
+    {
+        private final SyncChannel channel = new SyncChannel(localNode, publisher);
+        private final DifferenceScan scan = new DifferenceScan(replica);
+        private State state;
+        private long activeNs;
+    }
+
+    SyncResponder(
+        final CycleClock clock,
+        final LocalNode localNode,
+        final Topology topology,
+        final TableReplica replica,
+        final Publisher publisher,
+        final EngineCounters counters)
+    {
+        this.clock = clock;
+        this.localNode = localNode;
+        this.topology = topology;
+        this.replica = replica;
+        this.publisher = publisher;
+        this.counters = counters;
+        refusals = new SyncChannel(localNode, publisher);
+    }
+
+    /** Handles one part of a request. A request replaces an earlier session with the same peer. */
+    void onRequest(final long peerId, final DirectBuffer buffer, final int offset, final int length)
+    {
+        final int number = TableSyncFlyweight.session(buffer, offset);
+        final Session session = findOrOpen(peerId, number);
+        if (session == null)
+        {
+            // Nothing can be appended to the log while a packet is being read, so the refusal is sent later.
+            if (TableSyncFlyweight.partOffset(buffer, offset) == 0)
+            {
+                counters.increment(CounterDescriptor.REQUESTS_REJECTED);
+                refusals.open(peerId, number);
+                refusals.addRefusal();
+            }
+        }
+        else if (session.channel.session() == number && session.state == State.RECEIVING)
+        {
+            session.activeNs = clock.nowNs();
+            if (!session.scan.remote().addPart(buffer, offset, length))
+            {
+                refuse(session);
+            }
+        }
+    }
+
+    private Session findOrOpen(final long peerId, final int number)
+    {
+        int index = 0;
+        while (index < activeCount && sessions.get(index).channel.peerId() != peerId)
+        {
+            index++;
+        }
+        if (index == MAX_SESSIONS)
+        {
+            return null;
+        }
+        if (index == sessions.size())
+        {
+            sessions.add(new Session());
+        }
+
+        final Session session = sessions.get(index);
+        if (index == activeCount || number - session.channel.session() > 0)
+        {
+            activeCount = Math.max(activeCount, index + 1);
+            session.channel.open(peerId, number);
+            session.scan.remote().clear();
+            session.state = State.RECEIVING;
+        }
+        return session;
+    }
+
+    private void refuse(final Session session)
+    {
+        counters.increment(CounterDescriptor.REQUESTS_REJECTED);
+        session.channel.addRefusal();
+        session.state = State.FLUSHING;
+    }
+
+    int onCycle()
+    {
+        final int refused = refusals.queuedLength() > 0 && isUsable(refusals) ? refusals.flush() : 0;
+        if (activeCount == 0)
+        {
+            return refused;
+        }
+
+        next = next + 1 < activeCount ? next + 1 : 0;
+        final Session session = sessions.get(next);
+        final int work = isUsable(session.channel) ? serve(session) : 0;
+        session.activeNs = work > 0 ? clock.nowNs() : session.activeNs;
+        if (session.state == State.FLUSHING && session.channel.queuedLength() == 0 || !isUsable(session.channel) ||
+            clock.nowNs() - session.activeNs >= SyncRequester.TIMEOUT_NS)
+        {
+            sessions.set(next, sessions.set(--activeCount, session));
+        }
+        return refused + work;
+    }
+
+    private boolean isUsable(final SyncChannel channel)
+    {
+        return !channel.isBroken() && !topology.isAbsent(channel.peerId());
+    }
+
+    private int serve(final Session session)
+    {
+        final DifferenceScan scan = session.scan;
+        final SyncChannel channel = session.channel;
+        if (session.state == State.RECEIVING && scan.remote().isReceived())
+        {
+            if (scan.begin())
+            {
+                channel.addSummary(TableSyncFlyweight.SUMMARY, scan.local());
+                session.state = State.SCANNING;
+            }
+            else
+            {
+                refuse(session);
+            }
+        }
+
+        final int flushed = channel.flush();
+        if (session.state != State.SCANNING || channel.queuedLength() > 0)
+        {
+            return flushed;
+        }
+        for (int i = 0; i < SLOTS_PER_CYCLE && !scan.isDone() && channel.queuedLength() < MAX_QUEUED_LENGTH; i++)
+        {
+            scan.advance(channel);
+        }
+        if (scan.isDone())
+        {
+            channel.addEnd();
+            session.state = State.FLUSHING;
+        }
+        return flushed + 1 + channel.flush();
+    }
+}

@@ -1,0 +1,26 @@
+package io.hearsay.internal.core.spi;
+
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** The memory of a node's table replica. Only the agent thread calls these methods. */
+public interface TableMemory
+{
+    /**
+     * Returns the memory, which is zeroed or preserved from before a restart. The instance never changes, and offsets
+     * stay valid when more memory is reserved.
+     */
+    UnsafeBuffer buffer();
+
+    /**
+     * Ensures that a range of the buffer can be written, without changing its contents.
+     *
+     * @return false if the system has no space for the range.
+     */
+    boolean reserve(int offset, int length);
+
+    /** Returns true if the contents survive a restart. */
+    boolean isPersistent();
+
+    /** Returns a secret random number, which prevents an attacker from choosing keys that collide in the index. */
+    long hashSeed();
+}

@@ -1,0 +1,94 @@
+package io.hearsay.internal.core.table;
+
+import org.agrona.DirectBuffer;
+
+/**
+ * The responding side of a sync session. It finds the entries that the requester has not seen, and the keys of the
+ * values that the requester has seen in the buckets that differ. The requester deletes what it has beyond those keys.
+ */
+public final class DifferenceScan
+{
+    private final TableReplica replica;
+    private final DirectBuffer memory;
+    private final TableIndex index;
+    private final TableSummary local = new TableSummary();
+    private final TableSummary remote = new TableSummary();
+    private final StagedEntry staged = new StagedEntry();
+    private long cursor;
+
+    /** Receives the result of a scan. The buffers are valid only during the call. */
+    public interface Output extends EntryHandler
+    {
+        /** Handles the digest of a value, and the entry's fields from the name length to the end of the key. */
+        void onKey(long digest, DirectBuffer buffer, int offset, int length);
+    }
+
+    public DifferenceScan(final TableReplica replica)
+    {
+        this.replica = replica;
+        memory = replica.memory();
+        index = replica.store().index();
+    }
+
+    /** Returns the summary of this replica from the start of the scan. */
+    public TableSummary local()
+    {
+        return local;
+    }
+
+    /** Returns the requester's summary, which the caller must fill before it calls {@link #begin()}. */
+    public TableSummary remote()
+    {
+        return remote;
+    }
+
+    /** Starts the scan. Returns false if the request is malformed, or this replica may have keys removed long ago. */
+    public boolean begin()
+    {
+        if (!remote.isValid(replica.clock().wallUs()) || replica.isOutdated(remote))
+        {
+            return false;
+        }
+
+        replica.summarize(local, remote.bits());
+        cursor = 0;
+        return true;
+    }
+
+    public boolean isDone()
+    {
+        return cursor == TableIndex.END;
+    }
+
+    /** Scans the next slot of the index. Every entry that exists during the whole scan is visited once. */
+    public void advance(final Output output)
+    {
+        for (int record = index.first(cursor); record != TableRecord.NONE; record = TableRecord.next(memory, record))
+        {
+            final int entry = TableRecord.entry(record);
+            final long writer = EntryFlyweight.writer(memory, entry);
+            final long digest = TableRecord.digest(memory, record);
+            final boolean isTombstone = EntryFlyweight.isRemoved(memory, entry);
+            if (isTombstone ? replica.vector().find(writer) == null : !local.differsAt(digest, remote))
+            {
+                continue;
+            }
+
+            if (!remote.covers(writer, EntryFlyweight.counter(memory, entry)))
+            {
+                staged.copyRecord(memory, record);
+                staged.shiftExpiry(-replica.clock().nowUs());
+                output.onEntry(staged.buffer(), StagedEntry.ENTRY, staged.length());
+            }
+            else if (!isTombstone)
+            {
+                output.onKey(
+                    digest,
+                    memory,
+                    entry + EntryFlyweight.NAME_LENGTH_OFFSET,
+                    EntryFlyweight.keyEnd(memory, entry) - EntryFlyweight.NAME_LENGTH_OFFSET);
+            }
+        }
+        cursor = index.advance(cursor);
+    }
+}

@@ -1,0 +1,187 @@
+package io.hearsay.internal.core.table;
+
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * The requesting side of a sync session, which applies the result of a peer's {@link DifferenceScan} in three steps:
+ * <ol>
+ * <li>Store the entries that the peer sends, and mark the values that it confirms.</li>
+ * <li>Sweep the buckets that differ. An unmarked value that the peer's vector covers has been removed or replaced.</li>
+ * <li>Adopt the vector that the peer had when its scan started, unless an entry could not be stored.</li>
+ * </ol>
+ * A replica can have only one reconciliation in progress. It may be abandoned at any point.
+ */
+public final class Reconciliation
+{
+    /** A value that disappears this close to its deadline has expired on a peer that received it earlier. */
+    private static final long EXPIRY_TOLERANCE_US = 1_000_000;
+
+    private final TableReplica replica;
+    private final DirectBuffer memory;
+    private final TableIndex index;
+    private final TableClock clock;
+    private final TableSummary local = new TableSummary();
+    private final TableSummary remote = new TableSummary();
+    private final UnsafeBuffer key = new UnsafeBuffer(
+        new byte[EntryFlyweight.HEADER_LENGTH + EntryFlyweight.MAX_NAME_LENGTH + EntryFlyweight.MAX_KEY_LENGTH]);
+    private long peerId;
+    private long cursor;
+    private long receivedUs;
+    private boolean isOutdated;
+    private boolean hasRejected;
+    private int outdatedCount;
+    private int suspectCount;
+
+    public Reconciliation(final TableReplica replica)
+    {
+        this.replica = replica;
+        memory = replica.memory();
+        index = replica.store().index();
+        clock = replica.clock();
+    }
+
+    /** Starts a reconciliation, and returns the summary to send to the peer. */
+    public TableSummary begin(final long peer)
+    {
+        peerId = peer;
+        hasRejected = false;
+        outdatedCount = 0;
+        suspectCount = 0;
+        remote.clear();
+        replica.beginSession(local);
+        return local;
+    }
+
+    /** Returns the peer's summary, which the caller must fill before it calls {@link #beginSweep()}. */
+    public TableSummary remote()
+    {
+        return remote;
+    }
+
+    public MergeResult onEntry(final DirectBuffer buffer, final int offset, final int length)
+    {
+        final MergeResult result = replica.merge(buffer, offset, length);
+        hasRejected |= result.isRejected();
+        if (result == MergeResult.STORED && replica.isComplete() && predatesHorizon(buffer, offset))
+        {
+            suspectCount++;
+        }
+        return result;
+    }
+
+    private boolean predatesHorizon(final DirectBuffer buffer, final int entry)
+    {
+        final long horizonUs = replica.vector().horizonUs();
+        return horizonUs != VersionVector.NEVER && !EntryFlyweight.isRemoved(buffer, entry) &&
+            EntryFlyweight.version(buffer, entry) <= clock.toWallUs(horizonUs) &&
+            local.indexOf(EntryFlyweight.writer(buffer, entry)) < 0;
+    }
+
+    /** Handles a value that the peer has confirmed. Returns false if the key is malformed. */
+    public boolean onKey(final long digest, final DirectBuffer buffer, final int offset, final int length)
+    {
+        final int keyEnd = EntryFlyweight.NAME_LENGTH_OFFSET + length;
+        if (keyEnd < EntryFlyweight.HEADER_LENGTH || keyEnd > key.capacity())
+        {
+            return false;
+        }
+
+        key.putBytes(EntryFlyweight.NAME_LENGTH_OFFSET, buffer, offset, length);
+        if (EntryFlyweight.keyEnd(key, 0) != keyEnd)
+        {
+            return false;
+        }
+        final int record = replica.store().find(key, 0);
+        if (record != TableRecord.NONE)
+        {
+            replica.confirmAlive(record, digest);
+        }
+        return true;
+    }
+
+    /** Starts the sweep once the whole response has arrived. Returns false if the peer's summary is malformed. */
+    public boolean beginSweep()
+    {
+        if (!remote.isValid(clock.wallUs()) || remote.bits() != local.bits())
+        {
+            return false;
+        }
+
+        receivedUs = clock.nowUs();
+        isOutdated = replica.isOutdated(remote);
+        cursor = local.isEmpty() ? TableIndex.END : 0;
+        return true;
+    }
+
+    /** Sweeps up to the given number of index slots. Returns true once the reconciliation has finished. */
+    public boolean sweep(final int limit)
+    {
+        for (int i = 0; i < limit && cursor < TableIndex.END; i++)
+        {
+            int record = index.first(cursor);
+            while (record != TableRecord.NONE && !isObsolete(record))
+            {
+                record = TableRecord.next(memory, record);
+            }
+            // Discarding a record invalidates the chain, so the slot is then swept again.
+            if (record == TableRecord.NONE || !discard(record))
+            {
+                cursor = index.advance(cursor);
+            }
+        }
+        if (cursor == TableIndex.END && !hasRejected && replica.vector().merge(remote, receivedUs))
+        {
+            replica.lifetimes().reviewAll();
+        }
+        return cursor == TableIndex.END;
+    }
+
+    private boolean isObsolete(final int record)
+    {
+        final int entry = TableRecord.entry(record);
+        if (replica.isMarked(record) || EntryFlyweight.isRemoved(memory, entry) ||
+            !local.differsAt(TableRecord.digest(memory, record), remote))
+        {
+            return false;
+        }
+
+        final long writer = EntryFlyweight.writer(memory, entry);
+        final long counter = EntryFlyweight.counter(memory, entry);
+        final int range = remote.indexOf(writer);
+        if (range < 0)
+        {
+            // The peer would know the writer of an entry that predates the last sync, unless it has dropped the writer.
+            return isOutdated && EntryFlyweight.version(memory, entry) <= clock.toWallUs(replica.syncedUs());
+        }
+        // An eviction by another node is a mistake if the owner is alive. The owner will write the entry again.
+        return remote.covers(writer, counter) && !(EntryFlyweight.isEphemeral(memory, entry) &&
+            counter <= remote.evictedCounter(range) && writer != peerId && replica.lifetimes().isAlive(writer));
+    }
+
+    private boolean discard(final int record)
+    {
+        final int entry = TableRecord.entry(record);
+        outdatedCount += remote.indexOf(EntryFlyweight.writer(memory, entry)) < 0 ? 1 : 0;
+        return replica.discard(record, EntryFlyweight.hasExpiry(memory, entry) &&
+            EntryFlyweight.expiry(memory, entry) <= clock.nowUs() + EXPIRY_TOLERANCE_US);
+    }
+
+    /** Returns true if an entry could not be stored, so that this replica is still missing writes. */
+    public boolean hasRejected()
+    {
+        return hasRejected;
+    }
+
+    /** Returns the number of values that were deleted because this replica was older than the peer's horizon. */
+    public int outdatedCount()
+    {
+        return outdatedCount;
+    }
+
+    /** Returns the number of stored values that are so old that this replica may have forgotten their removal. */
+    public int suspectCount()
+    {
+        return suspectCount;
+    }
+}

@@ -1,0 +1,119 @@
+package io.hearsay.internal.core.table;
+
+import java.security.DigestException;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.zip.CRC32C;
+
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import static java.nio.ByteOrder.BIG_ENDIAN;
+
+/**
+ * A private copy of the entry that is about to be stored. The source cannot be used directly, because compaction may
+ * overwrite it and because the hash functions need an array.
+ */
+final class StagedEntry
+{
+    /** The offset of the entry in {@link #buffer()}. The digest precedes the entry, as it does in a record. */
+    static final int ENTRY = Long.BYTES;
+
+    private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(1_024);
+    private final UnsafeBuffer hash = new UnsafeBuffer(new byte[32]);
+    private final CRC32C crc = new CRC32C();
+    private final MessageDigest sha256;
+    private int length;
+
+    StagedEntry()
+    {
+        try
+        {
+            sha256 = MessageDigest.getInstance("SHA-256");
+        }
+        catch (final NoSuchAlgorithmException ex)
+        {
+            throw new IllegalStateException("The Java runtime does not provide SHA-256.", ex);
+        }
+    }
+
+    DirectBuffer buffer()
+    {
+        return buffer;
+    }
+
+    int length()
+    {
+        return length;
+    }
+
+    long digest()
+    {
+        return buffer.getLong(0);
+    }
+
+    /** Copies a valid entry and computes its digest, which covers everything except the expiry field. */
+    void copyEntry(final DirectBuffer source, final int offset, final int entryLength)
+    {
+        length = entryLength;
+        buffer.putBytes(ENTRY, source, offset, entryLength);
+        computeDigest();
+    }
+
+    /** Copies the entry and the digest of a record. */
+    void copyRecord(final DirectBuffer memory, final int record)
+    {
+        length = TableRecord.entryLength(memory, record);
+        buffer.putBytes(0, memory, record + TableRecord.DIGEST_OFFSET, ENTRY + length);
+    }
+
+    /** Creates a tombstone with the key, the version and the dot of an entry. */
+    void copyAsTombstone(final DirectBuffer source, final int offset, final boolean isExpired)
+    {
+        length = EntryFlyweight.keyEnd(source, offset);
+        buffer.putBytes(ENTRY, source, offset, length);
+        buffer.putByte(
+            ENTRY + EntryFlyweight.FLAGS_OFFSET,
+            (byte)(EntryFlyweight.REMOVED | (isExpired ? EntryFlyweight.EXPIRED : 0)));
+        computeDigest();
+    }
+
+    void stamp(final long version, final long writer, final long counter)
+    {
+        EntryFlyweight.stamp(buffer, ENTRY, version, writer, counter);
+        computeDigest();
+    }
+
+    /** Adds to the expiry field, if there is one, to convert between a remaining time and a deadline. */
+    void shiftExpiry(final long deltaUs)
+    {
+        if (EntryFlyweight.hasExpiry(buffer, ENTRY))
+        {
+            EntryFlyweight.expiry(buffer, ENTRY, Math.max(0, EntryFlyweight.expiry(buffer, ENTRY) + deltaUs));
+        }
+    }
+
+    int checksum()
+    {
+        crc.reset();
+        crc.update(buffer.byteArray(), 0, ENTRY + length);
+        return (int)crc.getValue();
+    }
+
+    private void computeDigest()
+    {
+        final int valueOffset = EntryFlyweight.valueOffset(buffer, ENTRY);
+        sha256.update(buffer.byteArray(), ENTRY, EntryFlyweight.keyEnd(buffer, ENTRY));
+        sha256.update(buffer.byteArray(), ENTRY + valueOffset, length - valueOffset);
+        try
+        {
+            sha256.digest(hash.byteArray(), 0, hash.capacity());
+        }
+        catch (final DigestException ex)
+        {
+            throw new IllegalStateException(ex);
+        }
+        buffer.putLong(0, hash.getLong(0, BIG_ENDIAN));
+    }
+}

@@ -1,0 +1,154 @@
+package io.hearsay.internal.core.table;
+
+import java.util.function.LongPredicate;
+
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import org.agrona.DirectBuffer;
+import org.agrona.ErrorHandler;
+
+/**
+ * Counts and reports the problems of a replica, and maintains its gauges. A replica is <em>degraded</em> while it is
+ * missing a write for which it had no space, or while its file system is too full for local writes.
+ * <p>
+ * The error messages are constant, because each distinct message uses space in the error log.
+ */
+public final class TableHealth
+{
+    /** The largest distance by which a version may be ahead of the local clock without a report. */
+    private static final long CLOCK_TOLERANCE_US = 1_000_000;
+    private static final long REPORT_INTERVAL_US = 60_000_000;
+    private static final long OUT_OF_MEMORY_PERIOD_US = 10_000_000;
+
+    private final TableReplica replica;
+    private final TableClock clock;
+    private final EngineCounters counters;
+    private final ErrorHandler errorHandler;
+    private boolean isMissingWrite;
+    private long missingWriter;
+    private long missingCounter;
+    private long missingSource;
+    private long gaugesMs;
+    private long outOfMemoryEndUs = Long.MIN_VALUE;
+    private long nextFullReportUs = Long.MIN_VALUE;
+    private long nextClockReportUs = Long.MIN_VALUE;
+
+    public TableHealth(final TableReplica replica, final EngineCounters counters, final ErrorHandler errorHandler)
+    {
+        this.replica = replica;
+        this.counters = counters;
+        this.errorHandler = errorHandler;
+        clock = replica.clock();
+    }
+
+    /** Records the result of merging an entry that a peer has sent. */
+    public void onMerged(final MergeResult result, final long sourceId, final DirectBuffer buffer, final int entry)
+    {
+        if (result.isRejected())
+        {
+            onMalformed();
+        }
+        if (result == MergeResult.FULL)
+        {
+            isMissingWrite = true;
+            missingWriter = EntryFlyweight.writer(buffer, entry);
+            missingCounter = EntryFlyweight.counter(buffer, entry);
+            missingSource = sourceId;
+            reportFull();
+        }
+        else if (result == MergeResult.STORED &&
+            EntryFlyweight.version(buffer, entry) > clock.wallUs() + CLOCK_TOLERANCE_US)
+        {
+            counters.increment(CounterDescriptor.TABLE_FUTURE_DATED);
+            if (clock.nowUs() >= nextClockReportUs)
+            {
+                nextClockReportUs = clock.nowUs() + REPORT_INTERVAL_US;
+                report("Received a table entry dated more than a second in the future, which can override later " +
+                    "concurrent writes to its key. Check the clocks of all nodes.");
+            }
+        }
+    }
+
+    /** Counts an entry or a sync message that could not be used. */
+    public void onMalformed()
+    {
+        counters.increment(CounterDescriptor.TABLE_ENTRIES_REJECTED);
+    }
+
+    void onLocalWriteRejected(final MergeResult result)
+    {
+        counters.increment(CounterDescriptor.TABLE_ENTRIES_REJECTED);
+        if (result == MergeResult.FULL)
+        {
+            outOfMemoryEndUs = replica.isOutOfMemory() ? clock.nowUs() + OUT_OF_MEMORY_PERIOD_US : outOfMemoryEndUs;
+            reportFull();
+        }
+    }
+
+    private void reportFull()
+    {
+        if (clock.nowUs() >= nextFullReportUs)
+        {
+            nextFullReportUs = clock.nowUs() + REPORT_INTERVAL_US;
+            report(replica.isOutOfMemory() ?
+                "The table cannot grow because the file system of table.dat is full, so this node rejected an " +
+                "entry. Enlarge the file system, or remove keys." :
+                "The table is full, so this node rejected an entry. Set a larger hearsay.tableLength on all nodes, " +
+                "or remove keys.");
+        }
+    }
+
+    /** Reports the findings of a reconciliation that has finished. */
+    public void onReconciled(final Reconciliation reconciliation)
+    {
+        if (reconciliation.outdatedCount() > 0)
+        {
+            report("This node's table was older than the cluster's record of removals, so " +
+                reconciliation.outdatedCount() + " keys that the cluster no longer has were discarded. No action is " +
+                "required.");
+        }
+        if (reconciliation.suspectCount() > 0)
+        {
+            report("Merged table entries that are older than this node's record of removals, probably after a " +
+                "partition of more than 30 days. Check the tables for removed keys that have returned.");
+        }
+    }
+
+    /** Returns true if the replica has had no space for a write that a peer has. */
+    public boolean isMissingWrite()
+    {
+        return isMissingWrite;
+    }
+
+    /**
+     * Ends the degraded state if the latest rejected write has been obtained or its source has failed, and returns true
+     * if it did. Anti-entropy then finds any other write that is still missing.
+     */
+    public boolean checkRecovered(final LongPredicate isLive)
+    {
+        final boolean hasRecovered =
+            isMissingWrite && (replica.covers(missingWriter, missingCounter) || !isLive.test(missingSource));
+        isMissingWrite &= !hasRecovered;
+        return hasRecovered;
+    }
+
+    /** Updates the gauges, at most once per millisecond. */
+    public void updateGauges()
+    {
+        if (clock.nowUs() / 1_000 == gaugesMs)
+        {
+            return;
+        }
+
+        gaugesMs = clock.nowUs() / 1_000;
+        counters.set(CounterDescriptor.TABLE_DEGRADED, isMissingWrite || clock.nowUs() < outOfMemoryEndUs ? 1 : 0);
+        counters.set(CounterDescriptor.TABLE_USED, replica.usedLength());
+        counters.set(CounterDescriptor.TABLE_ALLOCATED, replica.allocatedLength());
+        counters.set(CounterDescriptor.TABLE_WRITERS, replica.writerCount());
+    }
+
+    private void report(final String message)
+    {
+        errorHandler.onError(new IllegalStateException(message));
+    }
+}

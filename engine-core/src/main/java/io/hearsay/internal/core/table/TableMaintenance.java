@@ -1,0 +1,168 @@
+package io.hearsay.internal.core.table;
+
+import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
+
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import org.agrona.DirectBuffer;
+import org.agrona.collections.LongHashSet;
+
+/**
+ * Runs the timers of a replica: expiry, the visibility of ephemeral entries, checkpoints, and pruning of the vector.
+ * <p>
+ * The ephemeral entries of an absent owner are hidden, so a false suspicion loses nothing. They are evicted after a
+ * long absence to bound their memory. The version vector records the eviction, so that an owner that was only
+ * partitioned can tell it from a removal, and writes the entries again.
+ */
+public final class TableMaintenance
+{
+    private static final long TICK_US = 50_000;
+    private static final long CHECKPOINT_INTERVAL_US = 1_000_000;
+    private static final long PRUNE_INTERVAL_US = 60_000_000;
+    private static final long MAX_ABSENCE_US = 3_600_000_000L;
+    private static final long MAX_ABSENCE_WHEN_FULL_US = 30_000_000;
+    private static final long IDLE = -1;
+
+    private final TableReplica replica;
+    private final DirectBuffer memory;
+    private final TableLayout layout;
+    private final TableClock clock;
+    private final SegmentLog log;
+    private final EntryLifetimes lifetimes;
+    private final LongSupplier localId;
+    private final EngineCounters counters;
+
+    /** The previous IDs of this node whose ephemeral entries have yet to be written under the current ID. */
+    private final LongHashSet formerIds = new LongHashSet();
+    private long currentId;
+    private long tickUs;
+    private long checkpointUs;
+    private long prunedUs;
+
+    /** The sequence number of the next segment to review, or {@link #IDLE}. */
+    private long sequence = IDLE;
+    private long lastSequence;
+
+    /**
+     * Creates the timers.
+     *
+     * @param localId returns this node's current ID.
+     * @param isLive returns true if the failure detector considers a peer live.
+     */
+    public TableMaintenance(
+        final TableReplica replica, final LongSupplier localId, final LongPredicate isLive, final EngineCounters counters)
+    {
+        this.replica = replica;
+        this.localId = localId;
+        this.counters = counters;
+        memory = replica.memory();
+        layout = replica.layout();
+        clock = replica.clock();
+        log = replica.store().log();
+        lifetimes = replica.lifetimes();
+        currentId = localId.getAsLong();
+        lifetimes.liveness(id -> id == localId.getAsLong() || formerIds.contains(id) || isLive.test(id));
+    }
+
+    /** Reviews at most one segment, and returns 1 if it did. */
+    public int onCycle()
+    {
+        // Table time can jump backward once after a restart.
+        if (Math.abs(clock.nowUs() - tickUs) >= TICK_US)
+        {
+            tickUs = clock.nowUs();
+            onTick();
+        }
+        while (sequence != IDLE)
+        {
+            final long next = Math.max(sequence, log.tail());
+            sequence = next >= Math.min(lastSequence, layout.sequence(log.head())) ? IDLE : next + 1;
+            if (lifetimes.takeIfDue(layout.segmentIndex(memory, next)))
+            {
+                reviewSegment(next);
+                return 1;
+            }
+        }
+        return 0;
+    }
+
+    private void onTick()
+    {
+        if (currentId != localId.getAsLong())
+        {
+            formerIds.add(currentId);
+            currentId = localId.getAsLong();
+            lifetimes.reviewAll();
+        }
+        if (!formerIds.isEmpty())
+        {
+            formerIds.removeIfLong(id -> replica.vector().find(id) == null ||
+                !replica.vector().find(id).hasEphemeralValues());
+        }
+        final boolean isNearlyFull = replica.usedLength() > layout.clientLimit() / 8 * 7 || replica.isOutOfMemory();
+        lifetimes.updatePresence(isNearlyFull ? MAX_ABSENCE_WHEN_FULL_US : MAX_ABSENCE_US);
+        if (sequence == IDLE && lifetimes.beginReview())
+        {
+            sequence = log.tail();
+            lastSequence = layout.sequence(log.head());
+        }
+        if (Math.abs(tickUs - checkpointUs) >= CHECKPOINT_INTERVAL_US)
+        {
+            checkpointUs = tickUs;
+            final boolean isPruning = Math.abs(tickUs - prunedUs) >= PRUNE_INTERVAL_US;
+            if (isPruning)
+            {
+                prunedUs = tickUs;
+                replica.vector().dropInactive(clock.certainUs() - VersionVector.RETENTION_US);
+            }
+            replica.checkpoint(isPruning);
+        }
+    }
+
+    /** Reviews a segment. Compaction can release it meanwhile, but then schedules the records that it relocates. */
+    private void reviewSegment(final long segment)
+    {
+        long position = layout.firstPosition(segment);
+        while (segment >= log.tail() && log.recordAt(position) != TableRecord.NONE)
+        {
+            final int record = log.recordAt(position);
+            position = log.next(position);
+            if (TableRecord.isCurrent(memory, record) && EntryFlyweight.hasLifetime(memory, TableRecord.entry(record)))
+            {
+                review(record);
+            }
+        }
+    }
+
+    private void review(final int record)
+    {
+        final int entry = TableRecord.entry(record);
+        final boolean isExpired = lifetimes.isExpired(memory, entry);
+        final WriterState writer = replica.vector().find(EntryFlyweight.writer(memory, entry));
+        final boolean isEphemeral = EntryFlyweight.isEphemeral(memory, entry);
+        final boolean isEvicted = isEphemeral && EntryFlyweight.counter(memory, entry) <= writer.evictedCounter();
+        boolean isDone = true;
+        if (isExpired && !clock.isProvisional() || isEvicted && !writer.isPresent())
+        {
+            isDone = replica.discard(record, isExpired);
+            counters.increment(CounterDescriptor.TABLE_EXPIRED);
+        }
+        else if (isEvicted && writer.id() == currentId || isEphemeral && formerIds.contains(writer.id()))
+        {
+            isDone = replica.rewrite(record, currentId);
+        }
+        else if (lifetimes.isHidden(memory, entry) != TableRecord.isHidden(memory, record))
+        {
+            isDone = replica.refresh(record);
+        }
+        else if (!isExpired && EntryFlyweight.hasExpiry(memory, entry))
+        {
+            lifetimes.schedule(record, EntryFlyweight.expiry(memory, entry));
+        }
+        if (!isDone)
+        {
+            lifetimes.reviewAll();
+        }
+    }
+}

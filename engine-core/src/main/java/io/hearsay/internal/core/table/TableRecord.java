@@ -1,0 +1,114 @@
+package io.hearsay.internal.core.table;
+
+import org.agrona.BitUtil;
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+
+/**
+ * Accessors for a record in table memory. Records use native byte order and are aligned to 4 bytes. Only the flags, the
+ * link and the mark of a published record can change.
+ * <pre>
+ *  offset  length  field
+ *       0       4  entry length (upper 24 bits) and flags (lower 8 bits)
+ *       4       4  offset of the next record in the hash chain, or 0
+ *       8       4  CRC-32C of the digest and the entry, XORed with a hash of the record's position
+ *      12       2  mark: the last sync session in which the entry was confirmed to be alive
+ *      14       8  digest of the entry
+ *      22          entry (see {@link EntryFlyweight})
+ * </pre>
+ * An end marker has only the first three fields. Including the position in the checksum exposes a page that still has
+ * the records from an earlier use of its segment.
+ */
+final class TableRecord
+{
+    /** The offset that refers to no record. */
+    static final int NONE = 0;
+
+    /** Flag: a later record has a newer entry for the key. */
+    static final int REPLACED = 1;
+
+    /** Flag: compaction has copied the record to a later position. */
+    static final int RELOCATED = 2;
+
+    /** Flag: compaction has created this copy, which is therefore not a change. */
+    static final int COPY = 4;
+
+    /** Flag: readers treat the key as absent, although the entry is still replicated. */
+    static final int HIDDEN = 8;
+
+    static final int NEXT_OFFSET = Integer.BYTES;
+    static final int CHECKSUM_OFFSET = NEXT_OFFSET + Integer.BYTES;
+    static final int MARK_OFFSET = CHECKSUM_OFFSET + Integer.BYTES;
+    static final int DIGEST_OFFSET = MARK_OFFSET + Short.BYTES;
+    static final int ENTRY_OFFSET = DIGEST_OFFSET + Long.BYTES;
+    static final int END_MARKER_LENGTH = MARK_OFFSET;
+    static final int ALIGNMENT = 4;
+
+    /** The entry length of an end marker. */
+    static final int END = 0xFF_FFFF;
+
+    private TableRecord()
+    {
+    }
+
+    static int footprint(final int entryLength)
+    {
+        return BitUtil.align(ENTRY_OFFSET + entryLength, ALIGNMENT);
+    }
+
+    static int entry(final int record)
+    {
+        return record + ENTRY_OFFSET;
+    }
+
+    static int entryLength(final DirectBuffer memory, final int record)
+    {
+        return memory.getInt(record) >>> Byte.SIZE;
+    }
+
+    static int flags(final DirectBuffer memory, final int record)
+    {
+        return memory.getInt(record) & 0xFF;
+    }
+
+    static void putHeader(final MutableDirectBuffer memory, final int record, final int entryLength, final int flags)
+    {
+        memory.putInt(record, entryLength << Byte.SIZE | flags);
+    }
+
+    static void addFlag(final MutableDirectBuffer memory, final int record, final int flag)
+    {
+        memory.putInt(record, memory.getInt(record) | flag);
+    }
+
+    /** Returns true if the record is the one to which the index refers for its key. */
+    static boolean isCurrent(final DirectBuffer memory, final int record)
+    {
+        return (memory.getInt(record) & (REPLACED | RELOCATED)) == 0;
+    }
+
+    static boolean isHidden(final DirectBuffer memory, final int record)
+    {
+        return (memory.getInt(record) & HIDDEN) != 0;
+    }
+
+    static int next(final DirectBuffer memory, final int record)
+    {
+        return memory.getInt(record + NEXT_OFFSET);
+    }
+
+    static short mark(final DirectBuffer memory, final int record)
+    {
+        return memory.getShort(record + MARK_OFFSET);
+    }
+
+    static long digest(final DirectBuffer memory, final int record)
+    {
+        return memory.getLong(record + DIGEST_OFFSET);
+    }
+
+    static int positionHash(final long position)
+    {
+        return (int)EntryFlyweight.mix(position);
+    }
+}

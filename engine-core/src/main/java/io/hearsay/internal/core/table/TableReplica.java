@@ -1,0 +1,511 @@
+package io.hearsay.internal.core.table;
+
+import java.util.List;
+
+import io.hearsay.internal.core.spi.TableMemory;
+import org.agrona.DirectBuffer;
+import org.agrona.ErrorHandler;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import static io.hearsay.internal.core.table.StagedEntry.ENTRY;
+
+/**
+ * This node's copy of all replicated tables: an observed-remove map whose conflicts are resolved by timestamp (Bieniusa
+ * et al., 2012; Almeida, Shoker and Baquero, 2018). It maintains these invariants:
+ * <ul>
+ * <li>The {@link VersionVector} covers a dot only if the replica has that entry, or the entry is obsolete.</li>
+ * <li>When an entry loses against another entry for its key, its dot is added to the vector. The removal of a value
+ * therefore does not depend on the tombstone, which can be purged.</li>
+ * </ul>
+ */
+public final class TableReplica
+{
+    private final TableMemory tableMemory;
+    private final UnsafeBuffer memory;
+    private final TableLayout layout;
+    private final TableClock clock;
+    private final VersionVector vector;
+    private final BucketDigests digests = new BucketDigests();
+    private final EntryLifetimes lifetimes;
+    private final StagedEntry staged = new StagedEntry();
+    private final Checkpoint checkpoint;
+    private final TableStore store;
+    private EntryHandler trustListHandler = (buffer, offset, length) -> {};
+
+    /** The mark of the latest sync session. A new record has this mark, so that the session does not delete it. */
+    private short mark;
+    private long syncedUs = VersionVector.NEVER;
+    private long checkpointDigest;
+    private long localWriter;
+    private long localCounter;
+    private boolean isComplete;
+    private boolean isCatchingUp;
+
+    /** Creates a replica, and restores the table that the memory contains, if any. */
+    public TableReplica(
+        final int tableLength, final TableMemory tableMemory, final TableClock clock, final ErrorHandler errorHandler)
+    {
+        this.tableMemory = tableMemory;
+        this.clock = clock;
+        memory = tableMemory.buffer();
+        layout = new TableLayout(tableLength);
+        vector = new VersionVector(clock);
+        lifetimes = new EntryLifetimes(memory, layout, clock, vector);
+        checkpoint = new Checkpoint(tableMemory, layout);
+        if (!tableMemory.reserve(0, layout.initialLength()))
+        {
+            throw new IllegalStateException("Cannot allocate " + layout.initialLength() + " bytes for the table.");
+        }
+
+        final TableIntegrity integrity = new TableIntegrity(memory, layout);
+        final boolean isBlank = integrity.isBlank();
+        if (!isBlank)
+        {
+            checkpoint.read();
+            clock.resume(checkpoint.timeUs(), checkpoint.wallOffsetUs());
+        }
+        final List<byte[]> salvaged = isBlank || integrity.isIntact(checkpoint.position()) ? null : integrity.salvage();
+        if (salvaged != null)
+        {
+            checkpoint.discard();
+        }
+        if (isBlank || salvaged != null)
+        {
+            SegmentLog.format(memory, layout);
+        }
+        memory.putIntRelease(TableLayout.COMPLETE_OFFSET, 0);
+        store = new TableStore(tableMemory, layout, clock, new StoreListener());
+        restore();
+        if (salvaged != null)
+        {
+            salvaged.forEach(entry -> importEntry(new UnsafeBuffer(entry), 0, entry.length));
+            errorHandler.onError(new IllegalStateException("The persisted table is damaged. Recovered " +
+                valueCount() + " keys; the remaining keys will be fetched from other nodes."));
+        }
+    }
+
+    private void restore()
+    {
+        if (checkpoint.position() > 0)
+        {
+            vector.merge(checkpoint.summary(), checkpoint.timeUs());
+            syncedUs = checkpoint.syncedUs();
+        }
+        store.restore();
+        final SegmentLog log = store.log();
+        long position = Math.max(checkpoint.position(), layout.firstPosition(log.tail()));
+        for (; position < log.head(); position = log.next(position))
+        {
+            if (log.recordAt(position) != TableRecord.NONE)
+            {
+                cover(memory, TableRecord.entry(log.recordAt(position)));
+            }
+        }
+    }
+
+    /** Stores an entry from this node's own table file, whose expiry field is already a deadline. */
+    private void importEntry(final DirectBuffer buffer, final int offset, final int length)
+    {
+        staged.copyEntry(buffer, offset, length);
+        if (!mergeStaged().isRejected())
+        {
+            cover(buffer, offset);
+        }
+    }
+
+    /** Copies the contents of a replica that has a smaller <code>tableLength</code> and the same clock. */
+    public void copyFrom(final TableReplica source)
+    {
+        source.forEach((buffer, offset, length) ->
+        {
+            staged.copyEntry(buffer, offset, length);
+            if (mergeStaged().isRejected())
+            {
+                throw new IllegalStateException("Cannot enlarge the table file, because its file system is full.");
+            }
+        });
+        final TableSummary summary = new TableSummary();
+        source.summarize(summary, 0);
+        vector.merge(summary, clock.nowUs());
+        syncedUs = source.syncedUs;
+        writeCheckpoint();
+    }
+
+    /** Passes the current {@linkplain TrustEntry trust list} and all later changes to the handler. */
+    public void onTrustList(final EntryHandler handler)
+    {
+        trustListHandler = handler;
+        forEach(this::notifyIfTrustList);
+    }
+
+    private void notifyIfTrustList(final DirectBuffer buffer, final int offset, final int length)
+    {
+        if (TrustEntry.isTrustEntry(buffer, offset))
+        {
+            trustListHandler.onEntry(buffer, offset, length);
+        }
+    }
+
+    /** Visits all entries, including tombstones and hidden entries. The handler must not modify this replica. */
+    public void forEach(final EntryHandler handler)
+    {
+        for (long cursor = 0; cursor < TableIndex.END; cursor = store.index().advance(cursor))
+        {
+            for (int record = store.index().first(cursor); record != TableRecord.NONE;
+                record = TableRecord.next(memory, record))
+            {
+                handler.onEntry(memory, TableRecord.entry(record), TableRecord.entryLength(memory, record));
+            }
+        }
+    }
+
+    /** Creates a reader, which other threads may use only if the memory does not move. */
+    public TableReader newReader()
+    {
+        return new TableReader(memory, layout.tableLength);
+    }
+
+    /** Marks the initial sync as finished. */
+    public void complete()
+    {
+        isComplete = true;
+        memory.putIntRelease(TableLayout.COMPLETE_OFFSET, 1);
+    }
+
+    public boolean isComplete()
+    {
+        return isComplete;
+    }
+
+    /** Sets whether writes are known to be missing. Tombstones are then purged only if memory runs out. */
+    public void isCatchingUp(final boolean value)
+    {
+        isCatchingUp = value;
+    }
+
+    /** Returns the digest of the values and the version vector, which is equal on replicas that have converged. */
+    public long digest()
+    {
+        return digests.total() + vector.digest();
+    }
+
+    public boolean covers(final long writer, final long counter)
+    {
+        return vector.covers(writer, counter);
+    }
+
+    public int valueCount()
+    {
+        return digests.valueCount();
+    }
+
+    public int writerCount()
+    {
+        return vector.writerCount();
+    }
+
+    /** Returns the number of bytes that the values occupy. */
+    public long usedLength()
+    {
+        return store.valueLength();
+    }
+
+    public long allocatedLength()
+    {
+        return (long)store.log().segmentCount() * layout.segmentLength;
+    }
+
+    /** Returns true if the system has recently refused to provide more memory. */
+    public boolean isOutOfMemory()
+    {
+        return store.isOutOfMemory();
+    }
+
+    /** Accepts the wall clock as plausible; see {@link TableClock}. */
+    public void confirmClock()
+    {
+        if (clock.confirm())
+        {
+            lifetimes.reviewAll();
+        }
+    }
+
+    /** Records that this replica has been compared with that of an established peer. */
+    public void onSynced()
+    {
+        syncedUs = clock.nowUs();
+    }
+
+    /**
+     * Merges a write that its writer has broadcast, or that this node has just stamped, and adds its dot to the vector.
+     */
+    public MergeResult apply(final DirectBuffer buffer, final int offset, final int length)
+    {
+        final MergeResult result = merge(buffer, offset, length);
+        if (!result.isRejected())
+        {
+            cover(buffer, offset);
+        }
+        return result;
+    }
+
+    /** Merges an entry without adding its dot to the vector, which the sync session does for all entries at once. */
+    MergeResult merge(final DirectBuffer buffer, final int offset, final int length)
+    {
+        if (!EntryFlyweight.isValid(buffer, offset, length) ||
+            !EntryFlyweight.isPlausible(EntryFlyweight.version(buffer, offset), clock.wallUs()) ||
+            !EntryFlyweight.isPlausible(EntryFlyweight.counter(buffer, offset), clock.wallUs()))
+        {
+            return MergeResult.INVALID;
+        }
+
+        staged.copyEntry(buffer, offset, length);
+        staged.shiftExpiry(clock.nowUs());
+        return mergeStaged();
+    }
+
+    private MergeResult mergeStaged()
+    {
+        final DirectBuffer entry = staged.buffer();
+        final int old = store.find(entry, ENTRY);
+        final boolean isCovered = vector.covers(EntryFlyweight.writer(entry, ENTRY), EntryFlyweight.counter(entry, ENTRY));
+        if (old != TableRecord.NONE && confirmAlive(old, staged.digest()))
+        {
+            return MergeResult.SUPERSEDED;
+        }
+        if (old == TableRecord.NONE ? isCovered : !EntryFlyweight.isNewer(entry, ENTRY, memory, TableRecord.entry(old)))
+        {
+            cover(entry, ENTRY);
+            return MergeResult.SUPERSEDED;
+        }
+        if (isCovered && !EntryFlyweight.isRemoved(entry, ENTRY))
+        {
+            // The entry is obsolete, but it shows that the older entry in the table is obsolete too.
+            staged.copyAsTombstone(entry, ENTRY, false);
+        }
+        if (!store.admit(staged, old) || vector.findOrAdd(EntryFlyweight.writer(entry, ENTRY)) == null)
+        {
+            return MergeResult.FULL;
+        }
+        return replace(old, mark) ? MergeResult.STORED : MergeResult.FULL;
+    }
+
+    /** Marks a record for the current sync session if it has the given digest. Returns true if it has. */
+    boolean confirmAlive(final int record, final long digest)
+    {
+        final boolean isSame = TableRecord.digest(memory, record) == digest;
+        if (isSame)
+        {
+            memory.putShort(record + TableRecord.MARK_OFFSET, mark);
+        }
+        return isSame;
+    }
+
+    /** Stores the staged entry in the place of a record, if there is one, and adds that record's dot to the vector. */
+    private boolean replace(final int old, final short newMark)
+    {
+        final WriterState loser =
+            old == TableRecord.NONE ? null : vector.find(EntryFlyweight.writer(memory, TableRecord.entry(old)));
+        final long counter = loser == null ? 0 : EntryFlyweight.counter(memory, TableRecord.entry(old));
+        final int flags = lifetimes.isHidden(staged.buffer(), ENTRY) ? TableRecord.HIDDEN : 0;
+        if (!store.put(staged, flags, newMark))
+        {
+            return false;
+        }
+
+        if (loser != null)
+        {
+            vector.add(loser, counter);
+        }
+        notifyIfTrustList(staged.buffer(), ENTRY, staged.length());
+        return true;
+    }
+
+    /** Replaces a value with a tombstone that has the same version and dot. Invalidates all record offsets. */
+    boolean discard(final int record, final boolean isExpired)
+    {
+        staged.copyAsTombstone(memory, TableRecord.entry(record), isExpired);
+        return replace(record, mark);
+    }
+
+    /** Appends a value again, so that watchers see that it has been hidden or revealed. Invalidates record offsets. */
+    boolean refresh(final int record)
+    {
+        staged.copyRecord(memory, record);
+        return replace(record, TableRecord.mark(memory, record));
+    }
+
+    /** Writes a value again as a new write of the given writer. Invalidates all record offsets. */
+    boolean rewrite(final int record, final long writer)
+    {
+        if (vector.findOrAdd(writer) == null)
+        {
+            return false;
+        }
+
+        staged.copyRecord(memory, record);
+        staged.stamp(EntryFlyweight.version(staged.buffer(), ENTRY) + 1, writer, nextCounter(writer));
+        final boolean isStored = replace(record, mark);
+        cover(staged.buffer(), ENTRY);
+        return isStored;
+    }
+
+    /** Returns an unused counter for a write by this node, even if a peer has claimed to know later writes. */
+    long nextCounter(final long writer)
+    {
+        final WriterState state = vector.find(writer);
+        final long known = state == null ? 0 : Math.max(state.highest(), state.evictedCounter());
+        localCounter = Math.max(writer == localWriter ? localCounter : 0, known) + 1;
+        localWriter = writer;
+        return localCounter;
+    }
+
+    /** Adds a dot that is stored or obsolete to the vector. */
+    void cover(final long writer, final long counter)
+    {
+        final WriterState state = vector.findOrAdd(writer);
+        if (state != null)
+        {
+            vector.add(state, counter);
+        }
+    }
+
+    private void cover(final DirectBuffer buffer, final int entry)
+    {
+        cover(EntryFlyweight.writer(buffer, entry), EntryFlyweight.counter(buffer, entry));
+    }
+
+    /** Returns the version of the stored entry for an entry's key, or 0 if there is none. */
+    long version(final DirectBuffer buffer, final int offset)
+    {
+        final int record = store.find(buffer, offset);
+        return record == TableRecord.NONE ? 0 : EntryFlyweight.version(memory, TableRecord.entry(record));
+    }
+
+    void summarize(final TableSummary summary, final int bits)
+    {
+        summary.encode(vector, digests, bits, clock.nowUs());
+    }
+
+    /** Starts a sync session in which no record is marked yet, and summarizes this replica for the peer. */
+    void beginSession(final TableSummary summary)
+    {
+        mark = (short)(mark == -1 ? 1 : mark + 1);
+        summarize(summary, digests.preferredBits());
+    }
+
+    boolean isMarked(final int record)
+    {
+        return TableRecord.mark(memory, record) == mark;
+    }
+
+    /** Returns true if a peer has dropped writers that were active after this replica's last sync. */
+    boolean isOutdated(final TableSummary peer)
+    {
+        return syncedUs != VersionVector.NEVER && syncedUs < peer.horizonUs(clock.nowUs());
+    }
+
+    long syncedUs()
+    {
+        return syncedUs;
+    }
+
+    /** Saves the version vector if the memory is persistent and the vector has changed, or if forced. */
+    public void checkpoint(final boolean isForced)
+    {
+        if (isForced || checkpointDigest != vector.digest())
+        {
+            writeCheckpoint();
+        }
+    }
+
+    private void writeCheckpoint()
+    {
+        if (tableMemory.isPersistent())
+        {
+            checkpoint.write(vector, digests, clock, store.log().head(), syncedUs);
+            checkpointDigest = vector.digest();
+        }
+    }
+
+    UnsafeBuffer memory()
+    {
+        return memory;
+    }
+
+    TableLayout layout()
+    {
+        return layout;
+    }
+
+    TableClock clock()
+    {
+        return clock;
+    }
+
+    TableStore store()
+    {
+        return store;
+    }
+
+    VersionVector vector()
+    {
+        return vector;
+    }
+
+    EntryLifetimes lifetimes()
+    {
+        return lifetimes;
+    }
+
+    private final class StoreListener implements TableStore.Listener
+    {
+        @Override
+        public void onCurrent(final int record, final boolean isCurrent)
+        {
+            final int entry = TableRecord.entry(record);
+            if (!EntryFlyweight.isRemoved(memory, entry))
+            {
+                final WriterState writer = vector.findOrAdd(EntryFlyweight.writer(memory, entry));
+                if (writer == null)
+                {
+                    throw new IllegalStateException("The table file has values from too many writers. Delete it.");
+                }
+                if (isCurrent)
+                {
+                    lifetimes.onStored(record, writer);
+                }
+                final int change = isCurrent ? 1 : -1;
+                writer.countValue(
+                    change, EntryFlyweight.counter(memory, entry), EntryFlyweight.isEphemeral(memory, entry));
+                writer.onActive(clock.certainUs());
+                digests.update(TableRecord.digest(memory, record), change);
+            }
+        }
+
+        /** Keeps a tombstone that is dated in the future, because the next write to its key must exceed its version. */
+        @Override
+        public boolean purge(final int record, final boolean isWanted, final boolean isRequired)
+        {
+            final int entry = TableRecord.entry(record);
+            final WriterState writer = vector.find(EntryFlyweight.writer(memory, entry));
+            final boolean isPurged = isRequired || writer == null ||
+                isWanted && isComplete && !isCatchingUp && EntryFlyweight.version(memory, entry) < clock.wallUs();
+            if (isPurged && writer != null)
+            {
+                vector.add(writer, EntryFlyweight.counter(memory, entry));
+            }
+            return isPurged;
+        }
+
+        /** A restart recovers dots from the records after the checkpoint, so those records must not be released. */
+        @Override
+        public void onRelease(final long position)
+        {
+            if (checkpoint.position() < position)
+            {
+                writeCheckpoint();
+            }
+        }
+    }
+}

@@ -1,0 +1,170 @@
+package io.hearsay.internal.core.table;
+
+import java.lang.invoke.VarHandle;
+
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Reads a snapshot of one table, and then follows the log of changes. The engine does not wait for watchers. If it
+ * releases records that a watcher has not read, those may include removals, so the watcher starts a new snapshot. Not
+ * thread-safe.
+ */
+public final class TableWatcher
+{
+    private static final long NO_POSITION = -1;
+
+    private final byte[] name;
+    private final ExpandableArrayBuffer copy = new ExpandableArrayBuffer();
+    private TableReader reader;
+    private UnsafeBuffer memory;
+    private TableLayout layout;
+    private TableIterator snapshot;
+    private boolean isInSnapshot;
+
+    /** The position of the next change, or {@link #NO_POSITION} if a snapshot must be started. */
+    private long position = NO_POSITION;
+
+    /** The position that includes the whole initial sync, or {@link #NO_POSITION} while the sync is in progress. */
+    private long syncedPosition = NO_POSITION;
+    private boolean isSyncReported;
+
+    /** Receives the events of a watcher. The buffers are valid only during the call. */
+    public interface Handler
+    {
+        void onSnapshotStart();
+
+        /**
+         * Handles a value or a tombstone.
+         *
+         * @param isHidden true if the entry is a value that readers must treat as absent.
+         */
+        void onEntry(DirectBuffer buffer, int offset, int length, boolean isHidden);
+
+        void onSnapshotEnd();
+
+        /** Called once, when the entries that the node's initial sync has fetched have been delivered. */
+        void onInitialSync();
+    }
+
+    /**
+     * Creates a watcher, which must be {@linkplain #attach attached} before it is polled.
+     *
+     * @param name the name of the table in UTF-8.
+     */
+    public TableWatcher(final byte[] name)
+    {
+        this.name = name;
+    }
+
+    /**
+     * Switches to another mapping of table memory.
+     *
+     * @param isSameEngine true if the memory has the same contents as before, so that no snapshot is needed.
+     */
+    public void attach(final TableReader newReader, final boolean isSameEngine)
+    {
+        reader = newReader;
+        memory = newReader.memory();
+        layout = newReader.layout();
+        snapshot = new TableIterator(newReader, name);
+        position = isSameEngine && !isInSnapshot ? position : NO_POSITION;
+        syncedPosition = isSameEngine ? syncedPosition : NO_POSITION;
+        isInSnapshot = false;
+    }
+
+    /**
+     * Delivers up to <code>limit</code> entries, and returns their number. Entries that have already been replaced are
+     * skipped.
+     *
+     * @throws IllegalStateException if the table memory is corrupt.
+     */
+    public int poll(final Handler handler, final int limit)
+    {
+        if (syncedPosition == NO_POSITION && reader.isComplete())
+        {
+            syncedPosition = head();
+        }
+        int count = isInSnapshot || position == NO_POSITION ? 0 : readChanges(handler, limit);
+        if (position == NO_POSITION)
+        {
+            position = head();
+            snapshot.reset();
+            isInSnapshot = true;
+            handler.onSnapshotStart();
+        }
+        while (isInSnapshot && count < limit)
+        {
+            isInSnapshot = snapshot.next();
+            if (isInSnapshot)
+            {
+                count++;
+                handler.onEntry(snapshot.buffer(), snapshot.offset(), snapshot.length(), false);
+            }
+            else
+            {
+                handler.onSnapshotEnd();
+            }
+        }
+        if (!isSyncReported && !isInSnapshot && syncedPosition != NO_POSITION && position >= syncedPosition)
+        {
+            isSyncReported = true;
+            handler.onInitialSync();
+        }
+        return count;
+    }
+
+    private int readChanges(final Handler handler, final int limit)
+    {
+        final long head = head();
+        int count = 0;
+        while (count < limit && position < head && position != NO_POSITION)
+        {
+            final int record = layout.offset(memory, position);
+            final int flags = TableRecord.flags(memory, record);
+            final boolean isEnd = TableRecord.entryLength(memory, record) == TableRecord.END;
+            final int length = reader.entryLength(record);
+            final boolean isWanted = (flags & (TableRecord.REPLACED | TableRecord.COPY)) == 0 &&
+                EntryFlyweight.hasName(memory, TableRecord.entry(record), length, name);
+            if (isWanted)
+            {
+                copy.putBytes(0, memory, TableRecord.entry(record), length);
+            }
+            VarHandle.loadLoadFence();
+            if (TableLayout.decodeTail(memory.getLongVolatile(TableLayout.TAIL_OFFSET)) > layout.sequence(position))
+            {
+                position = NO_POSITION;
+            }
+            else if (isEnd)
+            {
+                position = layout.firstPosition(layout.sequence(position) + 1);
+            }
+            else if (length == 0 || isWanted && !EntryFlyweight.isValid(copy, 0, length))
+            {
+                throw TableReader.corrupt();
+            }
+            else
+            {
+                position += TableRecord.footprint(length);
+                if (isWanted)
+                {
+                    count++;
+                    handler.onEntry(copy, 0, length, (flags & TableRecord.HIDDEN) != 0);
+                }
+            }
+        }
+        return count;
+    }
+
+    private long head()
+    {
+        final long head = memory.getLongVolatile(TableLayout.HEAD_OFFSET);
+        if (head < 0 || (head & TableRecord.ALIGNMENT - 1) != 0)
+        {
+            throw TableReader.corrupt();
+        }
+        // The head is 0 until the engine has initialized the table.
+        return Math.max(head, layout.firstPosition(0));
+    }
+}

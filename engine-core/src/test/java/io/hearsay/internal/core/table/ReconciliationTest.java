@@ -1,0 +1,290 @@
+package io.hearsay.internal.core.table;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+
+import static io.hearsay.internal.core.table.TestReplica.DAY_US;
+import static io.hearsay.internal.core.table.TestReplica.SECOND_US;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** Tests the replication rules between replicas that exchange entries directly. */
+class ReconciliationTest
+{
+    private static final int LENGTH = 256 * 1024;
+
+    private final TestReplica a = new TestReplica(1, LENGTH);
+    private final TestReplica b = new TestReplica(2, LENGTH);
+    private final TestReplica c = new TestReplica(3, LENGTH);
+
+    private void run(final long durationUs)
+    {
+        List.of(a, b, c).forEach(replica -> replica.run(durationUs));
+    }
+
+    @Test
+    void shouldKeepAKeyRemovedAfterItsTombstoneWasPurged()
+    {
+        final UnsafeBuffer put = a.put("key", "value");
+        b.receive(put);
+        a.remove("key");
+        a.purgeTombstones();
+
+        assertEquals(MergeResult.SUPERSEDED, a.receive(put));
+        a.pull(b);
+        c.pull(a);
+        assertEquals(MergeResult.SUPERSEDED, c.receive(put));
+        b.pull(c);
+
+        List.of(a, b, c).forEach(replica -> assertEquals(Map.of(), replica.values()));
+        assertEquals(a.table.digest(), b.table.digest());
+    }
+
+    @Test
+    void shouldKeepARemovalThatWasMadeDuringAnIncompleteSync()
+    {
+        a.put("key", "value");
+        final TestReplica.Session session = new TestReplica.Session(b, a);
+        while (b.get("key") == null)
+        {
+            assertFalse(session.step(1));
+        }
+        b.remove("key");
+        b.purgeTombstones();
+
+        b.pull(a);
+        a.pull(b);
+
+        assertNull(b.get("key"));
+        assertNull(a.get("key"));
+    }
+
+    @Test
+    void shouldNotCoverAWriteThatDidNotFit()
+    {
+        final TestReplica small = new TestReplica(4, LENGTH / 4);
+        IntStream.range(0, 300).forEach(i -> a.put("key-" + i, "v".repeat(200)));
+
+        assertTrue(small.pull(a).reconciliation.hasRejected());
+        a.pull(small);
+        assertEquals(300, a.values().size());
+
+        IntStream.range(0, 200).forEach(i -> a.remove("key-" + i));
+        a.purgeTombstones();
+        small.pull(a);
+        assertFalse(small.pull(a).reconciliation.hasRejected());
+        assertEquals(a.values(), small.values());
+        assertEquals(a.table.digest(), small.table.digest());
+    }
+
+    @Test
+    void shouldConvergeAroundAWriteThatNoReplicaHas()
+    {
+        a.put("lost", "1");
+        b.receive(a.put("kept", "2"));
+        c.pull(b);
+        c.remove("kept");
+        c.purgeTombstones();
+        b.pull(c);
+
+        assertEquals(Map.of(), b.values());
+        assertEquals(c.table.digest(), b.table.digest());
+    }
+
+    /** Finding 7 of the security review: a digest that omits the value lets a member split the replicas permanently. */
+    @Test
+    void shouldDetectDifferentValuesWithTheSameDot()
+    {
+        final UnsafeBuffer entry = c.put("limit", "100");
+        a.receive(entry);
+        entry.putStringWithoutLengthAscii(entry.capacity() - 3, "999");
+        b.receive(entry);
+        assertNotEquals(a.table.digest(), b.table.digest());
+
+        a.pull(b);
+        b.pull(a);
+
+        assertEquals(a.values(), b.values());
+    }
+
+    @Test
+    void shouldWriteAfterAPeerHasClaimedLaterWritesOfThisNode()
+    {
+        b.table.cover(a.id, 1);
+        b.table.cover(a.id, 2);
+        a.pull(b);
+
+        assertEquals(MergeResult.STORED, b.receive(a.put("key", "value")));
+    }
+
+    @Test
+    void shouldTransferLittleToRepairFewDifferences()
+    {
+        final TestReplica large = new TestReplica(4, 16 * 1024 * 1024);
+        final TestReplica copy = new TestReplica(5, 16 * 1024 * 1024);
+        IntStream.range(0, 100_000).forEach(i -> copy.receive(large.put("key-" + i, "v".repeat(20))));
+        IntStream.range(0, 10).forEach(i -> large.put("key-" + i, "changed"));
+
+        final long length = copy.pull(large).transferredLength;
+
+        assertTrue(length < 100_000, length + " bytes");
+        assertEquals(large.table.digest(), copy.table.digest());
+    }
+
+    @Test
+    void shouldExpireEntriesRegardlessOfWallClocks()
+    {
+        a.skewUs = -DAY_US;
+        c.skewUs = DAY_US;
+        run(0);
+        b.receive(a.put("key", "value", 10 * SECOND_US));
+        run(6 * SECOND_US);
+        c.pull(b);
+        run(3 * SECOND_US);
+        List.of(a, b, c).forEach(replica -> assertEquals("value", replica.get("key")));
+
+        run(SECOND_US);
+
+        List.of(a, b, c).forEach(replica -> assertEquals(0, replica.table.usedLength()));
+    }
+
+    @Test
+    void shouldCancelTheExpiryWithALaterWrite()
+    {
+        a.put("key", "first", SECOND_US);
+        a.put("key", "second");
+        run(2 * SECOND_US);
+
+        assertEquals("second", a.get("key"));
+    }
+
+    @Test
+    void shouldHideEphemeralEntriesWhileTheirOwnerIsAbsent()
+    {
+        b.livePeers.add(a.id);
+        b.receive(a.putEphemeral("service", "address"));
+        assertEquals("address", b.get("service"));
+
+        b.livePeers.clear();
+        run(SECOND_US);
+        assertNull(b.get("service"));
+        assertEquals(a.table.digest(), b.table.digest());
+
+        b.livePeers.add(a.id);
+        run(SECOND_US);
+        assertEquals("address", b.get("service"));
+    }
+
+    @Test
+    void shouldRestoreEvictedEntriesIfTheirOwnerWasOnlyPartitioned()
+    {
+        c.livePeers.add(a.id);
+        final UnsafeBuffer entry = a.putEphemeral("service", "address");
+        b.receive(entry);
+        c.receive(entry);
+        run(SECOND_US);
+        run(DAY_US);
+        assertEquals(0, b.table.usedLength());
+
+        b.livePeers.add(a.id);
+        c.pull(b);
+        a.pull(b);
+        run(SECOND_US);
+        assertEquals("address", c.get("service"));
+        b.pull(a);
+        c.pull(a);
+
+        assertEquals("address", b.get("service"));
+        assertEquals(b.table.digest(), c.table.digest());
+    }
+
+    @Test
+    void shouldKeepEphemeralEntriesWhenTheOwnerChangesItsId()
+    {
+        b.receive(a.putEphemeral("service", "address"));
+        a.id = 11;
+        b.livePeers.add(a.id);
+        run(SECOND_US);
+        b.pull(a);
+
+        assertEquals("address", a.get("service"));
+        assertEquals("address", b.get("service"));
+    }
+
+    @Test
+    void shouldDropAWriterOnlyLongAfterItsLastValueWasRemoved()
+    {
+        b.receive(a.put("key", "value"));
+        run(40 * DAY_US);
+        b.remove("key");
+        run(29 * DAY_US);
+        assertTrue(b.table.covers(a.id, 1));
+
+        run(2 * DAY_US);
+
+        assertEquals(0, b.table.writerCount());
+    }
+
+    @Test
+    void shouldNotResurrectKeysFromAReplicaThatIsOlderThanTheVector()
+    {
+        final UnsafeBuffer put = a.put("removed", "value");
+        b.receive(put);
+        b.put("kept", "value");
+        run(SECOND_US);
+        c.pull(b);
+        run(SECOND_US);
+        b.remove("removed");
+        b.purgeTombstones();
+        b.put("kept", "new");
+        run(31 * DAY_US);
+        c.restart(4);
+        c.put("recent", "value");
+
+        assertTrue(b.pull(c).isRefused);
+        c.health.onReconciled(c.pull(b).reconciliation);
+        b.pull(c);
+
+        assertEquals(Map.of("kept", "new", "recent", "value"), b.values());
+        assertEquals(b.values(), c.values());
+        assertTrue(c.errors.get(0).getMessage().contains("1 keys"), c.errors::toString);
+    }
+
+    @Test
+    void shouldReportEntriesThatPredateTheVector()
+    {
+        final UnsafeBuffer put = a.put("removed", "value");
+        b.receive(put);
+        run(SECOND_US);
+        b.remove("removed");
+        b.purgeTombstones();
+        run(31 * DAY_US);
+
+        b.health.onReconciled(b.pull(a).reconciliation);
+
+        assertTrue(b.errors.get(0).getMessage().contains("have returned"), b.errors::toString);
+    }
+
+    @Test
+    void shouldBoundTheVectorUnderUnlimitedWriterChurn()
+    {
+        for (int i = 0; i < VersionVector.MAX_WRITERS + 5_000; i++)
+        {
+            final UnsafeBuffer entry = TestReplica.entry("leader", "node-" + i, 0, 0);
+            a.pass(1);
+            EntryFlyweight.stamp(entry, 0, a.wallUs(), EntryFlyweight.mix(i + 1), 1);
+            assertEquals(MergeResult.STORED, a.receive(entry));
+        }
+        b.pull(a);
+
+        assertTrue(a.table.writerCount() <= VersionVector.MAX_WRITERS);
+        assertEquals(a.table.digest(), b.table.digest());
+    }
+}
