@@ -370,14 +370,13 @@ final class Conductor
 
     private void pollUntil(final BooleanSupplier condition, final long timeoutNs)
     {
-        final Wait wait = new Wait(host, null);
-        final long startNs = host.nanoTime();
-        while (!condition.getAsBoolean() && host.nanoTime() - startNs < timeoutNs)
+        final ShutdownTimer timer = new ShutdownTimer(host, timeoutNs);
+        while (!condition.getAsBoolean() && !timer.hasExpired())
         {
             Thread.interrupted();
             if (poll() == 0)
             {
-                wait.pause(startNs, timeoutNs);
+                timer.pause();
             }
         }
     }
@@ -385,13 +384,12 @@ final class Conductor
     /** Waits without reacting to interrupts, and preserves the interrupt flag. */
     private void await(final BooleanSupplier condition, final long timeoutNs)
     {
-        final Wait wait = new Wait(host, null);
-        final long startNs = host.nanoTime();
+        final ShutdownTimer timer = new ShutdownTimer(host, timeoutNs);
         boolean isInterrupted = false;
-        while (!condition.getAsBoolean() && host.nanoTime() - startNs < timeoutNs)
+        while (!condition.getAsBoolean() && !timer.hasExpired())
         {
             isInterrupted |= Thread.interrupted();
-            wait.pause(startNs, timeoutNs);
+            timer.pause();
         }
         if (isInterrupted)
         {

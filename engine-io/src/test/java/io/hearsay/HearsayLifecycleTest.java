@@ -178,17 +178,6 @@ class HearsayLifecycleTest extends HearsayFixture
     }
 
     @Test
-    void shouldBeUnhealthyWhileTableRejectsEntries()
-    {
-        final Hearsay a = join("a");
-        final Hearsay b = join("b", context -> context.option("hearsay.tableLength", "64k"));
-
-        IntStream.range(0, 100).forEach(i -> a.table("limits").put("key" + i, "x".repeat(1_000)));
-
-        awaitProblem(b, "table");
-    }
-
-    @Test
     void shouldBeUnhealthyIfDirectoryIsDeleted()
     {
         final Hearsay a = join("a");

@@ -146,14 +146,17 @@ class HearsayTest
     }
 
     @Test
-    void shouldRejectTopicHashCollision()
+    void shouldRejectLocalTopicHashCollisionAndReportRemoteOne() throws InterruptedException
     {
         // The strings "plumless" and "buckeroo" have the same CRC-32.
         a.publish("plumless", "1").toCompletableFuture().join();
-        Await.until(() -> b.table("topics").get("1306201125") != null, "the topic name to be replicated");
-
-        assertTrue(assertThrows(IllegalArgumentException.class, () -> b.publish("buckeroo", "1"))
+        assertTrue(assertThrows(IllegalArgumentException.class, () -> a.publish("buckeroo", "1"))
             .getMessage().contains("plumless"));
+
+        b.subscribe("buckeroo", message -> {});
+
+        assertTrue(errors.take().getMessage().contains("same hash"));
+        assertThrows(IllegalArgumentException.class, () -> b.table("hearsay.topics"));
     }
 
     @Test

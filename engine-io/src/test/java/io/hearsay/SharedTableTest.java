@@ -139,7 +139,7 @@ class SharedTableTest
     void shouldRejectOversizedEntriesAndWritesToFullTable()
     {
         final GossipEngine engine = opened(GossipEngine.launch(TestEngines.context(parent.resolve("a"))
-            .option(EngineOption.TABLE_LENGTH.key(), 64 * 1024).errorHandler(errors::add)));
+            .option(EngineOption.TABLE_LENGTH.key(), 256 * 1024).errorHandler(errors::add)));
         final SharedTable table = table(engine, "limits");
         final SharedTable observer = table(engine, "limits");
         assertEquals(GossipClient.TOO_LONG, table.put("k".repeat(SharedTable.MAX_KEY_LENGTH + 1), ""));
@@ -182,7 +182,7 @@ class SharedTableTest
         for (int i = 0; i < 2; i++)
         {
             final GossipEngine next = GossipEngine.launch(TestEngines.context(parent.resolve("a"))
-                .option(EngineOption.TABLE_LENGTH.key(), 8 * 1024 * 1024)
+                .option(EngineOption.TABLE_LENGTH.key(), 128 * 1024 * 1024)
                 .journal(journal.resolve("journal")).errorHandler(errors::add));
             try (GossipClient client = GossipClient.connect(next.directory(), new ClientContext().publishOnly()))
             {
@@ -194,6 +194,6 @@ class SharedTableTest
             .journal(journal.resolve("journal")).errorHandler(errors::add);
         final String message =
             assertThrows(UncheckedIOException.class, () -> GossipEngine.launch(smaller)).getMessage();
-        assertTrue(message.contains("Set it to 8388608"), message);
+        assertTrue(message.contains("Set it to 134217728"), message);
     }
 }

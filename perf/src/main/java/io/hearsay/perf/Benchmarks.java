@@ -18,6 +18,7 @@ import io.hearsay.perf.rig.Results;
 import io.hearsay.perf.rig.Rig;
 import io.hearsay.perf.rig.RigOptions;
 import io.hearsay.perf.rig.RoundTripRig;
+import io.hearsay.perf.rig.TableSyncRig;
 import io.hearsay.perf.scale.MemoryRig;
 import io.hearsay.perf.scale.ScaleRig;
 import io.hearsay.perf.scale.StreamRig;
@@ -40,7 +41,7 @@ public final class Benchmarks
 {
     private static final List<Rig> RIGS = List.of(
         new ExchangeRig(), new HeadToHeadRig(), new MemoryRig(), new RegressionRig(), new RoundTripRig(),
-        new ScaleRig(), new ShapedLinkRig(), new StreamRig());
+        new ScaleRig(), new ShapedLinkRig(), new StreamRig(), new TableSyncRig());
     private static final String SHORT = "short";
     private static final Map<String, String[]> SHORT_PARAMETERS = Map.of(
         "algorithm", new String[]{"AES_256_OCB"},

@@ -1,5 +1,6 @@
 package io.hearsay.internal.shm;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -60,6 +61,7 @@ public final class TableFile implements TableMemory, AutoCloseable
     private static final int MEMORY_OFFSET = PageAlignment.PAGE_SIZE;
 
     private static final int BLOCK_LENGTH = 64 * 1024;
+    private static final int CLIENT_HEADROOM = 8 * 1024 * 1024;
 
     private final MappedByteBuffer mapped;
     private final UnsafeBuffer memory;
@@ -73,7 +75,7 @@ public final class TableFile implements TableMemory, AutoCloseable
      * The state of a file that is open for writing. It uses a <code>RandomAccessFile</code>, because interrupting the
      * agent thread would close a channel.
      */
-    private record Writing(RandomAccessFile file, byte[] block, boolean isPersistent, long hashSeed)
+    private record Writing(File path, RandomAccessFile file, byte[] block, boolean isPersistent, long hashSeed)
     {
     }
 
@@ -134,7 +136,7 @@ public final class TableFile implements TableMemory, AutoCloseable
             {
                 return wrap(
                     path, map(path, channel, READ_WRITE),
-                    new Writing(file, new byte[BLOCK_LENGTH], isPersistent, hashSeed));
+                    new Writing(path.toFile(), file, new byte[BLOCK_LENGTH], isPersistent, hashSeed));
             }
             catch (final IOException ex)
             {
@@ -249,6 +251,12 @@ public final class TableFile implements TableMemory, AutoCloseable
     @Override
     public boolean reserve(final int offset, final int length)
     {
+        // Leave space for another client, such as the command-line tool with which an operator removes keys.
+        if (!writing.isPersistent && offset > 0 && writing.path.getUsableSpace() < Math.min(offset, CLIENT_HEADROOM))
+        {
+            return false;
+        }
+
         try
         {
             for (int done = 0; done < length; done += BLOCK_LENGTH)

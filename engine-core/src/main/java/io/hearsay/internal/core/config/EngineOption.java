@@ -74,8 +74,8 @@ public enum EngineOption
     REPLAY_WINDOW("replayWindow", COUNT, 16_384, 64, 1 << 24,
         "Size of the anti-replay window per sender, in packets. Must be a power of two."),
     MAX_SENDERS("maxSenders", COUNT, 16_384, 16, 1 << 24,
-        "Maximum number of senders whose keys and replay windows are cached. The cache is also limited to 1/8 of the " +
-        "heap."),
+        "Maximum number of senders whose keys and replay windows are cached. Half are reserved for the addresses " +
+        "that discovery lists. The cache is also limited to 1/8 of the heap."),
     CONNECTED_PEERS("connectedPeers", COUNT, 64, 0, 4_096,
         "Number of connected UDP sockets, which are assigned to the most active peers."),
     MULTICAST_TTL("multicastTtl", COUNT, 1, 0, 255, "IP time to live (hop limit) of multicast datagrams."),

@@ -126,7 +126,7 @@ public final class AddressBook
         final MemberAddresses.Selection selection = members.addresses().select(Arrays.asList(seeds));
         final String[] all = selection.expected().isEmpty() ? seeds :
             Stream.concat(Arrays.stream(seeds), selection.expected().stream()).distinct().toArray(String[]::new);
-        return apply(all, selection);
+        return apply(all, seeds, selection);
     }
 
     /**
@@ -135,7 +135,7 @@ public final class AddressBook
      * Addresses are probed in the order in which they are added. If the list is long, each node starts at a list index
      * derived from its node ID, so that the nodes do not all probe the same addresses first.
      */
-    private int apply(final String[] rawAddresses, final MemberAddresses.Selection selection)
+    private int apply(final String[] rawAddresses, final String[] seeds, final MemberAddresses.Selection selection)
     {
         int changes = 0;
         boolean isConclusive = discoveryResult != null;
@@ -146,6 +146,7 @@ public final class AddressBook
         wasPeerTableFull = false;
         handleByMemberAddress.clear();
         final Set<String> advertised = new HashSet<>(selection.expected());
+        final Set<String> configured = new HashSet<>(Arrays.asList(seeds));
         for (int i = 0; i < count; i++)
         {
             final String raw = rawAddresses[i < count - start ? start + i : start + i - count];
@@ -164,8 +165,13 @@ public final class AddressBook
                 areAllApplied = false;
                 wasPeerTableFull = true;
                 transport.release(address);
+                continue;
             }
-            else if (advertised.contains(raw))
+            if (configured.contains(raw))
+            {
+                peers.discovery().markConfigured(address);
+            }
+            if (advertised.contains(raw))
             {
                 handleByMemberAddress.put(raw, address);
             }

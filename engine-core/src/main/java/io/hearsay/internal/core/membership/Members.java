@@ -409,10 +409,12 @@ public final class Members
         return peer != null && peers.isLive(peer) && isAdmitted(id);
     }
 
-    /** Returns true if another member is present at the address of an absent member. */
+    /** Returns true if another member is present at the address of an absent member, and does not merely claim it. */
     private boolean isReplaced(final KnownMember member)
     {
-        return !member.address().isEmpty() && presentByAddress.containsKey(member.address());
+        final KnownMember successor = member.address().isEmpty() ? null : presentByAddress.get(member.address());
+        final Peer peer = successor == null ? null : peers.find(successor.id());
+        return successor != null && (peer == null || member.address().equals(transport.describe(peer.address())));
     }
 
     private void notifyListener(final KnownMember member, final boolean isPresent)

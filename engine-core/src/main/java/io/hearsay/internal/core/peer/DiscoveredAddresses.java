@@ -44,6 +44,7 @@ public final class DiscoveredAddresses
     public void beginUpdate(final int maxCount)
     {
         listed.clear();
+        addresses.configured.clear();
         addresses.ensureLimit(Math.min(maxCount, maxPeers));
     }
 
@@ -81,6 +82,18 @@ public final class DiscoveredAddresses
         }
 
         return true;
+    }
+
+    /** Records that a discovered address comes from this node's configuration. */
+    public void markConfigured(final int address)
+    {
+        addresses.configured.set(address);
+    }
+
+    /** Returns true if the configured discovery lists an address. Unlike other addresses, no member can choose these. */
+    public boolean isConfigured(final int address)
+    {
+        return addresses.isDiscovered(address) && addresses.configured.get(address);
     }
 
     /**

@@ -25,6 +25,9 @@ final class KnownAddresses
     /** The addresses that discovery currently lists. */
     final BitSet discovered = new BitSet();
 
+    /** The discovered addresses that come from this node's configuration, rather than from member records. */
+    final BitSet configured = new BitSet();
+
     /** The discovered addresses that are probed although no node is expected at them. */
     final BitSet remembered = new BitSet();
 

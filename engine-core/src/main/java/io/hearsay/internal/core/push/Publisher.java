@@ -140,7 +140,7 @@ public final class Publisher
         {
             publish();
             outbound = isToSelf ? null : streams.of(stream);
-            final boolean isQueueFull = outbound != null && isQueueFull(outbound);
+            final boolean isQueueFull = outbound != null && isQueueFull(outbound, 1);
             isCongested = isQueueFull && !hasClosedWindow(outbound);
             if (isQueueFull || outbound != null && !hasCapacity(outbound, isBestEffort) ||
                 !batch.open(stream, clientId, topic, flags, entryLength))
@@ -152,9 +152,15 @@ public final class Publisher
         return true;
     }
 
-    private boolean isQueueFull(final OutboundStream stream)
+    /** Returns true if a stream's queue is half full. Bulk transfers stop there, to leave space for clients. */
+    public boolean isQueueHalfFull(final Origin stream)
     {
-        final long unsent = stream.origin().sendWindow().unsentLength();
+        return stream.sendWindow() != null && isQueueFull(streams.of(stream), 2);
+    }
+
+    private boolean isQueueFull(final OutboundStream stream, final int factor)
+    {
+        final long unsent = factor * stream.origin().sendWindow().unsentLength();
         if (unsent < (long)MIN_QUEUED_DATAGRAMS * sender.batchCapacity())
         {
             return false;

@@ -109,7 +109,7 @@ public final class PacketReceiver implements PacketHandler
         final int sealedLength = length - PacketFlyweight.macsLength(buffer, offset, length);
         locateMac(buffer, offset, sealedLength, length);
         final int paddedLength = sealedLength < PacketFlyweight.BODY_OFFSET ? PacketProtection.MALFORMED :
-            protection.open(buffer, offset, sealedLength, peers.isDiscovered(address));
+            protection.open(buffer, offset, sealedLength, peers.discovery().isConfigured(address));
         if (paddedLength < 0)
         {
             rejections.onRejected(address, paddedLength, buffer, offset);

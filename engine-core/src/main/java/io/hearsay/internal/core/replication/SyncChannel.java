@@ -1,5 +1,6 @@
 package io.hearsay.internal.core.replication;
 
+import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.push.Publisher;
@@ -23,6 +24,10 @@ final class SyncChannel implements DifferenceScan.Output
     /** Each message follows its length, and a further field so that a fragment header can precede it. */
     private static final int PREFIX_LENGTH = Integer.BYTES + FragmentFlyweight.HEADER_LENGTH;
 
+    /** If clients keep the stream busy, the channel still appends a message at this interval. */
+    private static final long MAX_YIELD_NS = CycleClock.MS_NS;
+
+    private final CycleClock clock;
     private final LocalNode localNode;
     private final Publisher publisher;
     private final ExpandableArrayBuffer queue = new ExpandableArrayBuffer();
@@ -36,9 +41,11 @@ final class SyncChannel implements DifferenceScan.Output
     private int fragmentOffset;
     private long firstSequence;
     private int itemCount;
+    private long appendedNs;
 
-    SyncChannel(final LocalNode localNode, final Publisher publisher)
+    SyncChannel(final CycleClock clock, final LocalNode localNode, final Publisher publisher)
     {
+        this.clock = clock;
         this.localNode = localNode;
         this.publisher = publisher;
     }
@@ -128,8 +135,11 @@ final class SyncChannel implements DifferenceScan.Output
     {
         final Origin stream = tail == head ? null : publisher.streamTo(localId, peerId);
         int count = 0;
-        while (stream != null && tail < head && appendNext(stream))
+        while (stream != null && tail < head &&
+            (clock.nowNs() - appendedNs >= MAX_YIELD_NS || !publisher.isQueueHalfFull(stream)) &&
+            appendNext(stream))
         {
+            appendedNs = clock.nowNs();
             count++;
         }
         publisher.publish();

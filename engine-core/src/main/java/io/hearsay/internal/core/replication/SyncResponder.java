@@ -12,11 +12,13 @@ import io.hearsay.internal.core.table.DifferenceScan;
 import io.hearsay.internal.core.table.TableReplica;
 import io.hearsay.internal.core.wire.TableSyncFlyweight;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.LongArrayList;
 
 /** Serves the sync sessions that peers request, one session per duty cycle in round-robin order. */
 final class SyncResponder
 {
     private static final int MAX_SESSIONS = 8;
+    private static final int MAX_REFUSALS = 1_024;
     private static final int SLOTS_PER_CYCLE = 1_024;
     private static final int MAX_QUEUED_LENGTH = 64 * 1024;
 
@@ -27,6 +29,9 @@ final class SyncResponder
     private final Publisher publisher;
     private final EngineCounters counters;
     private final SyncChannel refusals;
+
+    /** Pairs of a session number and a peer ID that await a refusal. A requester that gets none times out. */
+    private final LongArrayList refused = new LongArrayList();
 
     /** The first {@link #activeCount} sessions are in progress. The others are kept for reuse. */
     private final ArrayList<Session> sessions = new ArrayList<>();
@@ -40,7 +45,7 @@ final class SyncResponder
 
     private final class Session
     {
-        private final SyncChannel channel = new SyncChannel(localNode, publisher);
+        private final SyncChannel channel = new SyncChannel(clock, localNode, publisher);
         private final DifferenceScan scan = new DifferenceScan(replica);
         private State state;
         private long activeNs;
@@ -60,7 +65,7 @@ final class SyncResponder
         this.replica = replica;
         this.publisher = publisher;
         this.counters = counters;
-        refusals = new SyncChannel(localNode, publisher);
+        refusals = new SyncChannel(clock, localNode, publisher);
     }
 
     /** Handles one part of a request. A request replaces an earlier session with the same peer. */
@@ -74,8 +79,11 @@ final class SyncResponder
             if (TableSyncFlyweight.partOffset(buffer, offset) == 0)
             {
                 counters.increment(CounterDescriptor.REQUESTS_REJECTED);
-                refusals.open(peerId, number);
-                refusals.addRefusal();
+                if (refused.size() < 2 * MAX_REFUSALS)
+                {
+                    refused.addLong(number);
+                    refused.addLong(peerId);
+                }
             }
         }
         else if (session.channel.session() == number && session.state == State.RECEIVING)
@@ -124,27 +132,32 @@ final class SyncResponder
 
     int onCycle()
     {
-        final int refused = refusals.queuedLength() > 0 && isUsable(refusals) ? refusals.flush() : 0;
+        final int refusedCount = refused.isEmpty() ? 0 : sendRefusal();
         if (activeCount == 0)
         {
-            return refused;
+            return refusedCount;
         }
 
         next = next + 1 < activeCount ? next + 1 : 0;
         final Session session = sessions.get(next);
-        final int work = isUsable(session.channel) ? serve(session) : 0;
+        final SyncChannel channel = session.channel;
+        // A request can arrive before its sender has replaced the previous node at its address in the peer table.
+        final boolean isAbsent = topology.isAbsent(channel.peerId());
+        final int work = isAbsent || channel.isBroken() ? 0 : serve(session);
         session.activeNs = work > 0 ? clock.nowNs() : session.activeNs;
-        if (session.state == State.FLUSHING && session.channel.queuedLength() == 0 || !isUsable(session.channel) ||
-            clock.nowNs() - session.activeNs >= SyncRequester.TIMEOUT_NS)
+        if (session.state == State.FLUSHING && channel.queuedLength() == 0 || channel.isBroken() ||
+            isAbsent && session.state != State.RECEIVING || clock.nowNs() - session.activeNs >= SyncRequester.TIMEOUT_NS)
         {
             sessions.set(next, sessions.set(--activeCount, session));
         }
-        return refused + work;
+        return refusedCount + work;
     }
 
-    private boolean isUsable(final SyncChannel channel)
+    private int sendRefusal()
     {
-        return !channel.isBroken() && !topology.isAbsent(channel.peerId());
+        refusals.open(refused.popLong(), (int)refused.popLong());
+        refusals.addRefusal();
+        return topology.isAbsent(refusals.peerId()) ? 0 : refusals.flush();
     }
 
     private int serve(final Session session)

@@ -46,6 +46,7 @@ public final class TableSync
 
     /** A new peer is still downloading, but it can have entries to offer if that takes longer than this. */
     private static final long NEW_PEER_GRACE_NS = 3_000 * CycleClock.MS_NS;
+    private static final long CLOCK_WAIT_NS = 3_600_000 * CycleClock.MS_NS;
     private static final long FRUITLESS_EXPIRY_NS = 600_000 * CycleClock.MS_NS;
 
     private final CycleClock clock;
@@ -95,8 +96,8 @@ public final class TableSync
         this.health = health;
         isLive = publisher.streams()::isLive;
         reconciliation = new Reconciliation(table);
-        requester =
-            new SyncRequester(clock, new SyncChannel(localNode, publisher), reconciliation, health, isLive, counters);
+        requester = new SyncRequester(
+            clock, new SyncChannel(clock, localNode, publisher), reconciliation, health, isLive, counters);
         responder = new SyncResponder(clock, localNode, topology, table, publisher, counters);
         reader = new BatchReader(
             TableSyncFlyweight.BODY_OFFSET + EntryFlyweight.MAX_LENGTH,
@@ -117,7 +118,11 @@ public final class TableSync
         }
         if (clock.nowNs() >= contactDeadlineNs && !peers.expectsOtherNodes())
         {
-            table.confirmClock();
+            // A node whose clock is wrong also appears to be alone, so a former cluster member waits longer.
+            if (!table.hasSynced() || clock.nowNs() - CycleClock.START_NS >= CLOCK_WAIT_NS)
+            {
+                table.confirmClock();
+            }
             complete();
         }
 

@@ -43,9 +43,6 @@ public final class EntryFlyweight
     public static final int MAX_LENGTH =
         HEADER_LENGTH + MAX_NAME_LENGTH + MAX_KEY_LENGTH + Long.BYTES + MAX_VALUE_LENGTH;
 
-    /** The longest TTL, which is about 9,000 years. */
-    public static final long MAX_TTL_US = 1L << 58;
-
     /** Flag: the entry is a tombstone, which records the removal of a key. */
     public static final int REMOVED = 0x01;
 
@@ -59,7 +56,7 @@ public final class EntryFlyweight
     public static final int EPHEMERAL = 0x20;
 
     /** The bound on received durations, which ensures that adding them to a time cannot overflow. */
-    static final long MAX_DURATION_US = 4 * MAX_TTL_US;
+    static final long MAX_DURATION_US = 1L << 60;
 
     private static final int UNKNOWN_CRITICAL_FLAGS = 0xC0;
 

@@ -90,7 +90,8 @@ final class StagedEntry
     {
         if (EntryFlyweight.hasExpiry(buffer, ENTRY))
         {
-            EntryFlyweight.expiry(buffer, ENTRY, Math.max(0, EntryFlyweight.expiry(buffer, ENTRY) + deltaUs));
+            final long timeUs = EntryFlyweight.expiry(buffer, ENTRY) + deltaUs;
+            EntryFlyweight.expiry(buffer, ENTRY, Math.max(0, Math.min(timeUs, EntryFlyweight.MAX_DURATION_US)));
         }
     }
 

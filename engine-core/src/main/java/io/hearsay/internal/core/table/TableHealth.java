@@ -25,6 +25,7 @@ public final class TableHealth
     private final EngineCounters counters;
     private final ErrorHandler errorHandler;
     private boolean isMissingWrite;
+    private boolean isWaitingForMemory;
     private long missingWriter;
     private long missingCounter;
     private long missingSource;
@@ -54,6 +55,7 @@ public final class TableHealth
             missingWriter = EntryFlyweight.writer(buffer, entry);
             missingCounter = EntryFlyweight.counter(buffer, entry);
             missingSource = sourceId;
+            isWaitingForMemory = replica.store().isOutOfMemory();
             reportFull();
         }
         else if (result == MergeResult.STORED &&
@@ -80,7 +82,7 @@ public final class TableHealth
         counters.increment(CounterDescriptor.TABLE_ENTRIES_REJECTED);
         if (result == MergeResult.FULL)
         {
-            outOfMemoryEndUs = replica.isOutOfMemory() ? clock.nowUs() + OUT_OF_MEMORY_PERIOD_US : outOfMemoryEndUs;
+            outOfMemoryEndUs = replica.store().isOutOfMemory() ? clock.nowUs() + OUT_OF_MEMORY_PERIOD_US : outOfMemoryEndUs;
             reportFull();
         }
     }
@@ -90,7 +92,7 @@ public final class TableHealth
         if (clock.nowUs() >= nextFullReportUs)
         {
             nextFullReportUs = clock.nowUs() + REPORT_INTERVAL_US;
-            report(replica.isOutOfMemory() ?
+            report(replica.store().isOutOfMemory() ?
                 "The table cannot grow because the file system of table.dat is full, so this node rejected an " +
                 "entry. Enlarge the file system, or remove keys." :
                 "The table is full, so this node rejected an entry. Set a larger hearsay.tableLength on all nodes, " +
@@ -121,13 +123,13 @@ public final class TableHealth
     }
 
     /**
-     * Ends the degraded state if the latest rejected write has been obtained or its source has failed, and returns true
-     * if it did. Anti-entropy then finds any other write that is still missing.
+     * Ends the degraded state if the latest rejected write has been obtained, its source has failed, or the file system
+     * has space again. Returns true if it did. Anti-entropy then finds any write that is still missing.
      */
     public boolean checkRecovered(final LongPredicate isLive)
     {
-        final boolean hasRecovered =
-            isMissingWrite && (replica.covers(missingWriter, missingCounter) || !isLive.test(missingSource));
+        final boolean hasRecovered = isMissingWrite && (replica.covers(missingWriter, missingCounter) ||
+            !isLive.test(missingSource) || isWaitingForMemory && replica.store().grow());
         isMissingWrite &= !hasRecovered;
         return hasRecovered;
     }

@@ -100,7 +100,8 @@ public final class TableMaintenance
             formerIds.removeIfLong(id -> replica.vector().find(id) == null ||
                 !replica.vector().find(id).hasEphemeralValues());
         }
-        final boolean isNearlyFull = replica.usedLength() > layout.clientLimit() / 8 * 7 || replica.isOutOfMemory();
+        final boolean isNearlyFull =
+            replica.usedLength() > layout.clientLimit() / 8 * 7 || replica.store().isOutOfMemory();
         lifetimes.updatePresence(isNearlyFull ? MAX_ABSENCE_WHEN_FULL_US : MAX_ABSENCE_US);
         if (sequence == IDLE && lifetimes.beginReview())
         {
@@ -143,7 +144,7 @@ public final class TableMaintenance
         final boolean isEphemeral = EntryFlyweight.isEphemeral(memory, entry);
         final boolean isEvicted = isEphemeral && EntryFlyweight.counter(memory, entry) <= writer.evictedCounter();
         boolean isDone = true;
-        if (isExpired && !clock.isProvisional() || isEvicted && !writer.isPresent())
+        if (isExpired && (!clock.isProvisional() || writer.id() == currentId) || isEvicted && !writer.isPresent())
         {
             isDone = replica.discard(record, isExpired);
             counters.increment(CounterDescriptor.TABLE_EXPIRED);

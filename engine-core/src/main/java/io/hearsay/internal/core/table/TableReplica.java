@@ -215,12 +215,6 @@ public final class TableReplica
         return (long)store.log().segmentCount() * layout.segmentLength;
     }
 
-    /** Returns true if the system has recently refused to provide more memory. */
-    public boolean isOutOfMemory()
-    {
-        return store.isOutOfMemory();
-    }
-
     /** Accepts the wall clock as plausible; see {@link TableClock}. */
     public void confirmClock()
     {
@@ -234,6 +228,12 @@ public final class TableReplica
     public void onSynced()
     {
         syncedUs = clock.nowUs();
+    }
+
+    /** Returns true if {@link #onSynced()} has been called, in this process or before a restart. */
+    public boolean hasSynced()
+    {
+        return syncedUs != VersionVector.NEVER;
     }
 
     /**
@@ -283,7 +283,8 @@ public final class TableReplica
             // The entry is obsolete, but it shows that the older entry in the table is obsolete too.
             staged.copyAsTombstone(entry, ENTRY, false);
         }
-        if (!store.admit(staged, old) || vector.findOrAdd(EntryFlyweight.writer(entry, ENTRY)) == null)
+        if (!store.admit(staged, old) ||
+            vector.findOrAdd(EntryFlyweight.writer(entry, ENTRY)) == null && !EntryFlyweight.isRemoved(entry, ENTRY))
         {
             return MergeResult.FULL;
         }
@@ -402,7 +403,7 @@ public final class TableReplica
     /** Returns true if a peer has dropped writers that were active after this replica's last sync. */
     boolean isOutdated(final TableSummary peer)
     {
-        return syncedUs != VersionVector.NEVER && syncedUs < peer.horizonUs(clock.nowUs());
+        return hasSynced() && syncedUs < peer.horizonUs(clock.nowUs());
     }
 
     long syncedUs()

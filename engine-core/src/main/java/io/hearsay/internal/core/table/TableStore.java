@@ -125,7 +125,7 @@ final class TableStore
         final long usable =
             layout.segmentLength - layout.indexLength - Math.max(largestRecord, footprint) -
             TableRecord.END_MARKER_LENGTH;
-        while (isAdmitted && needed + needed / 32 > (log.segmentCount() - SPARE_SEGMENTS) * usable)
+        while (isAdmitted && needed + needed / 64 > (log.segmentCount() - SPARE_SEGMENTS) * usable)
         {
             isAdmitted = grow();
         }
@@ -138,7 +138,8 @@ final class TableStore
         return clock.nowUs() < growthRetryUs;
     }
 
-    private boolean grow()
+    /** Allocates another segment, and returns false if the limit is reached or the system has no memory. */
+    boolean grow()
     {
         if (log.segmentCount() == layout.maxSegments || isOutOfMemory())
         {

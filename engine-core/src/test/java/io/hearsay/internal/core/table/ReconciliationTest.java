@@ -156,6 +156,15 @@ class ReconciliationTest
     }
 
     @Test
+    void shouldStoreTheLongestTimeToLive()
+    {
+        a.put("key", "value", EntryFlyweight.MAX_DURATION_US);
+        b.pull(a);
+
+        assertEquals(Map.of("key", "value"), b.values());
+    }
+
+    @Test
     void shouldCancelTheExpiryWithALaterWrite()
     {
         a.put("key", "first", SECOND_US);

@@ -2,15 +2,23 @@ package io.hearsay.internal.cli;
 
 import java.io.IOException;
 import java.io.PrintStream;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 
 import io.hearsay.ChangeHandler;
 import io.hearsay.ClientContext;
 import io.hearsay.GossipClient;
 import io.hearsay.OfferResult;
 import io.hearsay.SharedTable;
+import io.hearsay.internal.core.table.EntryFlyweight;
+import io.hearsay.internal.core.table.TableIterator;
 import io.hearsay.internal.core.table.TableLimits;
+import io.hearsay.internal.core.table.TableReader;
+import io.hearsay.internal.shm.TableFile;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
@@ -53,6 +61,59 @@ final class TableCommand implements Runnable
         int run(GossipClient client, SharedTable table);
     }
 
+    /** The number of keys in a table, and the bytes of <code>tableLength</code> that their entries occupy. */
+    private record TableSize(String name, long keyCount, long length)
+    {
+        TableSize plus(final TableSize other)
+        {
+            return new TableSize(name, keyCount + other.keyCount, length + other.length);
+        }
+    }
+
+    /** Prints each change, including the removals that only a new snapshot reveals. A null value is a removal. */
+    private static final class ChangePrinter implements ChangeHandler
+    {
+        private final BiConsumer<String, String> printer;
+        private final Set<String> keys = new HashSet<>();
+        private final Set<String> unconfirmed = new HashSet<>();
+
+        ChangePrinter(final BiConsumer<String, String> printer)
+        {
+            this.printer = printer;
+        }
+
+        @Override
+        public void onChange(
+            final DirectBuffer buffer, final int keyAt, final int keyLength, final int valueAt, final int valueLength)
+        {
+            final String key = buffer.getStringWithoutLengthUtf8(keyAt, keyLength);
+            if (valueLength != REMOVED)
+            {
+                keys.add(key);
+                unconfirmed.remove(key);
+                printer.accept(key, buffer.getStringWithoutLengthUtf8(valueAt, valueLength));
+            }
+            else if (keys.remove(key))
+            {
+                printer.accept(key, null);
+            }
+        }
+
+        @Override
+        public void onSnapshotStart()
+        {
+            unconfirmed.addAll(keys);
+            keys.clear();
+        }
+
+        @Override
+        public void onSnapshotEnd()
+        {
+            unconfirmed.forEach(key -> printer.accept(key, null));
+            unconfirmed.clear();
+        }
+    }
+
     @Override
     public void run()
     {
@@ -89,7 +150,7 @@ final class TableCommand implements Runnable
             final String value = table.get(key);
             if (value == null)
             {
-                reportIfIncomplete(table);
+                reportIfIncomplete(table.awaitInitialSync(0));
                 return 1;
             }
 
@@ -99,28 +160,57 @@ final class TableCommand implements Runnable
         });
     }
 
-    @Command(name = "list", mixinStandardHelpOptions = true, description = "Print all keys and their values.")
+    @Command(
+        name = "list", mixinStandardHelpOptions = true,
+        description = "Print all keys and values of a table, or all tables and their sizes if no table is given.")
     int list(
-        @Parameters(paramLabel = "TABLE", description = "Table name.") final String name,
+        @Parameters(paramLabel = "TABLE", arity = "0..1", description = "Table name.") final String name,
         @Option(names = "--json", description = "Print one JSON object per line.") final boolean isJson)
         throws IOException
     {
+        if (name == null)
+        {
+            return listTables(isJson);
+        }
+
         return withTable(name, (client, table) ->
         {
             final Map<String, String> values = new TreeMap<>();
-            final ChangeHandler handler = (buffer, keyAt, keyLength, valueAt, valueLength) -> values.compute(
+            reportIfIncomplete(table.awaitInitialSync(0));
+            table.forEach((buffer, keyAt, keyLength, valueAt, valueLength) -> values.put(
                 buffer.getStringWithoutLengthUtf8(keyAt, keyLength),
-                // For a removed table entry, text() returns null, which makes compute() delete the key from the map.
-                (key, old) -> text(buffer, valueAt, valueLength));
-            reportIfIncomplete(table);
-            while (table.poll(handler, POLL_LIMIT) == POLL_LIMIT)
-            {
-                // Poll until all entries have been read.
-            }
+                buffer.getStringWithoutLengthUtf8(valueAt, valueLength)));
             values.forEach((key, value) -> spec.commandLine().getOut().println(line(key, value, isJson)));
             spec.commandLine().getOut().flush();
             return 0;
         });
+    }
+
+    private int listTables(final boolean isJson) throws IOException
+    {
+        final Map<String, TableSize> sizes = new TreeMap<>();
+        try (TableFile file = TableFile.ofEngine(target.running()))
+        {
+            final TableReader reader = file.newReader();
+            reportIfIncomplete(reader.isComplete());
+            for (final TableIterator entries = new TableIterator(reader, null); entries.next();)
+            {
+                final String name = entries.buffer().getStringWithoutLengthUtf8(
+                    entries.offset() + EntryFlyweight.HEADER_LENGTH,
+                    EntryFlyweight.nameLength(entries.buffer(), entries.offset()));
+                sizes.merge(name, new TableSize(name, 1, TableReader.storedLength(entries.length())), TableSize::plus);
+            }
+        }
+
+        final List<TableSize> tables = sizes.values().stream().filter(size -> !size.name.isEmpty()).toList();
+        final List<String> lines = isJson ?
+            tables.stream()
+            .map(size -> JsonLines.object("table", size.name, "keys", size.keyCount, "bytes", size.length)).toList() :
+            new ReportTable<TableSize>().text("TABLE", size -> SafeText.printable(size.name))
+            .number("KEYS", TableSize::keyCount).number("BYTES", TableSize::length).lines(tables);
+        lines.forEach(spec.commandLine().getOut()::println);
+        spec.commandLine().getOut().flush();
+        return 0;
     }
 
     @Command(
@@ -146,9 +236,7 @@ final class TableCommand implements Runnable
     private int watch(final GossipClient client, final SharedTable table, final boolean isJson, final PrintStream out)
     {
         final IdleStrategy idleStrategy = new BackoffIdleStrategy(1, 1, 1_000_000, 10_000_000);
-        final ChangeHandler handler = (buffer, keyAt, keyLength, valueAt, valueLength) ->
-            out.println(line(
-                buffer.getStringWithoutLengthUtf8(keyAt, keyLength), text(buffer, valueAt, valueLength), isJson));
+        final ChangeHandler handler = new ChangePrinter((key, value) -> out.println(line(key, value, isJson)));
         while (!isStopped && !out.checkError())
         {
             final boolean isConnected = client.isConnected();
@@ -164,20 +252,15 @@ final class TableCommand implements Runnable
         return 0;
     }
 
-    private void reportIfIncomplete(final SharedTable table)
+    private void reportIfIncomplete(final boolean isComplete)
     {
-        if (!table.awaitInitialSync(0))
+        if (!isComplete)
         {
             Terminal.report(
                 spec.commandLine().getErr(),
-                "Entries may be missing because the initial table sync has not finished. The node has just started " +
-                "or cannot reach its peers.");
+                "Entries may be missing because the initial table sync has not finished. The node has just started, " +
+                "cannot reach its peers, or has no space for the entries.");
         }
-    }
-
-    private static String text(final DirectBuffer buffer, final int offset, final int length)
-    {
-        return length == ChangeHandler.REMOVED ? null : buffer.getStringWithoutLengthUtf8(offset, length);
     }
 
     private static String line(final String key, final String value, final boolean isJson)
@@ -220,8 +303,8 @@ final class TableCommand implements Runnable
 
         Terminal.report(spec.commandLine().getErr(), result < 0 ?
             "The write was not accepted: " + OfferResult.of(result).explanation() + "." :
-            "The write was not confirmed: the table rejected it, or a member did not acknowledge it. See 'hearsay " +
-            "errors'.");
+            "The write was not confirmed: a table had no space for it, or a member did not acknowledge it. See " +
+            "'hearsay errors'.");
         return 1;
     }
 }

@@ -6,10 +6,9 @@ import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 import io.hearsay.ChildJvm;
-import io.hearsay.ClientContext;
-import io.hearsay.GossipClient;
 import io.hearsay.GossipEngine;
 import io.hearsay.TestEngines;
 import io.hearsay.internal.core.testing.Await;
@@ -46,7 +45,7 @@ class TableCommandTest
             final Process put = processes.start(command, (builder) -> builder.redirectErrorStream(true));
             assertEquals(1, put.waitFor());
             final String output = new String(put.getInputStream().readAllBytes(), UTF_8);
-            assertTrue(output.contains("2049 bytes") && output.contains("1/32 of hearsay.tableLength"), output);
+            assertTrue(output.contains("2049 bytes") && output.contains("1/128 of hearsay.tableLength"), output);
         }
     }
 
@@ -77,21 +76,34 @@ class TableCommandTest
     }
 
     @Test
-    void shouldFailIfTheEngineRejectsTheWrite()
+    void shouldListTablesWithTheirSizes()
     {
-        try (GossipEngine engine =
-            GossipEngine.launch(TestEngines.context(parent.resolve("a")).option("hearsay.tableLength", "64k"));
-            GossipClient client = engine.newClient(new ClientContext()))
+        try (GossipEngine engine = GossipEngine.launch(TestEngines.context(parent.resolve("a"))))
         {
-            // Clients do not check the capacity for tombstones, so only the engine can reject them.
-            for (int i = 0; i < 1_000; i++)
-            {
-                final String key = "key" + i;
-                Await.until(() -> client.table("limits").remove(key) > 0, "the end of back pressure");
-            }
-            Await.until(() -> engine.counter("table-entries-rejected") > 0, "a full table");
+            final String directory = engine.directory().toString();
+            assertEquals(0, run("put", "limits", "a", "1", "--dir", directory));
+            assertEquals(0, run("put", "limits", "b", "2", "--dir", directory));
+            assertEquals(0, run("put", "flags", "c", "3", "--dir", directory));
 
-            assertEquals(1, run("remove", "limits", "another key", "--dir", engine.directory().toString()));
+            assertEquals(0, run("list", "--dir", directory));
+            assertEquals("TABLE KEYS BYTES\nflags 1 60\nlimits 2 120\n", out.toString().replaceAll(" +", " "));
+            assertEquals(0, run("list", "--json", "--dir", directory));
+            assertTrue(out.toString().startsWith("{\"table\":\"flags\",\"keys\":1,\"bytes\":60}\n"), out::toString);
+        }
+    }
+
+    @Test
+    void shouldFailIfAReplicaCannotStoreTheWrite()
+    {
+        try (GossipEngine small =
+            GossipEngine.launch(TestEngines.context(parent.resolve("a")).option("hearsay.tableLength", "64k"));
+            GossipEngine engine = GossipEngine.launch(
+                TestEngines.context(parent.resolve("b")).discovery(small.localAddress())))
+        {
+            assertTrue(engine.awaitMembers(2, TimeUnit.SECONDS.toNanos(30)));
+
+            assertEquals(1, run("put", "limits", "key", "v".repeat(1_000), "--dir", engine.directory().toString()));
+            assertEquals(0, run("remove", "limits", "key", "--dir", engine.directory().toString()));
         }
     }
 

@@ -7,6 +7,7 @@ import java.util.stream.IntStream;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.ids.SecretHash;
+import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.core.testing.TestMembers;
 import io.hearsay.internal.simnet.SimulatedLink;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Tests that table data, former members and forged records cannot disturb the membership of live nodes. */
@@ -104,6 +106,32 @@ class MemberRecordScenarioTest
         assertTrue(victim.since(CounterDescriptor.PROBES_SENT) < 150, "Too many probes were sent");
         assertEquals(0, cluster.since(CounterDescriptor.REQUESTS_SENT));
         joinThroughSeed(1);
+    }
+
+    @Test
+    void shouldRememberFailedMemberWhoseAddressAnotherMemberClaims()
+    {
+        joinThroughSeed(3);
+        cluster.crash(2);
+        cluster.run(10 * SECOND_NS);
+
+        cluster.node(1).agent().describe(TestMembers.entry("node-1", cluster.node(2).address()));
+        cluster.run(10 * SECOND_NS);
+
+        assertEquals(List.of("node-0", "node-1", "node-2"), names(cluster.node(0)));
+    }
+
+    /** A member record must not let its address use the part of the sender table that is reserved for seeds. */
+    @Test
+    void shouldNotTreatAddressesFromMemberRecordsAsConfigured()
+    {
+        joinThroughSeed(3);
+        cluster.run(SECOND_NS);
+        final PeerTable peers = cluster.node(1).agent().state().peers;
+
+        assertTrue(peers.discovery().isConfigured(peers.find(cluster.node(0).nodeId()).address()));
+        assertTrue(peers.isDiscovered(peers.find(cluster.node(2).nodeId()).address()));
+        assertFalse(peers.discovery().isConfigured(peers.find(cluster.node(2).nodeId()).address()));
     }
 
     @Test

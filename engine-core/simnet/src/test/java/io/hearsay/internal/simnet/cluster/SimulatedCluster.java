@@ -320,6 +320,13 @@ public final class SimulatedCluster
         return node;
     }
 
+    /** Replaces a node that has stopped with a node at another address, without a client or a discovery result. */
+    public SimulatedNode replace(final int index, final String address)
+    {
+        nodes.set(index, newNode(index, address));
+        return nodes.get(index);
+    }
+
     /** Returns the current incarnation of the node with a zero-based index. */
     public SimulatedNode node(final int index)
     {

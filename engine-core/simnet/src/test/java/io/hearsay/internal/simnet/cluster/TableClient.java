@@ -27,6 +27,7 @@ public final class TableClient implements PublishingClient
     private final SimulatedNode node;
     private final ManyToOneRingBuffer ring = new ManyToOneRingBuffer(
         new UnsafeBuffer(ByteBuffer.allocateDirect(1024 * 1024 + RingBufferDescriptor.TRAILER_LENGTH)));
+    private boolean isChecked = true;
     private long confirmedPosition;
     private long failedPosition = -1;
 
@@ -38,6 +39,13 @@ public final class TableClient implements PublishingClient
         {
             throw new AssertionError(node.address() + " rejected the table client.");
         }
+    }
+
+    /** Stops recording this client's writes for the receipt oracle, which is too slow for millions of writes. */
+    public TableClient unchecked()
+    {
+        isChecked = false;
+        return this;
     }
 
     /** Writes a table value. Returns false if the publication ring is full. */
@@ -62,14 +70,14 @@ public final class TableClient implements PublishingClient
     {
         final UnsafeBuffer keyBuffer = new UnsafeBuffer(key.getBytes(StandardCharsets.UTF_8));
         final int payload = PublicationDescriptor.PAYLOAD_OFFSET;
-        final UnsafeBuffer buffer = new UnsafeBuffer(new byte[payload + 1_000 + value.length()]);
+        final UnsafeBuffer buffer = new UnsafeBuffer(new byte[payload + 100 + key.length() + value.length()]);
         final int valueAt = EntryFlyweight.put(buffer, payload, flags, NAME, keyBuffer, 0, keyBuffer.capacity());
         final int length = valueAt - payload + buffer.putStringWithoutLengthAscii(valueAt, value);
         buffer.putInt(PublicationDescriptor.TOPIC_OFFSET, BatchFlyweight.TABLE_TOPIC);
         final boolean isWritten = length > BatchFlyweight.MAX_PAYLOAD_LENGTH ?
             Fragmenter.write(ring, BatchFlyweight.TABLE_TOPIC, 0, buffer, payload, length) > 0 :
             ring.write(PublicationDescriptor.MESSAGE_TYPE_ID, buffer, 0, payload + length);
-        if (isWritten)
+        if (isWritten && isChecked)
         {
             node.receipts().onOffered(
                 this, BatchFlyweight.TABLE_TOPIC, Arrays.copyOfRange(buffer.byteArray(), payload, payload + length));

@@ -149,6 +149,17 @@ final class CallbackScripts
         cluster.stop(1);
     }
 
+    /** A pause must not use up the time for which <code>close</code> waits for the futures to complete. */
+    static void pauseDuringClose(final Cluster cluster)
+    {
+        cluster.start(2).network().partition(ofSeconds(4), 1);
+        cluster.node(1).publish(10, 100);
+        cluster.run(ofMillis(100));
+        cluster.stop(1);
+        cluster.run(ofMillis(100));
+        cluster.pause(1, ofSeconds(60));
+    }
+
     /** Causes a call of every type of callback on node 1. */
     private static void triggerCallbacks(final Cluster cluster)
     {

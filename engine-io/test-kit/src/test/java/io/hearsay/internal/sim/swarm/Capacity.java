@@ -14,7 +14,7 @@ enum Capacity
     ORIGINS("maxOrigins", n -> 3 * n + 4),
     ORIGIN_TOMBSTONES("originTombstones", n -> 16 + 3 * n),
     PEERS("maxPeers", n -> n + 8),
-    SENDERS("maxSenders", n -> n + 16),
+    SENDERS("maxSenders", n -> 2 * n + 16),
     STATUS_ROWS("statusRows", n -> n + 2),
     CLIENTS("maxClients", n -> 4);
 

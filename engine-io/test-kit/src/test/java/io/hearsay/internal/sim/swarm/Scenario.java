@@ -64,6 +64,7 @@ enum Scenario
     CALLBACKS_THROW(CallbackScripts::callbacksThrow),
     RESPONDERS_FAIL(CallbackScripts::respondersFail),
     CLOSE_WITH_PENDING_FUTURES(CallbackScripts::closeWithPendingFutures),
+    PAUSE_DURING_CLOSE(CallbackScripts::pauseDuringClose),
 
     FUTURE_DATED_WRITE(TableScripts::futureDatedWrite),
     BULK_LOAD_BEYOND_CAPACITY(TableScripts::bulkLoadBeyondCapacity),
