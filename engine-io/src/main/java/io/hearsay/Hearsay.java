@@ -218,8 +218,8 @@ public final class Hearsay implements AutoCloseable
     /**
      * Checks whether this node can deliver and store data. The node is unhealthy while a callback is blocked, callbacks
      * lag by more than five seconds, its client is detached, the engine has stopped or is stuck, the journal cannot be
-     * written, the table has no space for replicated entries, or the engine directory is missing. The reachability of other
-     * members is not considered.
+     * written, the table has no space for replicated entries, or the engine directory is missing. The reachability of
+     * other members is not considered.
      *
      * @return the current state.
      */

@@ -65,7 +65,8 @@ final class TableChanges implements TableWatcher.Handler
         return entry + EntryFlyweight.HEADER_LENGTH + EntryFlyweight.nameLength(buffer, entry);
     }
 
-    private static void deliver(final ChangeHandler handler, final DirectBuffer buffer, final int entry, final int length)
+    private static void deliver(
+        final ChangeHandler handler, final DirectBuffer buffer, final int entry, final int length)
     {
         final int valueOffset = EntryFlyweight.valueOffset(buffer, entry);
         handler.onChange(

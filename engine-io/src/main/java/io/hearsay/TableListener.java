@@ -2,7 +2,8 @@ package io.hearsay;
 
 /**
  * Receives the entries of a replicated table and then each change; see {@link Hearsay.Table#watch}. The methods are
- * never called concurrently. A slow listener may skip intermediate values of a key, but always reaches the latest state.
+ * never called concurrently. A slow listener may skip intermediate values of a key, but always reaches the latest
+ * state.
  */
 public interface TableListener
 {

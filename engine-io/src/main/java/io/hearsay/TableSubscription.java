@@ -58,7 +58,8 @@ final class TableSubscription implements ChangeHandler
 
     @Override
     public void onChange(
-        final DirectBuffer buffer, final int keyOffset, final int keyLength, final int valueOffset, final int valueLength)
+        final DirectBuffer buffer, final int keyOffset, final int keyLength, final int valueOffset,
+        final int valueLength)
     {
         final String key = buffer.getStringWithoutLengthUtf8(keyOffset, keyLength);
         final String value = buffer.getStringWithoutLengthUtf8(valueOffset, valueLength);

@@ -91,7 +91,8 @@ class HearsayTableTest extends HearsayFixture
         final Map<String, CompletionStage<Receipt>> puts = new HashMap<>();
         entries(4_000, 1_000).forEach((key, value) -> puts.put(key, a.put(key, value)));
 
-        puts.forEach((key, put) -> assertEquals(get(put.handle((receipt, error) -> error == null)), b.get(key) != null));
+        puts.forEach((key, put) ->
+            assertEquals(get(put.handle((receipt, error) -> error == null)), b.get(key) != null));
         assertTrue(b.size() > 1_000 && b.size() < 4_000);
         assertFails("full", a.putAll(entries(4_000, 1_000)));
         assertEquals(b.size(), join("c", context -> context.option("hearsay.tableLength", "4m")).table("t").size());

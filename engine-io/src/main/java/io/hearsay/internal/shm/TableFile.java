@@ -157,7 +157,8 @@ public final class TableFile implements TableMemory, AutoCloseable
             MappedFiles.create(temporary, MEMORY_OFFSET + new TableLayout(tableLength).initialLength()))
         {
             final ByteBuffer header = ByteBuffer.allocate(LENGTH_OFFSET + Integer.BYTES).order(ByteOrder.nativeOrder());
-            header.putLong(MAGIC_OFFSET, MAGIC).putInt(VERSION_OFFSET, LAYOUT_VERSION).putInt(LENGTH_OFFSET, tableLength);
+            header.putLong(MAGIC_OFFSET, MAGIC).putInt(VERSION_OFFSET, LAYOUT_VERSION);
+            header.putInt(LENGTH_OFFSET, tableLength);
             channel.write(header, 0);
             channel.write(ByteBuffer.allocate(1), fileLength(tableLength) - 1);
         }

@@ -18,8 +18,8 @@ import org.agrona.IoUtil;
 
 /**
  * Measures how long a node in a new JVM takes to fetch a table, and how many bytes it transfers to repair ten
- * differences after a restart from its table file. Values have 100 bytes. All engine options have their defaults, except
- * that <code>tableLength</code> is raised if the entries need it. The options and their defaults are:
+ * differences after a restart from its table file. Values have 100 bytes. All engine options have their defaults,
+ * except that <code>tableLength</code> is raised if the entries need it. The options and their defaults are:
  * <ul>
  * <li><code>entries</code> (100000,1000000): the table sizes;</li>
  * <li><code>rounds</code> (5): the number of joins for each size.</li>
@@ -71,7 +71,8 @@ public final class TableSyncRig implements Rig
     {
         try (Stream<Path> files = Files.list(journal))
         {
-            files.filter(file -> !file.endsWith(TableFile.FILE_NAME)).forEach(file -> IoUtil.delete(file.toFile(), false));
+            files.filter(file -> !file.endsWith(TableFile.FILE_NAME))
+                .forEach(file -> IoUtil.delete(file.toFile(), false));
         }
     }
 

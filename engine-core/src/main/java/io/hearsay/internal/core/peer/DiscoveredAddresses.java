@@ -90,7 +90,7 @@ public final class DiscoveredAddresses
         addresses.configured.set(address);
     }
 
-    /** Returns true if the configured discovery lists an address. Unlike other addresses, no member can choose these. */
+    /** Returns true if the configured discovery lists an address, which no other member can influence. */
     public boolean isConfigured(final int address)
     {
         return addresses.isDiscovered(address) && addresses.configured.get(address);

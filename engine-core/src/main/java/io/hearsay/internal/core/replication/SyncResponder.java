@@ -146,7 +146,8 @@ final class SyncResponder
         final int work = isAbsent || channel.isBroken() ? 0 : serve(session);
         session.activeNs = work > 0 ? clock.nowNs() : session.activeNs;
         if (session.state == State.FLUSHING && channel.queuedLength() == 0 || channel.isBroken() ||
-            isAbsent && session.state != State.RECEIVING || clock.nowNs() - session.activeNs >= SyncRequester.TIMEOUT_NS)
+            isAbsent && session.state != State.RECEIVING ||
+            clock.nowNs() - session.activeNs >= SyncRequester.TIMEOUT_NS)
         {
             sessions.set(next, sessions.set(--activeCount, session));
         }

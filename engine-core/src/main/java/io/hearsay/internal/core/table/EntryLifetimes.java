@@ -20,7 +20,8 @@ final class EntryLifetimes
     private long earliestDueUs = Long.MAX_VALUE;
     private boolean hasEphemeralValues;
 
-    EntryLifetimes(final DirectBuffer memory, final TableLayout layout, final TableClock clock, final VersionVector vector)
+    EntryLifetimes(
+        final DirectBuffer memory, final TableLayout layout, final TableClock clock, final VersionVector vector)
     {
         this.memory = memory;
         this.layout = layout;

@@ -82,7 +82,10 @@ public final class TableHealth
         counters.increment(CounterDescriptor.TABLE_ENTRIES_REJECTED);
         if (result == MergeResult.FULL)
         {
-            outOfMemoryEndUs = replica.store().isOutOfMemory() ? clock.nowUs() + OUT_OF_MEMORY_PERIOD_US : outOfMemoryEndUs;
+            if (replica.store().isOutOfMemory())
+            {
+                outOfMemoryEndUs = clock.nowUs() + OUT_OF_MEMORY_PERIOD_US;
+            }
             reportFull();
         }
     }

@@ -51,7 +51,8 @@ public final class TableMaintenance
      * @param isLive returns true if the failure detector considers a peer live.
      */
     public TableMaintenance(
-        final TableReplica replica, final LongSupplier localId, final LongPredicate isLive, final EngineCounters counters)
+        final TableReplica replica, final LongSupplier localId, final LongPredicate isLive,
+        final EngineCounters counters)
     {
         this.replica = replica;
         this.localId = localId;

@@ -268,7 +268,8 @@ public final class TableReplica
     {
         final DirectBuffer entry = staged.buffer();
         final int old = store.find(entry, ENTRY);
-        final boolean isCovered = vector.covers(EntryFlyweight.writer(entry, ENTRY), EntryFlyweight.counter(entry, ENTRY));
+        final boolean isCovered =
+            vector.covers(EntryFlyweight.writer(entry, ENTRY), EntryFlyweight.counter(entry, ENTRY));
         if (old != TableRecord.NONE && confirmAlive(old, staged.digest()))
         {
             return MergeResult.SUPERSEDED;

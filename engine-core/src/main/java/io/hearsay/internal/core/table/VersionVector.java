@@ -137,7 +137,8 @@ final class VersionVector
         {
             final long activeUs = createdUs - summary.ageUs(i);
             final WriterState known = find(summary.writer(i));
-            final WriterState writer = known != null || activeUs <= horizonUs ? known : add(summary.writer(i), activeUs);
+            final WriterState writer =
+                known != null || activeUs <= horizonUs ? known : add(summary.writer(i), activeUs);
             if (writer != null)
             {
                 add(writer, summary.first(i), summary.last(i), activeUs, MAX_EXTRA_RANGES);

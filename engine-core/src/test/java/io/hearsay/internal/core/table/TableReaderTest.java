@@ -54,7 +54,8 @@ class TableReaderTest
         public void onEntry(final DirectBuffer buffer, final int offset, final int length, final boolean isHidden)
         {
             values.compute(TestReplica.key(buffer, offset), (key, old) ->
-                isHidden || EntryFlyweight.isRemoved(buffer, offset) ? null : TestReplica.value(buffer, offset, length));
+                isHidden || EntryFlyweight.isRemoved(buffer, offset) ?
+                null : TestReplica.value(buffer, offset, length));
         }
 
         @Override

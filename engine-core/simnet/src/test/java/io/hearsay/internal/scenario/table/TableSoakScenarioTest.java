@@ -83,9 +83,8 @@ class TableSoakScenarioTest
     private long footprint(final TableClient client)
     {
         final SimulatedNode seed = cluster.node(0);
-        final MemoryFootprint footprint = new MemoryFootprint()
-            .exclude(cluster, client, seed, seed.transport(), seed.clock(), seed.errors()).add(seed.agent());
-        System.out.println("Soak: " + footprint.lengthByOwner().entrySet().stream().filter(e -> e.getValue() > 30_000).toList());
-        return footprint.length();
+        return new MemoryFootprint()
+            .exclude(cluster, client, seed, seed.transport(), seed.protection(), seed.clock(), seed.errors())
+            .add(seed.agent()).length();
     }
 }

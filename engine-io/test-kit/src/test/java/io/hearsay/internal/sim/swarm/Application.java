@@ -221,7 +221,8 @@ final class Application
     }
 
     private void write(
-        final Operation.Type type, final String key, final int length, final Function<String, CompletionStage<?>> action)
+        final Operation.Type type, final String key, final int length,
+        final Function<String, CompletionStage<?>> action)
     {
         submit(() ->
         {
