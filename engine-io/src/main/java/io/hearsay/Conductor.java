@@ -48,10 +48,11 @@ final class Conductor
     final Responders responders;
     final MemberListeners members;
     final GapListeners gaps;
+    final TopicNames topics;
 
     private final Host host;
     private final Workers workers;
-    final ErrorQueue errors;
+    private final ErrorQueue errors;
     private final Dispatcher dispatcher;
     private final FutureCompleter completer;
     private final HealthMonitor monitor;
@@ -107,6 +108,7 @@ final class Conductor
 
         client = attached[0];
         operations = new Operations(host, client, completer, inputs.settings);
+        topics = new TopicNames(client, errors);
         responders = new Responders(host, client, operations, dispatcher);
         monitor = new HealthMonitor(engine.counters, client, dispatcher, errors, host.nanoTime());
     }
@@ -285,6 +287,7 @@ final class Conductor
             dispatcher.checkProgress(nowNs);
             errors.checkProgress(nowNs);
             subscriptions.onTimer();
+            topics.announce();
             members.reconcile();
             gaps.onTimer(nowNs);
             if (!isClosing())

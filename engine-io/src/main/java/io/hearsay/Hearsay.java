@@ -48,7 +48,7 @@ public final class Hearsay implements AutoCloseable
     {
         this.conductor = conductor;
         client = conductor.client;
-        topics = new TopicNames(client, conductor.errors);
+        topics = conductor.topics;
     }
 
     /**

@@ -28,6 +28,10 @@ final class TableSubscription implements ChangeHandler
     private Map<String, String> unconfirmed = new HashMap<>();
     private boolean isSnapshotComplete;
 
+    /** True until the changes that were made during a snapshot have been read. The snapshot may have contained them. */
+    private boolean mayRepeat;
+    private boolean hasSnapshotEvent;
+
     TableSubscription(final Dispatcher.Listener listener, final SharedTable table, final TableListener handler)
     {
         this.listener = listener;
@@ -53,7 +57,15 @@ final class TableSubscription implements ChangeHandler
             submit(0, handler::onSnapshotComplete);
             return 1;
         }
-        return count > 0 ? count : table.poll(this, limit) + (missing.isEmpty() && !isSnapshotComplete ? 0 : 1);
+        if (count > 0)
+        {
+            return count;
+        }
+
+        hasSnapshotEvent = false;
+        count = table.poll(this, limit);
+        mayRepeat = hasSnapshotEvent || mayRepeat && count == limit;
+        return hasSnapshotEvent || isSnapshotComplete ? count + 1 : count;
     }
 
     @Override
@@ -63,8 +75,8 @@ final class TableSubscription implements ChangeHandler
     {
         final String key = buffer.getStringWithoutLengthUtf8(keyOffset, keyLength);
         final String value = buffer.getStringWithoutLengthUtf8(valueOffset, valueLength);
-        delivered.put(key, value);
-        if (!value.equals(unconfirmed.remove(key)))
+        final boolean isRepeated = value.equals(delivered.put(key, value)) && mayRepeat;
+        if (!value.equals(unconfirmed.remove(key)) && !isRepeated)
         {
             submit(keyLength + valueLength, () -> handler.onPut(key, value));
         }
@@ -91,6 +103,7 @@ final class TableSubscription implements ChangeHandler
     @Override
     public void onSnapshotEnd()
     {
+        hasSnapshotEvent = true;
         missing.addAll(unconfirmed.keySet());
         unconfirmed = new HashMap<>();
     }

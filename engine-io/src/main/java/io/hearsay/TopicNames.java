@@ -1,6 +1,8 @@
 package io.hearsay;
 
+import java.util.ArrayDeque;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.hearsay.internal.core.ids.TopicNumber;
@@ -19,6 +21,7 @@ final class TopicNames
     private final ErrorHandler errors;
     private final Map<String, Integer> numberByName = new ConcurrentHashMap<>();
     private final Map<Integer, String> nameByNumber = new ConcurrentHashMap<>();
+    private final Queue<String> unannounced = new ArrayDeque<>();
 
     TopicNames(final GossipClient client, final ErrorHandler errors)
     {
@@ -41,17 +44,33 @@ final class TopicNames
                 "Topic " + name + " has the same hash as topic " + local + ". Choose a different name.");
         }
 
-        final String key = Integer.toString(number);
-        final String stored = table.get(key);
-        if (stored == null)
-        {
-            table.put(key, name);
-        }
-        else if (!stored.equals(name) && TopicNumber.of(stored) == number)
-        {
-            errors.onError(new IllegalStateException("Topic " + name + " has the same hash as a topic on another " +
-                "node, so their messages cannot be told apart. Choose a different name."));
-        }
+        unannounced.add(name);
+        announce();
         return number;
+    }
+
+    /**
+     * Compares the new names with the table, and adds the missing ones. This waits for the initial sync, because every
+     * starting node would otherwise write all its names again, and become a writer in the version vector.
+     */
+    synchronized void announce()
+    {
+        while (!unannounced.isEmpty() && table.awaitInitialSync(0))
+        {
+            final String name = unannounced.peek();
+            final int number = TopicNumber.of(name);
+            final String key = Integer.toString(number);
+            final String stored = table.get(key);
+            if (stored == null && table.put(key, name) == GossipClient.BACK_PRESSURED)
+            {
+                return;
+            }
+            if (stored != null && !stored.equals(name) && TopicNumber.of(stored) == number)
+            {
+                errors.onError(new IllegalStateException("Topic " + name + " has the same hash as a topic on another " +
+                    "node, so their messages cannot be told apart. Choose a different name."));
+            }
+            unannounced.remove();
+        }
     }
 }

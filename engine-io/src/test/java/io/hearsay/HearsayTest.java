@@ -148,6 +148,7 @@ class HearsayTest
     @Test
     void shouldRejectLocalTopicHashCollisionAndReportRemoteOne() throws InterruptedException
     {
+        assertTrue(a.awaitInitialSync(LONG));
         // The strings "plumless" and "buckeroo" have the same CRC-32.
         a.publish("plumless", "1").toCompletableFuture().join();
         assertTrue(assertThrows(IllegalArgumentException.class, () -> a.publish("buckeroo", "1"))

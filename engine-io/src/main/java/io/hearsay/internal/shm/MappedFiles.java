@@ -37,6 +37,12 @@ public final class MappedFiles
      */
     static FileChannel create(final Path file, final long length) throws IOException
     {
+        return create(file, length, length);
+    }
+
+    /** Works like {@link #create(Path, long)}, but leaves a hole between the given length and the file's length. */
+    static FileChannel create(final Path file, final long length, final long fileLength) throws IOException
+    {
         final ByteBuffer zeros = DirectMemory.allocate(BLOCK_LENGTH);
         final FileChannel channel = FileChannel.open(
             file, Set.of(READ, WRITE, CREATE_NEW), ownerOnly(file, "rw-------"));
@@ -47,6 +53,7 @@ public final class MappedFiles
                 zeros.clear().limit((int)Math.min(BLOCK_LENGTH, length - position));
                 position += channel.write(zeros, position);
             }
+            channel.write(zeros.clear().limit(fileLength > length ? 1 : 0), Math.max(0, fileLength - 1));
 
             return channel;
         }

@@ -153,14 +153,13 @@ public final class TableFile implements TableMemory, AutoCloseable
     {
         final Path temporary = path.resolveSibling(FILE_NAME + ".new");
         Files.deleteIfExists(temporary);
-        try (FileChannel channel =
-            MappedFiles.create(temporary, MEMORY_OFFSET + new TableLayout(tableLength).initialLength()))
+        try (FileChannel channel = MappedFiles.create(
+            temporary, MEMORY_OFFSET + new TableLayout(tableLength).initialLength(), fileLength(tableLength)))
         {
             final ByteBuffer header = ByteBuffer.allocate(LENGTH_OFFSET + Integer.BYTES).order(ByteOrder.nativeOrder());
             header.putLong(MAGIC_OFFSET, MAGIC).putInt(VERSION_OFFSET, LAYOUT_VERSION);
             header.putInt(LENGTH_OFFSET, tableLength);
             channel.write(header, 0);
-            channel.write(ByteBuffer.allocate(1), fileLength(tableLength) - 1);
         }
         if (existing != null)
         {

@@ -109,7 +109,9 @@ public final class GossipAgent implements Agent
         addressBook = membership.addressBook;
         trustListDistributor = membership.trustListDistributor;
 
-        final long clockOffsetUs = epochClock.microTime() - node.clock.readNs() / 1_000;
+        // The wall clock may return the time of the latest monotonic reading, so that reading must come first.
+        final long startNs = node.clock.readNs();
+        final long clockOffsetUs = epochClock.microTime() - startNs / 1_000;
         final ReceiveWiring inbound =
             new ReceiveWiring(node, transport, protection, probes, pull, push, membership, clockOffsetUs);
         idRenewal = inbound.idRenewal;

@@ -15,7 +15,7 @@ import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.OriginAuthenticator;
 import io.hearsay.internal.core.spi.SenderKeys;
-import io.hearsay.internal.core.table.EntryReceiver;
+import io.hearsay.internal.core.replication.EntryReceiver;
 import io.hearsay.internal.core.table.PrivateTableMemory;
 import io.hearsay.internal.core.table.TableClock;
 import io.hearsay.internal.core.table.TableHealth;
@@ -69,7 +69,7 @@ public final class NodeComponents
             tableClock,
             errorHandler);
         tableHealth = new TableHealth(table, counters, errorHandler);
-        entryReceiver = new EntryReceiver(table, tableHealth, clock::nowNs);
+        entryReceiver = new EntryReceiver(table, tableHealth, store.origins(), clock::nowNs);
 
         peers = new PeerTable(context.transport(), settings, random, counters);
         topology = new Topology(localNode, peers, settings);

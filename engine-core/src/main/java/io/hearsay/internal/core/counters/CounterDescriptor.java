@@ -226,9 +226,9 @@ public enum CounterDescriptor
     TABLE_ENTRIES_REJECTED(121, "table-entries-rejected", "entries",
         "Table entries and sync messages rejected because they were malformed or incomplete, or the table was full."),
     TABLE_REPAIRED(122, "table-repaired", "entries", "Missing table entries received through anti-entropy."),
-    TABLE_DEGRADED(GAUGE, 123, "table-degraded", "boolean",
+    TABLE_DEGRADED(GAUGE, 130, "table-degraded", "boolean",
         "1 while this node is missing table writes for which it had no space, or table.dat cannot grow."),
-    TABLE_ALLOCATED(GAUGE, 124, "table-allocated", "bytes",
+    TABLE_ALLOCATED(GAUGE, 131, "table-allocated", "bytes",
         "Memory allocated for replicated tables. It grows on demand up to tableLength."),
     TABLE_WRITERS(GAUGE, 125, "table-writers", "nodes", "Node IDs in the version vector of the replicated tables."),
     TABLE_SYNCS(126, "table-syncs", "sessions", "Anti-entropy sessions in which this node pulled from a peer."),
@@ -372,8 +372,8 @@ public enum CounterDescriptor
         MESSAGES_DELIVERED, MESSAGES_UNDELIVERABLE, GAPS_DECLARED, DELIVERY_GAPS, DELIVERY_PROBLEMS,
         DELIVERY_TIMEOUTS, PUBLISH_BACK_PRESSURED, PEER_LIMITING_TIME, BEST_EFFORT_DROPPED, SLOW_CLIENTS_DISCONNECTED,
         CLOSE_ABANDONED, RETRANSMITS, DISCOVERY_FAILURES, MEMBERS, LOG_LENGTH, UNACKED_BYTES, TABLE_USED,
-        TABLE_ENTRIES_REJECTED, JOURNAL_LENGTH, JOURNAL_DISK_FULL, JOURNAL_FAILED, JOURNAL_SKIPPED, JOURNAL_DAMAGED,
-        TABLE_DEGRADED, DIRECTORY_LOST, THREADS_FAILED, PEER_RTT, MEMBER_STATE, MEMBER_UNREACHABLE_MEMBERS, CLIENT_LAG);
+        TABLE_DEGRADED, JOURNAL_LENGTH, JOURNAL_DISK_FULL, JOURNAL_FAILED, JOURNAL_SKIPPED, JOURNAL_DAMAGED,
+        DIRECTORY_LOST, THREADS_FAILED, PEER_RTT, MEMBER_STATE, MEMBER_UNREACHABLE_MEMBERS, CLIENT_LAG);
 
     private final CounterScope scope;
     private final CounterKind kind;

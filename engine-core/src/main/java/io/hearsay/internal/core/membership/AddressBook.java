@@ -126,7 +126,7 @@ public final class AddressBook
         final MemberAddresses.Selection selection = members.addresses().select(Arrays.asList(seeds));
         final String[] all = selection.expected().isEmpty() ? seeds :
             Stream.concat(Arrays.stream(seeds), selection.expected().stream()).distinct().toArray(String[]::new);
-        return apply(all, seeds, selection);
+        return apply(all, all == seeds ? seeds.length : (int)Arrays.stream(seeds).distinct().count(), selection);
     }
 
     /**
@@ -134,8 +134,10 @@ public final class AddressBook
      * <p>
      * Addresses are probed in the order in which they are added. If the list is long, each node starts at a list index
      * derived from its node ID, so that the nodes do not all probe the same addresses first.
+     *
+     * @param configuredCount the number of addresses at the start of the list that come from discovery.
      */
-    private int apply(final String[] rawAddresses, final String[] seeds, final MemberAddresses.Selection selection)
+    private int apply(final String[] rawAddresses, final int configuredCount, final MemberAddresses.Selection selection)
     {
         int changes = 0;
         boolean isConclusive = discoveryResult != null;
@@ -146,10 +148,10 @@ public final class AddressBook
         wasPeerTableFull = false;
         handleByMemberAddress.clear();
         final Set<String> advertised = new HashSet<>(selection.expected());
-        final Set<String> configured = new HashSet<>(Arrays.asList(seeds));
         for (int i = 0; i < count; i++)
         {
-            final String raw = rawAddresses[i < count - start ? start + i : start + i - count];
+            final int index = i < count - start ? start + i : start + i - count;
+            final String raw = rawAddresses[index];
             final int address = RawAddress.isValid(raw) ? transport.resolve(raw) : PacketTransport.NULL_ADDRESS;
             if (address == PacketTransport.NULL_ADDRESS)
             {
@@ -167,7 +169,7 @@ public final class AddressBook
                 transport.release(address);
                 continue;
             }
-            if (configured.contains(raw))
+            if (index < configuredCount)
             {
                 peers.discovery().markConfigured(address);
             }

@@ -93,7 +93,7 @@ public final class MemberSync
             MemberRecordFlyweight.HEADER_LENGTH + MemberRecordFlyweight.MAX_DESCRIPTION_LENGTH,
             clock::nowNs,
             this::onRecord,
-            () -> counters.increment(CounterDescriptor.MEMBER_RECORDS_REJECTED));
+            (stream, first, last) -> counters.increment(CounterDescriptor.MEMBER_RECORDS_REJECTED));
     }
 
     /** Writes the digest of the current members as a range, which also shows whether any former members are known. */
@@ -188,12 +188,19 @@ public final class MemberSync
         }
 
         final Transfer queued = transfers.stream().filter(other -> other.peerId == peer.id()).findAny().orElse(null);
-        if (queued != null || transfers.size() == MAX_TRANSFERS)
+        // A new node looks up its first peer and requests all records at the same time, so a lookup must not block
+        // that.
+        if (queued == null ? transfers.size() == MAX_TRANSFERS : queued.members.size() > 1)
         {
             counters.increment(CounterDescriptor.REQUESTS_REJECTED);
             return;
         }
         final ArrayDeque<KnownMember> selected = select(buckets, includesHistory);
+        if (queued != null)
+        {
+            transfers.remove(queued);
+            selected.addFirst(queued.members.peek());
+        }
         if (lookedUp != null)
         {
             selected.addFirst(lookedUp);

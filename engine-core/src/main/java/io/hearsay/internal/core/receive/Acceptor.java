@@ -18,7 +18,7 @@ import io.hearsay.internal.core.reliability.AckSender;
 import io.hearsay.internal.core.replication.TableSync;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.spi.OriginAuthenticator;
-import io.hearsay.internal.core.table.EntryReceiver;
+import io.hearsay.internal.core.replication.EntryReceiver;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.FragmentFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;

@@ -58,6 +58,11 @@ final class SyncRequester
         return state;
     }
 
+    long peerId()
+    {
+        return channel.peerId();
+    }
+
     /** Returns the number of bytes in the session's response that were not new entries. */
     long overheadLength()
     {

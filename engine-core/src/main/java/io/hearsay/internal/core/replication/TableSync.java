@@ -1,6 +1,7 @@
 package io.hearsay.internal.core.replication;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.LongPredicate;
 
 import io.hearsay.internal.core.config.EngineOption;
@@ -55,6 +56,7 @@ public final class TableSync
     private final TableReplica table;
     private final TableHealth health;
     private final LongPredicate isLive;
+    private final List<Peer> livePeers;
     private final Reconciliation reconciliation;
     private final SyncRequester requester;
     private final SyncResponder responder;
@@ -70,7 +72,7 @@ public final class TableSync
     private final long[] fruitless = new long[64];
     private long fruitlessNs;
     private long nextSessionNs;
-    private long comparedNs;
+    private long finishedNs;
     private long changedNs;
     private long lastDigest;
     private long digestAtStart;
@@ -95,6 +97,7 @@ public final class TableSync
         this.table = table;
         this.health = health;
         isLive = publisher.streams()::isLive;
+        livePeers = publisher.streams().broadcast().members();
         reconciliation = new Reconciliation(table);
         requester = new SyncRequester(
             clock, new SyncChannel(clock, localNode, publisher), reconciliation, health, isLive, counters);
@@ -103,7 +106,7 @@ public final class TableSync
             TableSyncFlyweight.BODY_OFFSET + EntryFlyweight.MAX_LENGTH,
             clock::nowNs,
             this::onMessage,
-            health::onMalformed);
+            (stream, first, last) -> health.onMalformed());
         contactDeadlineNs = CycleClock.START_NS +
             Math.min(2 * settings.get(EngineOption.PROBE_INTERVAL), settings.get(EngineOption.PEER_TIMEOUT));
     }
@@ -137,7 +140,8 @@ public final class TableSync
             requester.reset();
         }
         final boolean isIdle = requester.state() == SyncRequester.State.IDLE;
-        if (isIdle && health.checkRecovered(isLive) || clock.nowNs() - fruitlessNs >= FRUITLESS_EXPIRY_NS)
+        if (isIdle && health.checkProgress(isLive, !livePeers.isEmpty()) ||
+            clock.nowNs() - fruitlessNs >= FRUITLESS_EXPIRY_NS)
         {
             fruitlessNs = clock.nowNs();
             Arrays.fill(fruitless, 0);
@@ -153,6 +157,7 @@ public final class TableSync
         final long difference = difference(digest);
         if (digest == table.digest())
         {
+            health.onCaughtUp(peer.id());
             onCompared(peer.isNew(), true);
         }
         else if (fruitless[slot(difference)] == difference)
@@ -170,7 +175,7 @@ public final class TableSync
     private boolean isSessionDue(final Peer peer)
     {
         final long nowNs = clock.nowNs();
-        final boolean isBusy = nowNs - changedNs < MIN_PAUSE_NS && nowNs - comparedNs < BUSY_INTERVAL_NS;
+        final boolean isBusy = nowNs - changedNs < MIN_PAUSE_NS && nowNs - finishedNs < BUSY_INTERVAL_NS;
         return requester.state() == SyncRequester.State.IDLE && nowNs >= nextSessionNs && peers.isLive(peer) &&
             !(table.isComplete() && (isBusy || peer.isNew() && nowNs - peer.liveSinceNs() < NEW_PEER_GRACE_NS));
     }
@@ -178,12 +183,18 @@ public final class TableSync
     private void onFinished()
     {
         requester.reset();
+        finishedNs = clock.nowNs();
         health.onReconciled(reconciliation);
         table.checkpoint(false);
-        if (table.digest() == digestAtStart)
+        if (table.digest() == digestAtStart && !reconciliation.hasDeferred() &&
+            (!reconciliation.hasRejected() || health.isMissingWrite()))
         {
             final long difference = difference(reconciliation.remote().digest());
             fruitless[slot(difference)] = difference;
+        }
+        if (!reconciliation.hasRejected())
+        {
+            health.onCaughtUp(requester.peerId());
         }
         onCompared(isPeerNew, !reconciliation.hasRejected());
         final long pauseNs = MIN_PAUSE_NS + requester.overheadLength() * PAUSE_NS_PER_BYTE +
@@ -195,7 +206,6 @@ public final class TableSync
     /** Completes the initial sync once this node has everything that an established peer had, if there is any. */
     private void onCompared(final boolean isNew, final boolean hasEverything)
     {
-        comparedNs = clock.nowNs();
         if (!isNew)
         {
             table.onSynced();

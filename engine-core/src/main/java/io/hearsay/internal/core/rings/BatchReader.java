@@ -14,7 +14,7 @@ public final class BatchReader
 
     private final int maxLength;
     private final Handler handler;
-    private final Runnable rejectionHandler;
+    private final MessageAssembler.GapConsumer rejectionHandler;
     private final MessageAssembler assembler;
 
     /** Receives complete messages. The buffer is valid only during the call. */
@@ -31,7 +31,10 @@ public final class BatchReader
      * @param rejectionHandler called for each fragment of a longer message, and for each incomplete message.
      */
     public BatchReader(
-        final int maxLength, final NanoClock clock, final Handler handler, final Runnable rejectionHandler)
+        final int maxLength,
+        final NanoClock clock,
+        final Handler handler,
+        final MessageAssembler.GapConsumer rejectionHandler)
     {
         this.maxLength = maxLength;
         this.handler = handler;
@@ -40,7 +43,7 @@ public final class BatchReader
             Math.max(MIN_REASSEMBLY_CAPACITY, REASSEMBLED_MESSAGES * maxLength),
             length -> true,
             clock,
-            (origin, first, last) -> rejectionHandler.run());
+            rejectionHandler);
     }
 
     /**
@@ -62,7 +65,7 @@ public final class BatchReader
             }
             else if (FragmentFlyweight.messageLength(buffer, payload) > maxLength)
             {
-                rejectionHandler.run();
+                rejectionHandler.onIncomplete(streamId, first + i, first + i);
             }
             else if (assembler.add(streamId, first + i, buffer, payload, length))
             {

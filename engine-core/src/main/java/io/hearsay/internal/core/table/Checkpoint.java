@@ -100,7 +100,7 @@ final class Checkpoint
     /** Invalidates both slots. */
     void discard()
     {
-        for (int i = 0; i < 2; i++)
+        for (int i = 0; i < 2 && tableMemory.isPersistent(); i++)
         {
             if (memory.getInt(layout.checkpoint(i) + LENGTH_OFFSET) != 0)
             {

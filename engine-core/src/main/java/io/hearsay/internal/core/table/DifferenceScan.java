@@ -11,9 +11,11 @@ public final class DifferenceScan
     private final TableReplica replica;
     private final DirectBuffer memory;
     private final TableIndex index;
+    private final SegmentLog log;
     private final TableSummary local = new TableSummary();
     private final TableSummary remote = new TableSummary();
     private final StagedEntry staged = new StagedEntry();
+    private long startPosition;
     private long cursor;
 
     /** Receives the result of a scan. The buffers are valid only during the call. */
@@ -28,6 +30,7 @@ public final class DifferenceScan
         this.replica = replica;
         memory = replica.memory();
         index = replica.store().index();
+        log = replica.store().log();
     }
 
     /** Returns the summary of this replica from the start of the scan. */
@@ -51,6 +54,7 @@ public final class DifferenceScan
         }
 
         replica.summarize(local, remote.bits());
+        startPosition = log.head();
         cursor = 0;
         return true;
     }
@@ -67,14 +71,18 @@ public final class DifferenceScan
         {
             final int entry = TableRecord.entry(record);
             final long writer = EntryFlyweight.writer(memory, entry);
+            final long counter = EntryFlyweight.counter(memory, entry);
             final long digest = TableRecord.digest(memory, record);
             final boolean isTombstone = EntryFlyweight.isRemoved(memory, entry);
-            if (isTombstone ? replica.vector().find(writer) == null : !local.differsAt(digest, remote))
+            // A value that is newer than the local summary is not in the bucket digests. It must be sent, because the
+            // requester would otherwise delete the value that it has replaced.
+            if (isTombstone ? isPrivate(writer, counter) :
+                !local.differsAt(digest, remote) && log.positionOf(record) < startPosition)
             {
                 continue;
             }
 
-            if (!remote.covers(writer, EntryFlyweight.counter(memory, entry)))
+            if (!remote.covers(writer, counter))
             {
                 staged.copyRecord(memory, record);
                 staged.shiftExpiry(-replica.clock().nowUs());
@@ -90,5 +98,12 @@ public final class DifferenceScan
             }
         }
         cursor = index.advance(cursor);
+    }
+
+    /** A tombstone is not sent if its writer has been dropped, or if the requester could mistake it for a removal. */
+    private boolean isPrivate(final long writer, final long counter)
+    {
+        final WriterState state = replica.vector().find(writer);
+        return state == null || counter <= state.evictedCounter();
     }
 }

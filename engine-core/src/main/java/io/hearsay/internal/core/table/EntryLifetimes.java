@@ -112,11 +112,15 @@ final class EntryLifetimes
         return isDue;
     }
 
-    /** Applies the failure detector's verdicts, and evicts the entries of owners that have been absent too long. */
-    void updatePresence(final long maxAbsenceUs)
+    /**
+     * Applies the failure detector's verdicts, and marks the entries of owners that have been absent too long as
+     * evicted. Returns true if it has marked any.
+     */
+    boolean updatePresence(final long maxAbsenceUs)
     {
         final int count = hasEphemeralValues ? vector.writerCount() : 0;
         boolean isChanged = false;
+        boolean hasEvicted = false;
         hasEphemeralValues = false;
         for (int i = 0; i < count; i++)
         {
@@ -129,13 +133,14 @@ final class EntryLifetimes
                     writer.presence(!writer.isPresent(), clock.nowUs());
                     isChanged = true;
                 }
-                isChanged |= !writer.isPresent() && !clock.isProvisional() &&
+                hasEvicted |= !writer.isPresent() && !clock.isProvisional() &&
                     clock.nowUs() - writer.absentSinceUs() >= maxAbsenceUs && writer.evictAll();
             }
         }
-        if (isChanged)
+        if (isChanged || hasEvicted)
         {
             reviewAll();
         }
+        return hasEvicted;
     }
 }

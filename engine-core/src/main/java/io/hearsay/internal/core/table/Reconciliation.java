@@ -30,6 +30,7 @@ public final class Reconciliation
     private long receivedUs;
     private boolean isOutdated;
     private boolean hasRejected;
+    private boolean hasDeferred;
     private int outdatedCount;
     private int suspectCount;
 
@@ -46,6 +47,7 @@ public final class Reconciliation
     {
         peerId = peer;
         hasRejected = false;
+        hasDeferred = false;
         outdatedCount = 0;
         suspectCount = 0;
         remote.clear();
@@ -110,6 +112,12 @@ public final class Reconciliation
 
         receivedUs = clock.nowUs();
         isOutdated = replica.isOutdated(remote);
+        // A node that lacks an evicted value must always be able to tell its owner that it was not a removal.
+        if (replica.vector().mergeEvictions(remote))
+        {
+            replica.checkpoint(true);
+            replica.lifetimes().reviewAll();
+        }
         cursor = local.isEmpty() ? TableIndex.END : 0;
         return true;
     }
@@ -130,9 +138,9 @@ public final class Reconciliation
                 cursor = index.advance(cursor);
             }
         }
-        if (cursor == TableIndex.END && !hasRejected && replica.vector().merge(remote, receivedUs))
+        if (cursor == TableIndex.END && !hasRejected)
         {
-            replica.lifetimes().reviewAll();
+            replica.vector().merge(remote, receivedUs);
         }
         return cursor == TableIndex.END;
     }
@@ -154,9 +162,15 @@ public final class Reconciliation
             // The peer would know the writer of an entry that predates the last sync, unless it has dropped the writer.
             return isOutdated && EntryFlyweight.version(memory, entry) <= clock.toWallUs(replica.syncedUs());
         }
+        if (!remote.covers(writer, counter))
+        {
+            return false;
+        }
         // An eviction by another node is a mistake if the owner is alive. The owner will write the entry again.
-        return remote.covers(writer, counter) && !(EntryFlyweight.isEphemeral(memory, entry) &&
-            counter <= remote.evictedCounter(range) && writer != peerId && replica.lifetimes().isAlive(writer));
+        final boolean isKept = EntryFlyweight.isEphemeral(memory, entry) && counter <= remote.evictedCounter(range) &&
+            writer != peerId && replica.lifetimes().isAlive(writer);
+        hasDeferred |= isKept;
+        return !isKept;
     }
 
     private boolean discard(final int record)
@@ -171,6 +185,12 @@ public final class Reconciliation
     public boolean hasRejected()
     {
         return hasRejected;
+    }
+
+    /** Returns true if a value was kept that a session with its owner might delete. */
+    public boolean hasDeferred()
+    {
+        return hasDeferred;
     }
 
     /** Returns the number of values that were deleted because this replica was older than the peer's horizon. */

@@ -14,6 +14,9 @@ final class SegmentLog
     private final UnsafeBuffer memory;
     private final TableLayout layout;
     private final BitSet free = new BitSet();
+
+    /** The sequence number of each segment that is part of the log, by segment index. */
+    private final long[] sequences;
     private int segmentCount;
     private long head;
     private long tail;
@@ -26,10 +29,12 @@ final class SegmentLog
         segmentCount = memory.getInt(TableLayout.SEGMENT_COUNT_OFFSET);
         head = memory.getLong(TableLayout.HEAD_OFFSET);
         tail = TableLayout.decodeTail(memory.getLong(TableLayout.TAIL_OFFSET));
+        sequences = new long[layout.maxSegments];
         free.set(0, segmentCount);
         for (long sequence = tail; sequence <= layout.sequence(head); sequence++)
         {
             free.clear(layout.segmentIndex(memory, sequence));
+            sequences[layout.segmentIndex(memory, sequence)] = sequence;
         }
     }
 
@@ -111,6 +116,7 @@ final class SegmentLog
             final long sequence = layout.sequence(head) + 1;
             final int index = free.nextSetBit(0);
             free.clear(index);
+            sequences[index] = sequence;
             memory.putInt(layout.directoryEntry(sequence), index);
             moveHead(layout.firstPosition(sequence));
         }
@@ -134,6 +140,12 @@ final class SegmentLog
         free.set(layout.segmentIndex(memory, tail++));
         memory.putLongRelease(TableLayout.TAIL_OFFSET, TableLayout.encodeTail(tail));
         VarHandle.storeStoreFence();
+    }
+
+    long positionOf(final int record)
+    {
+        final int index = layout.segmentIndexAt(record);
+        return sequences[index] * layout.segmentLength + record - layout.segment(index);
     }
 
     /** Returns the record at a position, or {@link TableRecord#NONE} at the end of the segment or of the log. */

@@ -17,6 +17,7 @@ public final class TableHealth
 {
     /** The largest distance by which a version may be ahead of the local clock without a report. */
     private static final long CLOCK_TOLERANCE_US = 1_000_000;
+    private static final long ANY_PEER = 0;
     private static final long REPORT_INTERVAL_US = 60_000_000;
     private static final long OUT_OF_MEMORY_PERIOD_US = 10_000_000;
 
@@ -25,6 +26,7 @@ public final class TableHealth
     private final EngineCounters counters;
     private final ErrorHandler errorHandler;
     private boolean isMissingWrite;
+    private boolean isCaughtUp;
     private boolean isWaitingForMemory;
     private long missingWriter;
     private long missingCounter;
@@ -52,6 +54,7 @@ public final class TableHealth
         if (result == MergeResult.FULL)
         {
             isMissingWrite = true;
+            isCaughtUp = false;
             missingWriter = EntryFlyweight.writer(buffer, entry);
             missingCounter = EntryFlyweight.counter(buffer, entry);
             missingSource = sourceId;
@@ -125,16 +128,31 @@ public final class TableHealth
         return isMissingWrite;
     }
 
-    /**
-     * Ends the degraded state if the latest rejected write has been obtained, its source has failed, or the file system
-     * has space again. Returns true if it did. Anti-entropy then finds any write that is still missing.
-     */
-    public boolean checkRecovered(final LongPredicate isLive)
+    /** Records that this replica has everything that a peer had, which may end the degraded state. */
+    public void onCaughtUp(final long peerId)
     {
-        final boolean hasRecovered = isMissingWrite && (replica.covers(missingWriter, missingCounter) ||
-            !isLive.test(missingSource) || isWaitingForMemory && replica.store().grow());
-        isMissingWrite &= !hasRecovered;
-        return hasRecovered;
+        isCaughtUp |= missingSource == peerId || missingSource == ANY_PEER;
+    }
+
+    /**
+     * Ends the degraded state once the latest rejected write has been obtained, or a sync with its source has left
+     * nothing missing. If the source has failed, a sync with any peer suffices.
+     *
+     * @return true if anti-entropy must retry the peers for which it had no space.
+     */
+    public boolean checkProgress(final LongPredicate isLive, final boolean hasLivePeers)
+    {
+        if (!isMissingWrite)
+        {
+            return false;
+        }
+
+        final boolean isSourceLost = missingSource != ANY_PEER && !isLive.test(missingSource);
+        final boolean hasGrown = isWaitingForMemory && replica.store().grow();
+        missingSource = isSourceLost ? ANY_PEER : missingSource;
+        isWaitingForMemory &= !hasGrown;
+        isMissingWrite = hasLivePeers && !isCaughtUp && !replica.covers(missingWriter, missingCounter);
+        return !isMissingWrite || isSourceLost || hasGrown;
     }
 
     /** Updates the gauges, at most once per millisecond. */

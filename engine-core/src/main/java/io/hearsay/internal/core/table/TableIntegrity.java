@@ -84,7 +84,7 @@ final class TableIntegrity
             {
                 final boolean isIntact = hasValidDigest(record);
                 final int length = TableRecord.entryLength(memory, record);
-                if (isIntact && TableRecord.isCurrent(memory, record))
+                if (isIntact && TableRecord.isCurrent(memory, record) && hasTrustedExpiry(record, i))
                 {
                     final byte[] entry = new byte[length];
                     memory.getBytes(TableRecord.entry(record), entry);
@@ -100,6 +100,19 @@ final class TableIntegrity
             }
         }
         return entries;
+    }
+
+    /** The digest does not cover the expiry field. A deadline that is too early would delete the value on all nodes. */
+    private boolean hasTrustedExpiry(final int record, final int segment)
+    {
+        boolean isTrusted = !EntryFlyweight.hasExpiry(memory, TableRecord.entry(record));
+        final long tail = TableLayout.decodeTail(memory.getLong(TableLayout.TAIL_OFFSET));
+        for (long sequence = tail; !isTrusted && sequence < tail + layout.maxSegments; sequence++)
+        {
+            isTrusted = layout.segmentIndex(memory, sequence) == segment && hasValidChecksum(
+                layout.firstPosition(sequence) + record - layout.segment(segment) - layout.indexLength);
+        }
+        return isTrusted;
     }
 
     private boolean hasValidDigest(final int record)

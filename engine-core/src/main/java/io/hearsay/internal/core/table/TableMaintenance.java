@@ -103,7 +103,10 @@ public final class TableMaintenance
         }
         final boolean isNearlyFull =
             replica.usedLength() > layout.clientLimit() / 8 * 7 || replica.store().isOutOfMemory();
-        lifetimes.updatePresence(isNearlyFull ? MAX_ABSENCE_WHEN_FULL_US : MAX_ABSENCE_US);
+        if (lifetimes.updatePresence(isNearlyFull ? MAX_ABSENCE_WHEN_FULL_US : MAX_ABSENCE_US))
+        {
+            replica.checkpoint(true);
+        }
         if (sequence == IDLE && lifetimes.beginReview())
         {
             sequence = log.tail();

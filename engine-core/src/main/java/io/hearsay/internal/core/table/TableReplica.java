@@ -65,12 +65,9 @@ public final class TableReplica
             clock.resume(checkpoint.timeUs(), checkpoint.wallOffsetUs());
         }
         final List<byte[]> salvaged = isBlank || integrity.isIntact(checkpoint.position()) ? null : integrity.salvage();
-        if (salvaged != null)
-        {
-            checkpoint.discard();
-        }
         if (isBlank || salvaged != null)
         {
+            checkpoint.discard();
             SegmentLog.format(memory, layout);
         }
         memory.putIntRelease(TableLayout.COMPLETE_OFFSET, 0);
@@ -101,6 +98,7 @@ public final class TableReplica
                 cover(memory, TableRecord.entry(log.recordAt(position)));
             }
         }
+        store.resumeCompaction();
     }
 
     /** Stores an entry from this node's own table file, whose expiry field is already a deadline. */
@@ -128,7 +126,7 @@ public final class TableReplica
         source.summarize(summary, 0);
         vector.merge(summary, clock.nowUs());
         syncedUs = source.syncedUs;
-        writeCheckpoint();
+        checkpoint(true);
     }
 
     /** Passes the current {@linkplain TrustEntry trust list} and all later changes to the handler. */
@@ -401,10 +399,13 @@ public final class TableReplica
         return TableRecord.mark(memory, record) == mark;
     }
 
-    /** Returns true if a peer has dropped writers that were active after this replica's last sync. */
+    /**
+     * Returns true if a peer has dropped writers that were active after this replica's last sync. If both replicas have
+     * done so, only the one with the earlier horizon is outdated.
+     */
     boolean isOutdated(final TableSummary peer)
     {
-        return hasSynced() && syncedUs < peer.horizonUs(clock.nowUs());
+        return hasSynced() && Math.max(syncedUs, vector.horizonUs()) < peer.horizonUs(clock.nowUs());
     }
 
     long syncedUs()
@@ -415,15 +416,7 @@ public final class TableReplica
     /** Saves the version vector if the memory is persistent and the vector has changed, or if forced. */
     public void checkpoint(final boolean isForced)
     {
-        if (isForced || checkpointDigest != vector.digest())
-        {
-            writeCheckpoint();
-        }
-    }
-
-    private void writeCheckpoint()
-    {
-        if (tableMemory.isPersistent())
+        if (tableMemory.isPersistent() && (isForced || checkpointDigest != vector.digest()))
         {
             checkpoint.write(vector, digests, clock, store.log().head(), syncedUs);
             checkpointDigest = vector.digest();
@@ -506,7 +499,7 @@ public final class TableReplica
         {
             if (checkpoint.position() < position)
             {
-                writeCheckpoint();
+                checkpoint(true);
             }
         }
     }

@@ -79,6 +79,15 @@ final class TableStore
         memory.putLongRelease(TableLayout.USED_OFFSET, valueLength);
     }
 
+    /** Finishes a compaction that a crash has interrupted after it had taken the last free segment. */
+    void resumeCompaction()
+    {
+        if (log.freeCount() == 0)
+        {
+            compactTail(false);
+        }
+    }
+
     SegmentLog log()
     {
         return log;

@@ -112,7 +112,7 @@ public final class TableSummary
         buffer.putLong(DIGEST_OFFSET, digests.total() + vector.digest(), BIG_ENDIAN);
         buffer.putLong(
             HORIZON_OFFSET,
-            vector.horizonUs() == VersionVector.NEVER ? NO_HORIZON : Math.max(0, nowUs - vector.horizonUs()),
+            vector.horizonUs() == VersionVector.NEVER ? NO_HORIZON : age(vector.horizonUs(), nowUs),
             BIG_ENDIAN);
         buffer.putByte(BITS_OFFSET, (byte)bits);
         for (int bucket = 0; bucket < 1 << bits; bucket++)
@@ -128,10 +128,15 @@ public final class TableSummary
                 buffer.putLong(length + WRITER_OFFSET, writer.id(), BIG_ENDIAN);
                 buffer.putLong(length + FIRST_OFFSET, writer.first(range), BIG_ENDIAN);
                 buffer.putLong(length + LAST_OFFSET, writer.last(range), BIG_ENDIAN);
-                buffer.putLong(length + AGE_OFFSET, Math.max(0, nowUs - writer.activeUs(nowUs)), BIG_ENDIAN);
+                buffer.putLong(length + AGE_OFFSET, age(writer.activeUs(nowUs), nowUs), BIG_ENDIAN);
                 buffer.putLong(length + EVICTED_OFFSET, writer.evictedCounter(), BIG_ENDIAN);
             }
         }
+    }
+
+    private static long age(final long timeUs, final long nowUs)
+    {
+        return Math.max(0, Math.min(nowUs - timeUs, EntryFlyweight.MAX_DURATION_US));
     }
 
     /** Returns the digest of the replica's values and version vector. */

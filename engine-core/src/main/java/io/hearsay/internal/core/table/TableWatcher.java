@@ -125,8 +125,15 @@ public final class TableWatcher
             final int flags = TableRecord.flags(memory, record);
             final boolean isEnd = TableRecord.entryLength(memory, record) == TableRecord.END;
             final int length = reader.entryLength(record);
-            final boolean isWanted = (flags & (TableRecord.REPLACED | TableRecord.COPY)) == 0 &&
+            final boolean isChange =
+                (flags & TableRecord.COPY) == 0 &&
                 EntryFlyweight.hasName(memory, TableRecord.entry(record), length, name);
+            final boolean isWanted = isChange && (flags & TableRecord.REPLACED) == 0;
+            if (isChange && !isWanted && position < syncedPosition)
+            {
+                // The key's current entry is further ahead, and must be delivered before the initial sync is reported.
+                syncedPosition = head();
+            }
             if (isWanted)
             {
                 copy.putBytes(0, memory, TableRecord.entry(record), length);

@@ -127,25 +127,34 @@ final class VersionVector
      * Adds the dots of a summary.
      *
      * @param createdUs the table time at which the summary was created.
-     * @return true if the evicted counter of any writer has increased.
      */
-    boolean merge(final TableSummary summary, final long createdUs)
+    void merge(final TableSummary summary, final long createdUs)
     {
-        boolean hasEvicted = false;
         horizonUs = Math.max(horizonUs, summary.horizonUs(createdUs));
         for (int i = 0; i < summary.rangeCount(); i++)
         {
             final long activeUs = createdUs - summary.ageUs(i);
+            final boolean isDropped = activeUs <= horizonUs || summary.ageUs(i) >= RETENTION_US;
             final WriterState known = find(summary.writer(i));
-            final WriterState writer =
-                known != null || activeUs <= horizonUs ? known : add(summary.writer(i), activeUs);
+            final WriterState writer = known != null || isDropped ? known : add(summary.writer(i), activeUs);
             if (writer != null)
             {
                 add(writer, summary.first(i), summary.last(i), activeUs, MAX_EXTRA_RANGES);
-                hasEvicted |= writer.evictUpTo(summary.evictedCounter(i));
+                writer.evictUpTo(summary.evictedCounter(i));
             }
         }
-        return hasEvicted;
+    }
+
+    /** Takes the evicted counters of the known writers from a summary, and returns true if any has increased. */
+    boolean mergeEvictions(final TableSummary summary)
+    {
+        boolean isRaised = false;
+        for (int i = 0; i < summary.rangeCount(); i++)
+        {
+            final WriterState writer = summary.evictedCounter(i) == 0 ? null : find(summary.writer(i));
+            isRaised |= writer != null && writer.evictUpTo(summary.evictedCounter(i));
+        }
+        return isRaised;
     }
 
     /** Drops the writers that have no values and have not been active after the given time. */

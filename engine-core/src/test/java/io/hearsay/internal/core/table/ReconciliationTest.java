@@ -85,6 +85,59 @@ class ReconciliationTest
     }
 
     @Test
+    void shouldNotDeleteAValueThatIsOverwrittenDuringTheScan()
+    {
+        IntStream.range(0, 500).forEach(i -> b.receive(a.put("key-" + i, "old")));
+        IntStream.range(0, 10).forEach(i -> a.put("missing-" + i, "value"));
+        final TestReplica.Session session = new TestReplica.Session(b, a);
+        session.step(0);
+
+        IntStream.range(0, 500).forEach(i -> a.put("key-" + i, "new"));
+        while (!session.step(100))
+        {
+            b.pass(1);
+        }
+
+        assertEquals(510, b.values().size());
+    }
+
+    @Test
+    void shouldMergeTwoReplicasThatHaveBothDroppedWriters()
+    {
+        a.pull(b);
+        b.pull(a);
+        for (final TestReplica replica : List.of(a, b))
+        {
+            run(SECOND_US);
+            replica.remove("key");
+            replica.id += 10;
+            replica.put("key-" + replica.id, "value");
+        }
+        run(31 * DAY_US);
+
+        a.pull(b);
+        b.pull(a);
+
+        assertEquals(2, b.values().size());
+        assertEquals(a.values(), b.values());
+    }
+
+    @Test
+    void shouldRememberAnEvictionAfterACrash()
+    {
+        b.receive(a.putEphemeral("service", "address"));
+        run(SECOND_US);
+        run(3_590 * SECOND_US);
+        run(20 * SECOND_US);
+        assertEquals(0, b.table.usedLength());
+
+        b.restart(4);
+        a.pull(b);
+
+        assertEquals("address", a.get("service"));
+    }
+
+    @Test
     void shouldConvergeAroundAWriteThatNoReplicaHas()
     {
         a.put("lost", "1");

@@ -1,8 +1,10 @@
 package io.hearsay.internal.core.table;
 
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -12,6 +14,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static io.hearsay.internal.core.table.TestReplica.DAY_US;
 import static io.hearsay.internal.core.table.TestReplica.SECOND_US;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Tests the restoration of a replica from memory that has survived a crash, possibly with damage. */
@@ -84,6 +88,25 @@ class TableRecoveryTest
             replica.table.complete();
         }
         assertTrue(reportCount > 20, reportCount + " reports");
+    }
+
+    /** The first checkpoint of a process is written in the middle of a compaction, when it reserves its slot. */
+    @Test
+    void shouldResumeACompactionThatACrashHasInterrupted()
+    {
+        IntStream.range(0, 500).forEach(i -> replica.put("cold-" + i, "v".repeat(200)));
+        for (int round = 0; round < 20; round++)
+        {
+            replica.isCrashingInCheckpoint = true;
+            assertThrows(UncheckedIOException.class, () -> IntStream.range(0, 100_000)
+                .forEach(i -> assertNotNull(replica.put("hot", "v".repeat(200)))));
+            replica.isCrashingInCheckpoint = false;
+            replica.restart(10 + round);
+        }
+
+        IntStream.range(0, 10_000).forEach(i -> assertNotNull(replica.put("hot", "v".repeat(200))));
+        assertEquals(501, replica.values().size());
+        assertEquals(List.of(), replica.errors);
     }
 
     @Test

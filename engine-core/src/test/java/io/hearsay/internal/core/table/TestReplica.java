@@ -1,5 +1,7 @@
 package io.hearsay.internal.core.table;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -37,6 +39,7 @@ final class TestReplica implements TableMemory
     long id;
     long skewUs;
     int memoryLimit = Integer.MAX_VALUE;
+    boolean isCrashingInCheckpoint;
     TableReplica table;
     TableHealth health;
     private TableClock clock;
@@ -208,7 +211,12 @@ final class TestReplica implements TableMemory
     @Override
     public boolean reserve(final int offset, final int length)
     {
-        return offset + length <= memoryLimit || offset >= new TableLayout(tableLength).checkpoint(0);
+        final boolean isCheckpoint = offset >= new TableLayout(tableLength).checkpoint(0);
+        if (isCheckpoint && isCrashingInCheckpoint)
+        {
+            throw new UncheckedIOException(new IOException("The process crashes."));
+        }
+        return isCheckpoint || offset + length <= memoryLimit;
     }
 
     @Override

@@ -25,7 +25,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 public final class ArchitectureRules
 {
     private static final int MAX_CYCLE = 4;
-    private static final int MAX_API_TYPES = 31;
+    private static final int MAX_API_TYPES = 33;
     private static final String PERF = "io.hearsay.perf";
     private static final String AERON_API = "io.hearsay.aeron";
     private static final Set<String> API = Set.of("io.hearsay", AERON_API);

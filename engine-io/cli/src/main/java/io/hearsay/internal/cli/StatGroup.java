@@ -17,7 +17,7 @@ enum StatGroup
     REJECTED("datagrams dropped", 10, 29),
     PUSH("push", 60, 69),
     PULL("sync and pull", 70, 89),
-    TABLE("table", 120, 129),
+    TABLE("table", 120, 139),
     JOURNAL("journal", 140, 169),
     OTHER("other", 0, Integer.MAX_VALUE);
 

@@ -70,6 +70,7 @@ enum Scenario
     BULK_LOAD_BEYOND_CAPACITY(TableScripts::bulkLoadBeyondCapacity),
     READ_AFTER_WRITE(TableScripts::readAfterWrite),
     TABLE_OVERFLOWS_ON_HEALING(TableScripts::tableOverflowsOnHealing),
+    SOURCE_OF_REJECTED_ENTRIES_FAILS(TableScripts::sourceOfRejectedEntriesFails),
     REPLICA_IS_ENLARGED(TableScripts::replicaIsEnlarged),
     REMOVED_KEYS_STAY_REMOVED(TableScripts::removedKeysStayRemoved),
     EPHEMERAL_ENTRIES_FOLLOW_THEIR_OWNER(TableScripts::ephemeralEntriesFollowTheirOwner),

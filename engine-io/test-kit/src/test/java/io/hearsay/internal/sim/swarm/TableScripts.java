@@ -13,6 +13,7 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Scripts that put the table guarantee at risk. */
@@ -67,6 +68,33 @@ final class TableScripts
         cluster.run(ofSeconds(30));
         assertEquals(syncCount, cluster.counter("table-syncs"), "Idle replicas that cannot converge must back off");
         cluster.kill(3); // Its replacement must become a member although every table is full.
+    }
+
+    /** Two full replicas keep different entries of nodes that then fail. No vector ever covers those entries. */
+    static void sourceOfRejectedEntriesFails(final Cluster cluster)
+    {
+        Capacity.TABLE.shrink(cluster, 4);
+        cluster.start(4).network().partition(ofSeconds(10), 2, 3);
+        cluster.network().partition(ofSeconds(10), 2);
+        cluster.network().breakPath(0, 3, ofSeconds(12));
+        cluster.network().breakPath(1, 2, ofSeconds(12));
+        cluster.run(ofSeconds(7));
+        for (final int slot : new int[]{0, 2, 3})
+        {
+            load(cluster.node(slot), 110);
+            cluster.node(slot).publish(1_000, 20_000); // Evicts the writes from the message log.
+        }
+        cluster.run(ofSeconds(20));
+        cluster.kill(2);
+        cluster.kill(3);
+        cluster.run(ofSeconds(20));
+        assertNotEquals(cluster.node(0).values(), cluster.node(1).values());
+        assertTrue(cluster.node(0).isDegraded() && cluster.node(1).isDegraded());
+
+        IntStream.range(0, 110).forEach(i -> cluster.node(0).remove("n0-" + i));
+        cluster.run(ofSeconds(10));
+        assertEquals(cluster.node(0).values(), cluster.node(1).values());
+        assertFalse(cluster.node(0).isDegraded() || cluster.node(1).isDegraded());
     }
 
     /** The replica in slot 2 is too small, until it restarts from its journal with a higher limit. */

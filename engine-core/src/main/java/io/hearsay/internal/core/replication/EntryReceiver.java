@@ -1,7 +1,12 @@
-package io.hearsay.internal.core.table;
+package io.hearsay.internal.core.replication;
 
 import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.rings.BatchReader;
+import io.hearsay.internal.core.table.EntryFlyweight;
+import io.hearsay.internal.core.table.MergeResult;
+import io.hearsay.internal.core.table.TableHealth;
+import io.hearsay.internal.core.table.TableReplica;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
 
@@ -10,15 +15,18 @@ public final class EntryReceiver
 {
     private final TableReplica replica;
     private final TableHealth health;
+    private final OriginTable origins;
     private final BatchReader reader;
     private long publisherId;
     private boolean hasRejected;
 
-    public EntryReceiver(final TableReplica replica, final TableHealth health, final NanoClock clock)
+    public EntryReceiver(
+        final TableReplica replica, final TableHealth health, final OriginTable origins, final NanoClock clock)
     {
+        this.origins = origins;
         this.replica = replica;
         this.health = health;
-        reader = new BatchReader(EntryFlyweight.MAX_LENGTH, clock, this::onEntry, this::onMalformed);
+        reader = new BatchReader(EntryFlyweight.MAX_LENGTH, clock, this::onEntry, this::onIncomplete);
     }
 
     /**
@@ -48,9 +56,14 @@ public final class EntryReceiver
         health.onMerged(result, publisherId, buffer, entry);
     }
 
-    private void onMalformed()
+    /** The dropped entry may belong to another stream. Its next fragment may be the first that is unacknowledged. */
+    private void onIncomplete(final long streamId, final long first, final long last)
     {
-        hasRejected = true;
+        final Origin stream = origins.find(streamId);
+        if (stream != null)
+        {
+            stream.window.onNotStored(last + 1);
+        }
         health.onMalformed();
     }
 }
