@@ -188,8 +188,7 @@ public final class MemberSync
         }
 
         final Transfer queued = transfers.stream().filter(other -> other.peerId == peer.id()).findAny().orElse(null);
-        // A new node looks up its first peer and requests all records at the same time, so a lookup must not block
-        // that.
+        // A queued lookup must not block a request for all records, because a new node sends both at the same time.
         if (queued == null ? transfers.size() == MAX_TRANSFERS : queued.members.size() > 1)
         {
             counters.increment(CounterDescriptor.REQUESTS_REJECTED);
