@@ -178,6 +178,24 @@ class HearsayLifecycleTest extends HearsayFixture
     }
 
     @Test
+    void shouldSendRequestsToAMemberThatRestartedUnderItsNameAtANewAddress()
+    {
+        final Hearsay a = join("a");
+        join("pricing", this::freezable);
+        freeze();
+        final Hearsay restarted = Hearsay.join(
+            TestEngines.context(parent.resolve("restarted")).nodeName("pricing").discovery(a.engine().localAddress()));
+        nodes.add(restarted);
+        restarted.onRequest("price", request -> "1.08");
+        Await.until(
+            () -> a.members().stream().anyMatch(member ->
+            member.nodeId() == restarted.engine().nodeId() && member.state() == Member.State.ALIVE),
+            "the new member");
+
+        assertEquals("1.08", get(a.request("pricing", "price", "EURUSD", LONG)));
+    }
+
+    @Test
     void shouldBeUnhealthyIfDirectoryIsDeleted()
     {
         final Hearsay a = join("a");

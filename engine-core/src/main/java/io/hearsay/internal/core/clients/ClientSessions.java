@@ -45,7 +45,7 @@ public final class ClientSessions implements OriginHandler
     private ClientPort internalPort;
     private boolean isLeaving;
     /**
-     * The position at which the high-priority table entries end in the engine's internal ring buffer. Entries before
+     * The position at which the high-priority member records end in the engine's internal ring buffer. Records before
      * this position are published ahead of client messages.
      */
     private long urgentPosition;
@@ -105,7 +105,7 @@ public final class ClientSessions implements OriginHandler
     }
 
     /**
-     * Attaches the internal client through which the engine publishes table entries. This client does not count toward
+     * Attaches the internal client through which the engine publishes member records. It does not count toward
      * {@code maxClients}. Returns false if the engine is shutting down.
      */
     public boolean attachInternal(final ClientPort port)
@@ -116,7 +116,7 @@ public final class ClientSessions implements OriginHandler
     }
 
     /**
-     * Gives priority to the table entries that the engine itself has queued so far, so that they are published before
+     * Gives priority to the records that the engine itself has queued so far, so that they are published before
      * any further client messages.
      */
     public void prioritizeInternal()
@@ -241,8 +241,7 @@ public final class ClientSessions implements OriginHandler
         isLeaving = true;
         if (internal != null)
         {
-            // Discard the replicated table entries that are still waiting to be sent to peers. The peers can obtain
-            // those entries from other nodes.
+            // Discard the records that are still waiting to be sent. The peers can obtain them from other nodes.
             internal.discard();
             sessions.remove(internal);
             internal.fragmented().close();

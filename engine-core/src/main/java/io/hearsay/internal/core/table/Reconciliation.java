@@ -199,7 +199,7 @@ public final class Reconciliation
         return outdatedCount;
     }
 
-    /** Returns the number of stored values that are so old that this replica may have forgotten their removal. */
+    /** Returns the number of stored values that are so old that their removal may have been pruned. */
     public int suspectCount()
     {
         return suspectCount;

@@ -247,7 +247,7 @@ public final class TableReplica
         return result;
     }
 
-    /** Merges an entry without adding its dot to the vector, which the sync session does for all entries at once. */
+    /** Merges an entry without adding its dot to the vector, which a sync session does when it finishes. */
     MergeResult merge(final DirectBuffer buffer, final int offset, final int length)
     {
         if (!EntryFlyweight.isValid(buffer, offset, length) ||

@@ -53,7 +53,7 @@ final class VersionVector
         return digest;
     }
 
-    /** Returns the latest time at which a dropped writer was active. Earlier removals may have been forgotten. */
+    /** Returns the latest time at which a dropped writer was active. Earlier removals may no longer be known. */
     long horizonUs()
     {
         return horizonUs;

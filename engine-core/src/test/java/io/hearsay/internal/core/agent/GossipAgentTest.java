@@ -7,6 +7,7 @@ import java.util.List;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.node.GossipContext;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.core.testing.FakeTransport;
@@ -41,6 +42,29 @@ class GossipAgentTest
 
     private final NodeFixture node = new NodeFixture();
     private GossipAgent agent = new GossipAgent(node.context(new Settings()), TestMembers.LOCAL);
+
+    /** The production wall clock returns the time of the latest monotonic reading. */
+    @Test
+    void shouldNotMistakeASlowStartupForAClockStep()
+    {
+        final GossipContext base = node.context(new Settings());
+        final long[] stepNs = {2 * SECOND_NS};
+        agent = new GossipAgent(
+            new GossipContext(
+                base.nodeId(), base.transport(), base.protection(),
+                () ->
+                {
+                    node.advance(stepNs[0]);
+                    return node.nowNs;
+                },
+                base.epochClock(), base.random(), base.settings(), base.counters(), base.errorHandler()),
+            TestMembers.LOCAL);
+        stepNs[0] = 0;
+
+        agent.doWork();
+
+        assertEquals(0, node.count(CounterDescriptor.IDS_RENEWED));
+    }
 
     @Test
     void shouldAcknowledgeProbe()

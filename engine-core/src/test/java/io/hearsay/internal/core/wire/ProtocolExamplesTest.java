@@ -118,6 +118,25 @@ class ProtocolExamplesTest
     }
 
     @Test
+    void shouldMatchTableSyncExamples()
+    {
+        TableSyncFlyweight.putHeader(packet, 0, TableSyncFlyweight.REQUEST, 7);
+        TableSyncFlyweight.putPartHeader(packet, 0, 65, 0);
+        final String request = hex(0, TableSyncFlyweight.PART_OFFSET);
+        assertEquals(65, TableSyncFlyweight.summaryLength(packet, 0));
+        TableSyncFlyweight.putHeader(packet, 0, TableSyncFlyweight.KEY, 7);
+        TableSyncFlyweight.digest(packet, 0, B);
+        final String key = hex(0, TableSyncFlyweight.KEY_OFFSET);
+        assertEquals(B, TableSyncFlyweight.digest(packet, 0));
+        TableSyncFlyweight.putHeader(packet, 0, TableSyncFlyweight.END, 7);
+        TableSyncFlyweight.count(packet, 0, 3);
+        assertEquals(3, TableSyncFlyweight.count(packet, 0));
+
+        final String expected = request + key + hex(0, TableSyncFlyweight.END_LENGTH);
+        assertTrue(examples.contains(expected), expected);
+    }
+
+    @Test
     void shouldMatchProbeExample()
     {
         final int end = BODY_OFFSET + 6;

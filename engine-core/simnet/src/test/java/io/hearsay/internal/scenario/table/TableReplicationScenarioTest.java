@@ -6,20 +6,28 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
+import io.hearsay.internal.core.agent.GossipAgent;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.replication.InternalPublisher;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
+import io.hearsay.internal.core.table.EntryFlyweight;
+import io.hearsay.internal.core.table.MergeResult;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.TableSyncFlyweight;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.SimulatedNetwork;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import io.hearsay.internal.simnet.cluster.TableClient;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -184,6 +192,57 @@ class TableReplicationScenarioTest
         awaitConvergence(cluster, 20 * SECOND_NS);
 
         assertEquals(Map.of(), TableClient.values(cluster.node(2)));
+    }
+
+    /** Equal digests from the other peers must not postpone the session with the only node that has an entry. */
+    @Test
+    void shouldRepairAnEntryDuringSteadyWrites()
+    {
+        final SimulatedCluster cluster = start(1, 8, SimulatedLink.LAN).dutyCycle(MS_NS);
+        final TableClient client = new TableClient(cluster, 0);
+        cluster.run(3 * SECOND_NS);
+        final UnsafeBuffer entry = new UnsafeBuffer(new byte[64]);
+        final int length = EntryFlyweight.put(entry, 0, 0, "limits".getBytes(UTF_8), entry, 0, 0);
+        EntryFlyweight.stamp(entry, 0, 1, 666, 1);
+        assertEquals(MergeResult.STORED, cluster.node(1).agent().state().table.apply(entry, 0, length));
+
+        for (int i = 0; i < 100; i++)
+        {
+            client.put("busy", "v" + i);
+            cluster.run(100 * MS_NS);
+        }
+
+        cluster.nodes().forEach((node) -> assertEquals(Map.of("", "", "busy", "v99"), TableClient.values(node)));
+    }
+
+    @Test
+    void shouldConvergeAfterAMemberHasSentArbitrarySyncMessages()
+    {
+        final SimulatedCluster cluster = start(1, 3, SimulatedLink.LAN.withDelay(MS_NS, MS_NS));
+        final GossipAgent attacker = cluster.node(1).agent();
+        final InternalPublisher publisher = new InternalPublisher(attacker.state().topology, attacker::attach);
+        final TableClient client = new TableClient(cluster, 2);
+        IntStream.range(0, 200).forEach((i) -> client.put("key " + i, "v".repeat(1_000)));
+        cluster.run(3 * SECOND_NS);
+        final SimulatedNode victim = cluster.restart(0);
+        final SplittableRandom random = new SplittableRandom(1);
+        final UnsafeBuffer message = new UnsafeBuffer(new byte[200]);
+        for (int i = 0; i < 5_000; i++)
+        {
+            random.nextBytes(message.byteArray());
+            TableSyncFlyweight.putHeader(message, 0, (byte)random.nextInt(8), random.nextInt(i / 500 + 3));
+            final int length = random.nextInt(1, message.capacity());
+            if (random.nextBoolean())
+            {
+                TableSyncFlyweight.putPartHeader(message, 0, length - TableSyncFlyweight.PART_OFFSET, 0);
+            }
+            publisher.sendTo(victim.nodeId(), BatchFlyweight.TABLE_SYNC_TOPIC, message, length);
+            cluster.run(MS_NS / 5);
+        }
+
+        awaitConvergence(cluster, 20 * SECOND_NS);
+        assertEquals(200, TableClient.values(victim).size());
+        assertTrue(victim.counter(CounterDescriptor.TABLE_ENTRIES_REJECTED) > 0);
     }
 
     @Test

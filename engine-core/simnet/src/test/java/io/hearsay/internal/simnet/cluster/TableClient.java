@@ -54,12 +54,6 @@ public final class TableClient implements PublishingClient
         return write(key, value, 0);
     }
 
-    /** Writes a value that the node owns. Returns false if the publication ring is full. */
-    public boolean putEphemeral(final String key, final String value)
-    {
-        return write(key, value, EntryFlyweight.EPHEMERAL);
-    }
-
     /** Removes a table key. Returns false if the publication ring is full. */
     public boolean remove(final String key)
     {
