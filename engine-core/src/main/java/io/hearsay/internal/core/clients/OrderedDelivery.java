@@ -144,10 +144,11 @@ final class OrderedDelivery implements Delivery, OrderedReader
             wakeCursor.position(log.next(wakeCursor.position()));
         }
 
-        if (cursor.position() < oldWakePosition)
+        final int oldest = log.offset(cursor.position());
+        if (cursor.position() < oldWakePosition && RecordDescriptor.kind(logBuffer, oldest) != RecordDescriptor.PADDING)
         {
             // The client is behind. Serve the oldest record first, or a busy publisher would keep it in the log.
-            positions.prioritize(RecordDescriptor.originIndex(logBuffer, log.offset(cursor.position())));
+            positions.prioritize(RecordDescriptor.originIndex(logBuffer, oldest));
         }
 
         int delivered = 0;
