@@ -69,6 +69,12 @@ public final class TableMaintenance
     /** Reviews at most one segment, and returns 1 if it did. */
     public int onCycle()
     {
+        if (currentId != localId.getAsLong())
+        {
+            formerIds.add(currentId);
+            currentId = localId.getAsLong();
+            lifetimes.reviewAll();
+        }
         // Table time can jump backward once after a restart.
         if (Math.abs(clock.nowUs() - tickUs) >= TICK_US)
         {
@@ -90,12 +96,6 @@ public final class TableMaintenance
 
     private void onTick()
     {
-        if (currentId != localId.getAsLong())
-        {
-            formerIds.add(currentId);
-            currentId = localId.getAsLong();
-            lifetimes.reviewAll();
-        }
         if (!formerIds.isEmpty())
         {
             formerIds.removeIfLong(id -> replica.vector().find(id) == null ||

@@ -270,7 +270,10 @@ class ReconciliationTest
     @Test
     void shouldKeepEphemeralEntriesWhenTheOwnerChangesItsId()
     {
+        run(0);
+        a.id = 10;
         b.receive(a.putEphemeral("service", "address"));
+        run(1);
         a.id = 11;
         b.livePeers.add(a.id);
         run(SECOND_US);
