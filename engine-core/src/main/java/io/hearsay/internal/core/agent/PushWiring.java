@@ -30,6 +30,7 @@ final class PushWiring
         streams = new OutboundStreams(node.clock, node.localNode, node.store, node.peers, node.sender, node.settings,
             node.counters, node.errorHandler);
         node.peers.handler(streams);
+        node.store.liveness(streams::isLive);
         monitor = new SlowMemberMonitor(node.clock, node.errorHandler);
         publisher = new Publisher(
             node.clock, node.localNode, node.store, node.sender, new TableWriter(node.table, node.tableHealth),

@@ -1,5 +1,9 @@
 package io.hearsay.internal.core.node;
 
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.function.LongPredicate;
+
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
@@ -19,14 +23,13 @@ import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 
-import java.util.ArrayList;
-
 /**
  * Keeps the message log, its index, its {@link LogBudget} and the table of streams (origins) consistent. This class
  * adds records and streams, and evicts old ones when space runs out.
  */
 public final class MessageStore implements EvictionHandler
 {
+    private static final long RECENT_BROADCAST_NS = 3_600_000 * CycleClock.MS_NS;
     /** The index capacity, in messages, that out-of-order messages must leave for the largest batch. */
     private static final int INDEX_RESERVE = PacketFlyweight.MAX_PACKET_LENGTH / BatchFlyweight.ENTRY_HEADER_LENGTH;
     private static final int GAP_RECORD_LENGTH = RecordDescriptor.BODY_OFFSET + DeliveryDescriptor.GAP_LENGTH;
@@ -41,10 +44,11 @@ public final class MessageStore implements EvictionHandler
     private final LogBudget budget;
     private final ArrayList<OrderedReader> orderedReaders = new ArrayList<>();
     private boolean isShort;
+    private LongPredicate isLive = id -> false;
     private int lastEvictedOrigin = Origin.NONE;
     private int evictionCursor;
     private long evictionScanNs = Long.MIN_VALUE;
-    private int visitsLeft;
+    private final int[] visitsLeft = new int[Spared.values().length];
 
     public MessageStore(
         final CycleClock clock,
@@ -101,10 +105,26 @@ public final class MessageStore implements EvictionHandler
      * Makes space in the origin table for one more origin (message stream), and returns false if that is impossible. An
      * existing origin can be evicted only if it has no log records and none of its messages are being recovered. If
      * necessary, the oldest log records are discarded until an origin can be evicted.
+     * <p>
+     * A broadcast stream is the only evidence from which an absent member can learn that it has missed messages, so
+     * point-to-point streams may displace recent ones only within a quarter of the table.
      */
     public boolean ensureOriginCapacity()
     {
-        while (origins.isFull() && evictIdleOrigin())
+        return !origins.isFull() ||
+            origins.pointToPointCount() > origins.capacity() / 4 && freeOriginSlot(Spared.RECENT) ||
+            evictIdleOrigin(Spared.LIVE) && !origins.isFull() || freeOriginSlot(Spared.NONE);
+    }
+
+    /** Sets the function that returns true for the ID of a live peer. */
+    public void liveness(final LongPredicate function)
+    {
+        isLive = function;
+    }
+
+    private boolean freeOriginSlot(final Spared spared)
+    {
+        while (origins.isFull() && evictIdleOrigin(spared))
         {
             // Freeing a slot in the table of message streams may take several evictions, because the table can exceed
             // its capacity. This happens when this node changes its ID, which adds a stream even if the table is full.
@@ -125,7 +145,7 @@ public final class MessageStore implements EvictionHandler
             }
 
             final Origin candidate = lastEvictedOrigin == Origin.NONE ? null : origins.at(lastEvictedOrigin);
-            if (candidate != null && isEvictable(candidate))
+            if (candidate != null && isEvictable(candidate) && !isSpared(candidate, spared))
             {
                 evictOrigin(candidate);
             }
@@ -142,6 +162,19 @@ public final class MessageStore implements EvictionHandler
     {
         return origin.sendWindow() == null && origin.retainedCount() == 0 && origin.gapCount() == 0 &&
             !origin.window.hasHoles();
+    }
+
+    private boolean isSpared(final Origin origin, final Spared spared)
+    {
+        return spared != Spared.NONE && !origin.isPointToPoint() && origin.window.highest() > 0 &&
+            (isLive.test(origin.publisher()) ||
+                spared == Spared.RECENT && clock.nowNs() - origin.latestNs() < RECENT_BROADCAST_NS);
+    }
+
+    /** The broadcast streams that an attempt to free a slot does not evict. Recent streams include live ones. */
+    private enum Spared
+    {
+        RECENT, LIVE, NONE
     }
 
     public void evictOrigin(final Origin origin)
@@ -375,21 +408,22 @@ public final class MessageStore implements EvictionHandler
      * order. A publisher with messages in the journal is evicted only if a full scan finds no other candidate. At most
      * two full scans run per duty cycle.
      */
-    private boolean evictIdleOrigin()
+    private boolean evictIdleOrigin(final Spared spared)
     {
         final int lap = origins.indexLimit();
         if (evictionScanNs != clock.nowNs())
         {
             evictionScanNs = clock.nowNs();
-            visitsLeft = journal == null ? lap : 2 * lap;
+            Arrays.fill(visitsLeft, journal == null ? lap : 2 * lap);
         }
 
-        while (visitsLeft > 0)
+        while (visitsLeft[spared.ordinal()] > 0)
         {
-            visitsLeft--;
+            final boolean isLastLap = --visitsLeft[spared.ordinal()] < lap;
             evictionCursor = evictionCursor + 1 < origins.indexLimit() ? evictionCursor + 1 : 0;
             final Origin candidate = origins.at(evictionCursor);
-            if (candidate != null && isEvictable(candidate) && (visitsLeft < lap || !ranges.isStored(candidate)))
+            if (candidate != null && isEvictable(candidate) && !isSpared(candidate, spared) &&
+                (isLastLap || !ranges.isStored(candidate)))
             {
                 evictOrigin(candidate);
                 return true;

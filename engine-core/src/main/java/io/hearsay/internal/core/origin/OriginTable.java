@@ -38,6 +38,7 @@ public final class OriginTable
     private final int maxTombstones;
     private final boolean isJournaled;
     private int usedCount;
+    private int pointToPointCount;
 
     /**
      * Creates an empty table of message streams. If <code>isJournaled</code> is true, the table also records which
@@ -77,6 +78,11 @@ public final class OriginTable
     public int count()
     {
         return usedCount - free.size();
+    }
+
+    public int pointToPointCount()
+    {
+        return pointToPointCount;
     }
 
     public boolean isFull()
@@ -137,6 +143,7 @@ public final class OriginTable
         final Origin stream = add(pointToPointId(from, to), nowNs);
         stream.window.start(Math.max(stream.window.base(), Origin.MAX_SEQUENCE));
         stream.initPointToPoint(from, to, isOutbound);
+        pointToPointCount++;
         return stream;
     }
 
@@ -160,6 +167,7 @@ public final class OriginTable
         originById.remove(SecretHash.mix(origin.id()));
         origins[origin.index()] = null;
         free.push(origin);
+        pointToPointCount -= origin.isPointToPoint() ? 1 : 0;
         return origin.window.highest() == 0 ? 0 : addTombstone(origin.id(), origin.window.highest(), nowNs);
     }
 
