@@ -49,13 +49,10 @@ final class TopicNames
         return number;
     }
 
-    /**
-     * Compares the new names with the table, and adds the missing ones. This waits for the initial sync, because every
-     * starting node would otherwise write all its names again, and become a writer in the version vector.
-     */
+    /** Compares the new names with the table, and adds the missing ones. After back pressure, a later call retries. */
     synchronized void announce()
     {
-        while (!unannounced.isEmpty() && table.awaitInitialSync(0))
+        while (!unannounced.isEmpty())
         {
             final String name = unannounced.peek();
             final int number = TopicNumber.of(name);
