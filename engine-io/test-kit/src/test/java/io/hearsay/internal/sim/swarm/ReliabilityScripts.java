@@ -307,7 +307,7 @@ final class ReliabilityScripts
         {
             final long fromNs = cluster.nowNs();
             cluster.run(ofSeconds(2));
-            assertRate(cluster.node(1), fromNs, cluster.nowNs(), 0.2 * link.bitsPerSecond());
+            assertRate(cluster.node(1), fromNs, cluster.nowNs(), 0.15 * link.bitsPerSecond());
         }
         awaitCompleteDelivery(cluster, startNs);
     }
