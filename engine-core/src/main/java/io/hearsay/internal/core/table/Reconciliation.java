@@ -112,7 +112,7 @@ public final class Reconciliation
 
         receivedUs = clock.nowUs();
         isOutdated = replica.isOutdated(remote);
-        // A node that lacks an evicted value must always be able to tell its owner that it was not a removal.
+        // The evicted counters must be stored before the sweep, or the owner would mistake an eviction for a removal.
         if (replica.vector().mergeEvictions(remote))
         {
             replica.checkpoint(true);
