@@ -272,8 +272,9 @@ public final class SharedTable
     }
 
     /**
-     * Delivers the table's existing entries, followed by later changes. Once a call returns a count below
-     * <code>limit</code>, all existing entries have been delivered.
+     * Delivers the table's existing entries in no particular order, followed by later changes in the order in which
+     * this node applied them. Once a call returns a count below <code>limit</code>, all existing entries have been
+     * delivered.
      * <p>
      * A slow reader skips overwritten values and never causes back pressure. The handler may receive a value twice, or
      * the removal of a key that it has not seen. If it falls far behind or the engine restarts, it receives

@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 import io.hearsay.internal.core.config.EngineOption;
@@ -122,7 +123,8 @@ class SharedTableTest
         assertEquals(2, poll(table, changes));
         assertEquals(0, poll(table, changes));
 
-        assertEquals(List.of("a=1", "b=2", "a=3", "b removed"), changes);
+        assertEquals(Set.of("a=1", "b=2"), Set.copyOf(changes.subList(0, 2)), "the snapshot, in any order");
+        assertEquals(List.of("a=3", "b removed"), changes.subList(2, changes.size()));
     }
 
     private static int poll(final SharedTable table, final List<String> changes)
