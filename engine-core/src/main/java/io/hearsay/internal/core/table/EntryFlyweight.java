@@ -231,15 +231,25 @@ public final class EntryFlyweight
         final DirectBuffer buffer, final int offset, final DirectBuffer otherBuffer, final int otherOffset)
     {
         final int end = keyEnd(buffer, offset);
-        for (int i = NAME_LENGTH_OFFSET; i < end; i++)
+        if (end != keyEnd(otherBuffer, otherOffset))
         {
-            if (buffer.getByte(offset + i) != otherBuffer.getByte(otherOffset + i))
+            return false;
+        }
+
+        final int last = end - Long.BYTES;
+        int i = NAME_LENGTH_OFFSET;
+        for (; i < last; i += Long.BYTES)
+        {
+            if (buffer.getLong(offset + i) != otherBuffer.getLong(otherOffset + i))
             {
                 return false;
             }
         }
 
-        return true;
+        // The last word may start before the remaining bytes, and is shifted to exclude what precedes them.
+        final long difference =
+            buffer.getLong(offset + last, LITTLE_ENDIAN) ^ otherBuffer.getLong(otherOffset + last, LITTLE_ENDIAN);
+        return difference >>> (i - last) * Byte.SIZE == 0;
     }
 
     /** Hashes the table name and the key. An attacker cannot predict the result if the seed is secret. */
