@@ -56,7 +56,8 @@ public final class AddressBook
         new Object2IntHashMap<>(PacketTransport.NULL_ADDRESS);
     private Set<String> reported = Set.of();
     private boolean isStarting = true;
-    private boolean wasPeerTableFull;
+    /** The number of addresses in the latest list for which the peer table had no space. */
+    private int rejectedCount;
     private volatile String[] latestSubmitted;
     private volatile boolean areAllApplied;
 
@@ -117,7 +118,7 @@ public final class AddressBook
             rotatedNs = clock.nowNs();
             members.addresses().rotate();
         }
-        if (update == null && !members.addresses().isChanged() && !(isRotationDue && wasPeerTableFull))
+        if (update == null && !members.addresses().isChanged() && !(isRotationDue && rejectedCount > 0))
         {
             return 0;
         }
@@ -126,7 +127,16 @@ public final class AddressBook
         final MemberAddresses.Selection selection = members.addresses().select(Arrays.asList(seeds));
         final String[] all = selection.expected().isEmpty() ? seeds :
             Stream.concat(Arrays.stream(seeds), selection.expected().stream()).distinct().toArray(String[]::new);
-        return apply(all, all == seeds ? seeds.length : (int)Arrays.stream(seeds).distinct().count(), selection);
+        final int configuredCount = all == seeds ? seeds.length : (int)Arrays.stream(seeds).distinct().count();
+        int changes = apply(all, configuredCount, selection);
+        if (rejectedCount > 0)
+        {
+            // The addresses of the previous list are released only at the end of an update, so there may be space now.
+            peers.evictIdlePeers(clock.nowNs());
+            changes += apply(all, configuredCount, selection);
+            counters.add(CounterDescriptor.REJECTED_PEERS_FULL, rejectedCount);
+        }
+        return changes;
     }
 
     /**
@@ -145,7 +155,7 @@ public final class AddressBook
         final int start = count <= MAX_PROBE_BURST ? 0 : (int)Long.remainderUnsigned(localNode.id(), count);
         peers.discovery().beginUpdate(count);
         areAllApplied = true;
-        wasPeerTableFull = false;
+        rejectedCount = 0;
         handleByMemberAddress.clear();
         final Set<String> advertised = new HashSet<>(selection.expected());
         for (int i = 0; i < count; i++)
@@ -165,7 +175,7 @@ public final class AddressBook
             if (!peers.discovery().discover(address))
             {
                 areAllApplied = false;
-                wasPeerTableFull = true;
+                rejectedCount++;
                 transport.release(address);
                 continue;
             }

@@ -59,7 +59,6 @@ public final class DiscoveredAddresses
     {
         if (address >= maxPeers)
         {
-            counters.increment(CounterDescriptor.REJECTED_PEERS_FULL);
             return false;
         }
 

@@ -70,7 +70,7 @@ public final class PeerTable
         registry = new PeerRegistry(
             transport, addresses, localAddresses, detector, probes, openProbes, counters, sentPackets, this::onRemoved);
         discovery = new DiscoveredAddresses(addresses, localAddresses, registry, probes, counters, maxPeers);
-        idlePeerReaper = new IdlePeerReaper(addresses, detector, settings.get(PEER_TIMEOUT));
+        idlePeerReaper = new IdlePeerReaper(addresses, registry, detector, counters, settings.get(PEER_TIMEOUT));
     }
 
     public DiscoveredAddresses discovery()
@@ -459,15 +459,15 @@ public final class PeerTable
      */
     public int nextProbe(final long nowNs)
     {
-        for (Peer peer = idlePeerReaper.next(nowNs); peer != null; peer = idlePeerReaper.next(nowNs))
-        {
-            registry.remove(peer);
-            registry.release(peer.address());
-            counters.increment(CounterDescriptor.PEERS_EVICTED);
-        }
-
+        idlePeerReaper.onCycle(nowNs);
         detector.onCycle(nowNs);
         return probes.next(nowNs);
+    }
+
+    /** Evicts all idle peers at once, to make space for other addresses. */
+    public void evictIdlePeers(final long nowNs)
+    {
+        idlePeerReaper.evictAll(nowNs);
     }
 
     /**

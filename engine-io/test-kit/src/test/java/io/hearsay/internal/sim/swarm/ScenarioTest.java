@@ -5,6 +5,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the scripted scenarios. */
 class ScenarioTest
@@ -32,6 +33,14 @@ class ScenarioTest
     void shouldKeepGuaranteesAtScale(final Scenario scenario)
     {
         scenario.run().assertNoViolations();
+    }
+
+    /** With these seeds, a node replaces most of its address list in one update while its peer table is full. */
+    @ParameterizedTest
+    @ValueSource(longs = {9, 18})
+    void shouldReuseTheAddressesOfFormerMembers(final long seed)
+    {
+        Outcome.of("FULL_PEER_TABLE", seed, CapacityScripts::peerTable).assertNoViolations();
     }
 
     private static Stream<Scenario> selected()
