@@ -98,6 +98,14 @@ class ContestedAddressTest
     }
 
     @Test
+    void shouldCountEachDiscoveredAddressThatDoesNotFitOnce()
+    {
+        fixture.discover(9, 10, 11);
+
+        assertEquals(2, fixture.count(CounterDescriptor.REJECTED_PEERS_FULL));
+    }
+
+    @Test
     void shouldNotRespondAtUnverifiedAddress()
     {
         addPeer(false);
