@@ -146,8 +146,10 @@ final class MemberAddresses
         final Peer peer = peers.find(member.id());
         final boolean isLiveAtOtherAddress =
             peer != null && peers.isLive(peer) && !member.address().equals(transport.describe(peer.address()));
-        return member.id() != localNode.id() && !member.address().isEmpty() && !hasLeft.test(member) &&
-            !isLiveAtOtherAddress;
+        // The records of this node's former IDs and processes have this node's address.
+        final KnownMember self = registry.find(localNode.id());
+        final boolean isLocal = self != null && self.address().equals(member.address());
+        return !isLocal && !member.address().isEmpty() && !hasLeft.test(member) && !isLiveAtOtherAddress;
     }
 
     private List<String> remembered(final List<KnownMember> members, final int free)

@@ -193,6 +193,11 @@ public final class PacketSender
         return nextPacketNumber == LAST_PACKET_NUMBER;
     }
 
+    public long nextPacketNumber()
+    {
+        return nextPacketNumber;
+    }
+
     /** Sets the next packet number, so that tests can reach the numeric limits. */
     public void nextPacketNumber(final long packetNumber)
     {

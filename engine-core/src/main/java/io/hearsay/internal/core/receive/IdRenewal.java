@@ -1,5 +1,7 @@
 package io.hearsay.internal.core.receive;
 
+import java.util.random.RandomGenerator;
+
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.counters.EngineCounters;
@@ -16,8 +18,7 @@ import io.hearsay.internal.core.reliability.OutboundStreams;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.spi.SenderKeys;
 import org.agrona.ErrorHandler;
-
-import java.util.random.RandomGenerator;
+import org.agrona.collections.LongArrayList;
 
 /**
  * Changes this node's ID to prevent the reuse of a nonce or a message sequence number. In each of these cases, the node
@@ -50,6 +51,8 @@ public final class IdRenewal
      */
     private static final long CONFLICT_PAUSE_NS = 10_000_000_000L;
 
+    private static final int MAX_FORMER_IDS = 8;
+
     private final CycleClock clock;
     private final LocalNode localNode;
     private final OriginTable origins;
@@ -67,6 +70,9 @@ public final class IdRenewal
      */
     private final KeyExchange keyExchange;
     private final PacketTransport transport;
+
+    /** Pairs of a recent former ID and the first packet number that this node did not use under it, oldest first. */
+    private final LongArrayList formerIds = new LongArrayList();
     private long clockOffsetUs;
     private long conflictNs;
     private String cause;
@@ -112,9 +118,7 @@ public final class IdRenewal
     {
         if (sender.isUsed(packetNumber))
         {
-            counters.increment(CounterDescriptor.REFLECTED);
-            peers.onReflected(address, clock.nowNs());
-            peers.onProbeReflected(packetNumber, clock.nowNs());
+            onReflected(address, packetNumber);
             return;
         }
 
@@ -123,6 +127,30 @@ public final class IdRenewal
         {
             onConflict(transport.describe(address));
         }
+    }
+
+    /**
+     * Returns true if this node sent a packet before it changed its ID. Such a packet must not create a peer. A clone
+     * that keeps the former ID is still recognized, because it uses higher packet numbers.
+     */
+    boolean wasSentUnderFormerId(final long senderId, final long packetNumber)
+    {
+        for (int i = 0; i < formerIds.size(); i += 2)
+        {
+            if (formerIds.getLong(i) == senderId && Long.compareUnsigned(packetNumber, formerIds.getLong(i + 1)) < 0)
+            {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Handles a packet that this node has sent to itself. */
+    void onReflected(final int address, final long packetNumber)
+    {
+        counters.increment(CounterDescriptor.REFLECTED);
+        peers.onReflected(address, clock.nowNs());
+        peers.onProbeReflected(packetNumber, clock.nowNs());
     }
 
     private boolean isPauseOver()
@@ -202,6 +230,12 @@ public final class IdRenewal
     {
         counters.table(CounterScope.ORIGIN).free(localNode.origin().index());
         long id = localNode.id();
+        if (formerIds.size() == 2 * MAX_FORMER_IDS)
+        {
+            formerIds.subList(0, 2).clear();
+        }
+        formerIds.addLong(id);
+        formerIds.addLong(sender.nextPacketNumber());
         do
         {
             // Mix the current time into the new node ID, because all VMs that are restored from one snapshot generate

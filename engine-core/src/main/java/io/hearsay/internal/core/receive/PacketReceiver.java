@@ -132,6 +132,11 @@ public final class PacketReceiver implements PacketHandler
                 return;
             }
         }
+        else if (!packet.isHandshake() && idRenewal.wasSentUnderFormerId(packet.sender, packet.number))
+        {
+            idRenewal.onReflected(address, packet.number);
+            return;
+        }
 
         final CounterDescriptor bodyViolation = packet.check();
         if (bodyViolation != null)

@@ -67,6 +67,24 @@ class GossipAgentTest
     }
 
     @Test
+    void shouldNotMistakeItsOwnProbeForAPeerAfterAnIdChange()
+    {
+        discover(ADDRESS);
+        agent.doWork();
+        final long probe = PacketFlyweight.packetNumber(onlySent(PUSH), 0);
+        node.nowUs += 60_000_000;
+        agent.doWork();
+        assertEquals(1, node.count(CounterDescriptor.IDS_RENEWED));
+
+        receive(PacketBuilder.of(PUSH, NodeFixture.NODE_ID, probe, node.nowUs));
+        assertEquals(0, agent.state().peers.peerCount());
+        assertEquals(1, node.count(CounterDescriptor.REFLECTED));
+
+        receive(PacketBuilder.of(PUSH, NodeFixture.NODE_ID, probe + 1_000, node.nowUs));
+        assertEquals(1, agent.state().peers.peerCount(), "a clone that has kept the former ID");
+    }
+
+    @Test
     void shouldAcknowledgeProbe()
     {
         connectPeer();
