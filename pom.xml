@@ -25,6 +25,7 @@
         <module>engine-io/test-kit</module>
         <module>engine-io/spring-boot-starter</module>
         <module>engine-io/examples</module>
+        <module>engine-io/examples/spring</module>
     </modules>
 
     <properties>
@@ -56,6 +57,8 @@
         <hearsay.root>${maven.multiModuleProjectDirectory}</hearsay.root>
         <!-- Modules without public packages set this phase to build the empty Javadoc jar that a release requires. -->
         <hearsay.internal.phase>none</hearsay.internal.phase>
+        <!-- Javadoc runs on the class path, unless a module has public packages and a module declaration. -->
+        <hearsay.javadoc.classpath>true</hearsay.javadoc.classpath>
         <!-- The dependency type of shared test fixtures. The "quick" profile builds no test jars and overrides it. -->
         <hearsay.fixtures.type>test-jar</hearsay.fixtures.type>
         <!-- Skips Checkstyle, the forbidden-API check and the enforcer rules, but not the tests. -->
@@ -80,7 +83,13 @@
         <jazzer.version>0.30.0</jazzer.version>
         <slf4j.version>2.0.17</slf4j.version>
         <spring-boot.version>4.2.0</spring-boot.version>
+        <spring-boot3.version>3.5.16</spring-boot3.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
+        <caffeine.version>3.2.2</caffeine.version>
+        <guava.version>33.4.8-jre</guava.version>
+        <jackson2.version>2.21.8</jackson2.version>
+        <jackson3.version>3.1.8</jackson3.version>
+        <jspecify.version>1.0.1</jspecify.version>
         <h2.version>2.3.232</h2.version>
         <jackson-jr.version>2.21.2</jackson-jr.version>
         <jgroups.version>5.5.7.Final</jgroups.version>
@@ -317,6 +326,8 @@
                     </dependencies>
                     <configuration>
                         <configLocation>${hearsay.root}/.build/checkstyle.xml</configLocation>
+                        <!-- Checkstyle cannot parse module declarations. -->
+                        <excludes>**/module-info.java</excludes>
                         <includeTestSourceDirectory>true</includeTestSourceDirectory>
                         <includeResources>false</includeResources>
                         <includeTestResources>false</includeTestResources>
@@ -336,6 +347,8 @@
                     <version>${compiler-plugin.version}</version>
                     <configuration>
                         <showWarnings>true</showWarnings>
+                        <!-- Tests are compiled on the class path, because modules share their test fixtures. -->
+                        <useModulePath>false</useModulePath>
                         <compilerArgs>
                             <arg>-Xlint:all</arg>
                             <arg>-Werror</arg>
@@ -405,6 +418,7 @@
                     <version>${surefire-plugin.version}</version>
                     <configuration>
                         <argLine>${hearsay.jvm.flags} ${hearsay.journal.flags} ${hearsay.test.flags}</argLine>
+                        <useModulePath>false</useModulePath>
                         <trimStackTrace>false</trimStackTrace>
                         <forkCount>2</forkCount>
                         <excludedGroups>${hearsay.excluded.groups}</excludedGroups>
@@ -564,6 +578,26 @@
                 <defaultGoal>verify</defaultGoal>
             </build>
         </profile>
+        <profile>
+            <id>example</id>
+            <properties>
+                <skipTests>true</skipTests>
+                <hearsay.checks.skip>true</hearsay.checks.skip>
+            </properties>
+            <build>
+                <defaultGoal>verify</defaultGoal>
+            </build>
+        </profile>
+        <profile>
+            <id>example-spring</id>
+            <properties>
+                <skipTests>true</skipTests>
+                <hearsay.checks.skip>true</hearsay.checks.skip>
+            </properties>
+            <build>
+                <defaultGoal>verify</defaultGoal>
+            </build>
+        </profile>
         <!-- Skips tests and checks. The test kit's profile of the same name runs random fault scenarios. -->
         <profile>
             <id>swarm</id>
@@ -591,7 +625,8 @@
                                 </goals>
                                 <configuration>
                                     <excludePackageNames>io.hearsay.internal.*</excludePackageNames>
-                                    <doclint>all,-missing</doclint>
+                                    <legacyMode>${hearsay.javadoc.classpath}</legacyMode>
+                                    <doclint>all</doclint>
                                     <failOnWarnings>true</failOnWarnings>
                                 </configuration>
                             </execution>

@@ -14,6 +14,7 @@
     <properties>
         <hearsay.module>io.hearsay.crypto</hearsay.module>
         <hearsay.internal.phase>package</hearsay.internal.phase>
+        <maven.javadoc.skip>true</maven.javadoc.skip>
     </properties>
 
     <dependencies>

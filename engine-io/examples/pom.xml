@@ -42,6 +42,11 @@
             <artifactId>bcprov-jdk18on</artifactId>
         </dependency>
         <dependency>
+            <groupId>tools.jackson.core</groupId>
+            <artifactId>jackson-databind</artifactId>
+            <version>${jackson3.version}</version>
+        </dependency>
+        <dependency>
             <groupId>org.slf4j</groupId>
             <artifactId>slf4j-nop</artifactId>
         </dependency>
@@ -187,6 +192,34 @@
                                     <classpathScope>runtime</classpathScope>
                                     <commandlineArgs>
                                         ${hearsay.jvm.flags} -Ddemo.messages=${demo.messages} ${demo.main}
+                                    </commandlineArgs>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+        <profile>
+            <!-- mvn -q -Pexample -Dexample=FeatureFlags runs one example in a separate JVM. -->
+            <id>example</id>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.codehaus.mojo</groupId>
+                        <artifactId>exec-maven-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>example</id>
+                                <phase>verify</phase>
+                                <goals>
+                                    <goal>exec</goal>
+                                </goals>
+                                <configuration>
+                                    <executable>${java.home}/bin/java</executable>
+                                    <classpathScope>runtime</classpathScope>
+                                    <commandlineArgs>
+                                        ${hearsay.jvm.flags} -classpath %classpath io.hearsay.examples.${example}
                                     </commandlineArgs>
                                 </configuration>
                             </execution>

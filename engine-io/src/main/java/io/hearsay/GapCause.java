@@ -1,6 +1,7 @@
 package io.hearsay;
 
-import io.hearsay.internal.core.rings.DeliveryDescriptor;
+import io.hearsay.engine.ClientContext;
+import io.hearsay.engine.GapHandler;
 
 /**
  * The reason why messages could not be delivered. Some causes change the meaning of the arguments of
@@ -12,82 +13,78 @@ public enum GapCause
      * Indicates that no peer could supply the messages. If only a node other than the publisher has advertised them,
      * the engine does not skip them, and still delivers them if they arrive later.
      */
-    LOST(DeliveryDescriptor.GAP_CAUSE_LOST, "no peer could supply the messages"),
+    LOST("no peer could supply the messages"),
 
     /**
      * Indicates that the node had received the messages, but evicted them from its log before this client attached.
      * That includes messages that were waiting for an earlier message when a node with a journal restarted.
      * This cause applies only to clients that require in-order delivery.
      */
-    ORDER(DeliveryDescriptor.GAP_CAUSE_ORDER, "the messages left the log before the client attached"),
+    ORDER("the messages left the log before the client attached"),
 
     /**
      * The gap cause for messages that are missing from the journal because the disk was full. In
      * {@link GapHandler#onGap}, <code>origin</code> is 0 and <code>last</code> is the number of missing messages.
      */
-    JOURNAL_FULL(DeliveryDescriptor.GAP_CAUSE_JOURNAL_FULL, "messages were not journaled because the disk was full"),
+    JOURNAL_FULL("messages were not journaled because the disk was full"),
 
     /**
      * The gap cause for messages that were deleted from the journal before the client read them. In
      * {@link GapHandler#onGap}, <code>origin</code> is 0, and <code>first</code> and <code>last</code> are journal
      * positions instead of sequence numbers.
      */
-    JOURNAL_REMOVED(DeliveryDescriptor.GAP_CAUSE_JOURNAL_REMOVED, "this part of the journal has been deleted"),
+    JOURNAL_REMOVED("this part of the journal has been deleted"),
 
     /**
      * Indicates that messages could not be replayed because part of the journal is corrupt. In
      * {@link GapHandler#onGap}, <code>origin</code> is 0, and <code>first</code> and <code>last</code> are the journal
      * positions of the corrupt part instead of sequence numbers.
      */
-    JOURNAL_CORRUPT(DeliveryDescriptor.GAP_CAUSE_JOURNAL_CORRUPT, "this part of the journal is corrupt"),
+    JOURNAL_CORRUPT("this part of the journal is corrupt"),
 
     /**
      * Gap cause: an {@linkplain ClientContext#observer observer} client missed messages because it polled too slowly.
      * For this cause, {@link GapHandler#onGap} receives 0 as <code>origin</code> and the total number of missed
      * messages as <code>last</code>.
      */
-    SLOW_CONSUMER(DeliveryDescriptor.GAP_CAUSE_SLOW_CONSUMER, "messages arrived faster than this observer read them"),
+    SLOW_CONSUMER("messages arrived faster than this observer read them"),
 
     /**
      * The cause reported when a destination node did not acknowledge point-to-point messages that this client sent. For
      * this cause, two parameters of {@link GapHandler#onGap} have special meanings: <code>origin</code> is the ID of
      * the destination node, and <code>last</code> is the number of unacknowledged messages.
      */
-    UNDELIVERABLE(DeliveryDescriptor.GAP_CAUSE_UNDELIVERABLE, "the destination node did not acknowledge the messages"),
+    UNDELIVERABLE("the destination node did not acknowledge the messages"),
 
     /**
      * Gap cause: this client could not reassemble a fragmented message, because it reached a memory limit, the
      * fragments were inconsistent, or its node restarted after journaling some of them. The {@link GapHandler} receives
      * the sequence number range of the fragments that arrived.
      */
-    INCOMPLETE(DeliveryDescriptor.GAP_CAUSE_INCOMPLETE, "a fragmented message could not be reassembled"),
+    INCOMPLETE("a fragmented message could not be reassembled"),
 
     /**
      * The gap cause that is reported after the client has reattached to an engine. While disconnected, the client may
      * have missed messages from any publisher. The <code>origin</code>, <code>first</code> and <code>last</code>
      * arguments of {@link GapHandler#onGap} are all 0.
      */
-    DISCONNECTED(-2, "the client was disconnected from the engine"),
+    DISCONNECTED("the client was disconnected from the engine"),
 
     /**
      * Gap cause: a {@link Hearsay} listener missed messages because its queue filled up while the listener was blocked.
      */
-    LISTENER_OVERFLOW(-3, "the backlog of a blocked listener was full"),
+    LISTENER_OVERFLOW("the backlog of a blocked listener was full"),
 
     /**
      * The fallback value for a cause of message loss that this client does not recognize, because the engine is a newer
      * version.
      */
-    UNKNOWN(-1, "the messages were lost for a reason that this version does not recognize");
+    UNKNOWN("the messages were lost for a reason that this version does not recognize");
 
-    private static final GapCause[] VALUES = values();
-
-    private final int code;
     private final String explanation;
 
-    GapCause(final int code, final String explanation)
+    GapCause(final String explanation)
     {
-        this.code = code;
         this.explanation = explanation;
     }
 
@@ -99,18 +96,5 @@ public enum GapCause
     public String explanation()
     {
         return explanation;
-    }
-
-    static GapCause of(final int code)
-    {
-        for (final GapCause cause : VALUES)
-        {
-            if (cause.code == code)
-            {
-                return cause;
-            }
-        }
-
-        return UNKNOWN;
     }
 }

@@ -7,23 +7,16 @@ import java.util.List;
  *
  * @see Hearsay#health()
  */
-public final class Health
+public interface Health
 {
-    private final List<String> problems;
-
-    Health(final List<String> problems)
-    {
-        this.problems = List.copyOf(problems);
-    }
-
     /**
      * Returns whether the node can deliver and store data.
      *
      * @return true if there are no {@linkplain #problems() problems}.
      */
-    public boolean isHealthy()
+    default boolean isHealthy()
     {
-        return problems.isEmpty();
+        return problems().isEmpty();
     }
 
     /**
@@ -31,14 +24,5 @@ public final class Health
      *
      * @return an unmodifiable list, which is empty if the node is healthy.
      */
-    public List<String> problems()
-    {
-        return problems;
-    }
-
-    @Override
-    public String toString()
-    {
-        return isHealthy() ? "healthy" : "unhealthy: " + String.join("; ", problems);
-    }
+    List<String> problems();
 }

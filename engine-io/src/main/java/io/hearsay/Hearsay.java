@@ -3,434 +3,286 @@ package io.hearsay;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Queue;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
+import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.LongSupplier;
 
-import io.hearsay.internal.core.table.TableLimits;
-import org.agrona.DirectBuffer;
+import io.hearsay.engine.GossipEngine;
+import io.hearsay.internal.node.NodeBuilder;
 
 /**
- * A cluster node with a high-level API: text messages, callbacks and futures. All methods are thread-safe and may be
- * called from callbacks.
+ * A cluster node. Build it, register its listeners, and then start it:
  * <pre>{@code
- * try (Hearsay node = Hearsay.join(new GossipEngine.Context()
- *     .nodeName("pricing-3").passphrase(secret).discovery("10.0.0.5:7400")))
- * {
- *     node.onGap(gap -> reloadLimits());
- *     node.subscribe("limits.changed", message -> apply(message.text()));
- *     node.publish("limits.changed", "EURUSD=1000000").thenRun(() -> log.info("every node has it"));
- * }
+ * Hearsay node = Hearsay.builder().name("pricing-3").seeds("10.0.0.5:7400").keyFile(path).build();
+ * Topic<Order> orders = node.topic("orders", Codec.json(Order.class));
+ * orders.subscribe(message -> book.add(message.value()));
+ * node.onGap(gap -> book.reload());
+ * node.start();
+ * orders.publish(order).thenRun(() -> log.info("Every member has the order."));
  * }</pre>
- * Listeners and responders run on one thread in arrival order, so a slow callback delays the others and eventually
- * applies back pressure to publishers. Anything that a callback throws goes to the error handler. If a callback blocks
- * for more than a second, the node becomes {@linkplain #health() unhealthy} and another thread continues with the other
- * listeners. Each registered listener is always called in order and never concurrently with itself, but state that
- * several listeners share must be thread-safe.
+ * All methods are thread-safe and may be called from callbacks. Invalid arguments cause an exception immediately, and
+ * all other failures of an asynchronous operation complete its future.
  * <p>
- * Futures are completed on other threads, so a callback or dependent stage can wait for a future without causing a
- * deadlock. The error handler also has a separate thread. Latency-critical applications use {@link #engine()} and a
- * {@link GossipClient} instead.
+ * Listeners and request handlers run on one <em>callback thread</em> in arrival order, unless they have an executor. A
+ * slow callback therefore delays the others, and eventually applies back pressure to publishers. Anything that a
+ * callback throws goes to the {@linkplain HearsayBuilder#onError error handler}. If a callback blocks for more than a
+ * second, the node becomes {@linkplain State#DEGRADED degraded} and another thread continues with the other listeners.
+ * Each listener is called in order and never concurrently with itself, but state that several listeners share must be
+ * thread-safe. Futures are completed on other threads, so a callback can wait for a future without causing a deadlock.
  */
-public final class Hearsay implements AutoCloseable
+public interface Hearsay extends AutoCloseable
 {
-    private final Conductor conductor;
-    private final GossipClient client;
-    private final TopicNames topics;
-
-    private Hearsay(final Conductor conductor)
+    /** The stage of a node's lifecycle. */
+    enum State
     {
-        this.conductor = conductor;
-        client = conductor.client;
-        topics = conductor.topics;
+        /** The node has been built, but not started. */
+        CREATED,
+
+        /** The node delivers messages, but has not yet received the existing tables, for example from a seed. */
+        SYNCING,
+
+        /** The node has finished its initial sync and is healthy. */
+        RUNNING,
+
+        /** The node has a {@linkplain Hearsay#health() problem} from which it can recover. */
+        DEGRADED,
+
+        /** The node is closing or has closed, because {@link Hearsay#close()} was called. */
+        CLOSED,
+
+        /** The node could not start, or has stopped permanently because of an error. */
+        FAILED
     }
 
     /**
-     * Starts a node and joins the cluster. The node receives messages published after it joins, and the current
-     * contents of all replicated tables.
+     * Creates a builder that starts from the <code>hearsay.*</code> system properties and the default options.
      *
-     * @param context the options, which can be used for only one node.
-     * @return the running node, which the caller must close.
-     * @throws IllegalArgumentException if the options are invalid or set {@link GossipEngine.Context#externalAgent}.
-     * @throws RuntimeException if the engine cannot start, as described for {@link GossipEngine#launch}.
+     * @return a new builder.
+     * @throws IllegalArgumentException if a system property is unknown or invalid.
+     * @throws IllegalStateException if a required JVM flag is missing.
      */
-    public static Hearsay join(final GossipEngine.Context context)
+    static HearsayBuilder builder()
     {
-        if (context.inputs().isExternalAgent)
-        {
-            throw new IllegalArgumentException("Hearsay.join does not support externalAgent(true): " +
-                "use GossipEngine.launch to run the engine on an application thread.");
-        }
-
-        final Conductor conductor = new Conductor(context);
-        conductor.start();
-        return new Hearsay(conductor);
+        return new NodeBuilder();
     }
 
     /**
-     * Adds a listener for the messages on a topic, from any node including this node.
+     * Joins the cluster without waiting for other members. Listeners that were added earlier receive every message that
+     * this node receives, including the messages that a node with a journal fetches after a restart.
      *
-     * @param topic   the topic name.
-     * @param handler receives each message once, in publisher order, unless a {@linkplain #onGap gap} is reported.
-     * @throws IllegalArgumentException if the name has the same hash as another topic name on this node.
+     * @return this node.
+     * @throws IllegalArgumentException if a key or identity file is invalid.
+     * @throws IllegalStateException if the node was started before, its directory is in use, or there is no engine to
+     *     attach to.
+     * @throws java.io.UncheckedIOException if a socket or file cannot be opened, such as a port that is in use.
+     * @throws NodeClosedException if the node is closed.
      */
-    public void subscribe(final String topic, final Consumer<Message> handler)
-    {
-        conductor.subscriptions.subscribe(topic, topics.numberOf(topic), Objects.requireNonNull(handler, "handler"));
-    }
+    Hearsay start();
 
     /**
-     * Adds a listener that is notified of gaps, which are ranges of lost messages. The listener is called before any
-     * message after the gap is delivered, unless the listener is still blocked in an earlier call. The error handler
-     * also receives a summary of the gaps, at most once per second for each {@link GapCause}.
+     * Returns the current stage of this node's lifecycle.
      *
-     * @param handler typically clears or reloads the state that the application derives from messages.
+     * @return the state.
      */
-    public void onGap(final Consumer<Gap> handler)
-    {
-        conductor.gaps.add(Objects.requireNonNull(handler, "handler"));
-    }
+    State state();
 
     /**
-     * Publishes a message to all nodes. Blocks for at most a second during back pressure.
+     * Adds a listener for this node's state. A state that lasts less than 50 ms may not be reported.
      *
-     * @param topic the topic name.
-     * @param text  the message.
-     * @return a stage that completes with a receipt when every live member has the message (see
-     *     {@link GossipClient#awaitConfirmed}). If delivery is not confirmed, or if fewer than
-     *     <code>hearsay.minMembers</code> members have the message, the stage fails with an
-     *     {@link IllegalStateException}, at the latest after <code>hearsay.deliveryTimeout</code> +
-     *     <code>hearsay.gapTimeout</code> + 10 s (30 s in total by default). The message may be delivered despite a
-     *     failure.
-     * @throws IllegalArgumentException if the name has the same hash as another topic name on this node.
+     * @param listener receives the first state after the node has started, and then each change.
+     * @return the subscription.
+     * @throws NodeClosedException if the node is closed.
      */
-    public CompletionStage<Receipt> publish(final String topic, final String text)
-    {
-        final DirectBuffer bytes = Message.encode(text);
-        final int number = topics.numberOf(topic);
-        return conductor.operations.publish(() -> client.offer(bytes, 0, bytes.capacity(), number));
-    }
+    Subscription onState(Consumer<? super State> listener);
 
     /**
-     * Sends a request to a member's {@linkplain #onRequest responder}. Blocks for at most a second during back
-     * pressure.
+     * Lists the problems that prevent this node from delivering or storing data, such as a blocked callback, a stuck
+     * engine, a failed journal or a full table. The reachability of other members is not considered.
      *
-     * @param node    the member's name, address, or ID in 16 hexadecimal digits; see {@link Member#find}.
-     * @param topic   the topic name, which selects the responder.
-     * @param text    the request.
-     * @param timeout the maximum time from this call to the response.
-     * @return a stage that completes with the response, or fails with an {@link IllegalStateException} that states the
-     *     reason. The request fails immediately if the responder is missing, throws, returns null or returns a response
-     *     that is too long.
-     * @throws IllegalArgumentException if <code>node</code> matches no current member, or if the topic name has the
-     *     same hash as another topic name.
+     * @return the current health.
      */
-    public CompletionStage<String> request(
-        final String node, final String topic, final String text, final Duration timeout)
-    {
-        // Read the member list before checking isClosing(), because closing the node empties the list. If the list were
-        // read second, a concurrent close could be misreported as an unknown destination.
-        final List<Member> members = members();
-        if (members.isEmpty() || conductor.isClosing())
-        {
-            return conductor.operations.rejected(GossipClient.CLOSED);
-        }
-
-        final long timeoutNs = Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
-        return conductor.operations.request(
-            Member.find(node, members), topic, topics.numberOf(topic), Message.encode(text), timeoutNs);
-    }
+    Health health();
 
     /**
-     * Sets the responder for a topic, replacing any previous responder.
+     * Returns a topic for text messages.
      *
-     * @param topic     the topic name.
-     * @param responder returns the response. If it throws, the requester receives the exception's class and message.
-     * @throws IllegalArgumentException if the name has the same hash as another topic name on this node.
+     * @param name the name, 1 to 200 bytes in UTF-8.
+     * @return the topic.
+     * @throws IllegalArgumentException if the name is empty or too long.
      */
-    public void onRequest(final String topic, final Function<Message, String> responder)
+    default Topic<String> topic(final String name)
     {
-        conductor.responders.set(topic, topics.numberOf(topic), Objects.requireNonNull(responder, "responder"));
+        return topic(name, Codec.text());
     }
 
     /**
-     * Returns a table that is replicated to every node, including nodes that join later.
+     * Returns a topic.
      *
-     * @param name the table name, 1 to 255 bytes in UTF-8.
-     * @return a thread-safe view of the table.
+     * @param <T>   the type of the values.
+     * @param name  the name, 1 to 200 bytes in UTF-8.
+     * @param codec converts the values.
+     * @return the topic.
+     * @throws IllegalArgumentException if the name is empty or too long.
+     */
+    <T> Topic<T> topic(String name, Codec<T> codec);
+
+    /**
+     * Returns a replicated table of text values.
+     *
+     * @param name the name, 1 to 255 bytes in UTF-8.
+     * @return the table.
      * @throws IllegalArgumentException if the name is empty or too long, or starts with <code>hearsay.</code>.
      */
-    public Table table(final String name)
+    default Table<String> table(final String name)
     {
-        return new Table(name);
+        return table(name, Codec.text());
     }
 
     /**
-     * Lists the cluster members, including this node and members that departed within the last hour.
+     * Returns a replicated table.
      *
-     * @return a snapshot of the member list, or an empty list if this node is closed.
+     * @param <V>   the type of the values.
+     * @param name  the name, 1 to 255 bytes in UTF-8.
+     * @param codec converts the values.
+     * @return the table.
+     * @throws IllegalArgumentException if the name is empty or too long, or starts with <code>hearsay.</code>.
      */
-    public List<Member> members()
+    <V> Table<V> table(String name, Codec<V> codec);
+
+    /**
+     * Returns an endpoint whose requests and responses are text.
+     *
+     * @param name the name, 1 to 200 bytes in UTF-8.
+     * @return the endpoint.
+     * @throws IllegalArgumentException if the name is empty or too long.
+     */
+    default Endpoint<String, String> endpoint(final String name)
     {
-        return engine().members();
+        return endpoint(name, Codec.text(), Codec.text());
     }
+
+    /**
+     * Returns an endpoint. Endpoints and topics have separate names.
+     *
+     * @param <Q>           the type of the requests.
+     * @param <R>           the type of the responses.
+     * @param name          the name, 1 to 200 bytes in UTF-8.
+     * @param requestCodec  converts the requests.
+     * @param responseCodec converts the responses.
+     * @return the endpoint.
+     * @throws IllegalArgumentException if the name is empty or too long.
+     */
+    <Q, R> Endpoint<Q, R> endpoint(String name, Codec<Q> requestCodec, Codec<R> responseCodec);
+
+    /**
+     * Adds a listener for gaps, which are ranges of lost messages. The listener is called before any message after the
+     * gap is delivered on the callback thread, unless the listener is still blocked in an earlier call. The error
+     * handler also receives a summary of the gaps, at most once per second for each {@link GapCause}.
+     *
+     * @param listener typically clears or reloads the state that the application derives from messages.
+     * @return the subscription.
+     * @throws NodeClosedException if the node is closed.
+     */
+    Subscription onGap(Consumer<? super Gap> listener);
+
+    /**
+     * Returns the member that this node represents.
+     *
+     * @return a snapshot of the local member.
+     * @throws IllegalStateException if the node has not been started.
+     */
+    Member self();
+
+    /**
+     * Lists the live members, including this one.
+     *
+     * @return a snapshot with the oldest member first, which is empty if this node is closed or detached.
+     * @throws IllegalStateException if the node has not been started.
+     */
+    List<Member> members();
+
+    /**
+     * Lists the members that have left or failed within the last hour.
+     *
+     * @return a snapshot with the oldest member first.
+     * @throws IllegalStateException if the node has not been started.
+     */
+    List<Member> formerMembers();
+
+    /**
+     * Finds a live member. Names need not be unique, because a restarted node can join before its previous process has
+     * timed out. A responsive member takes precedence over a suspect member, and then the member that started last.
+     *
+     * @param name the member's name, its address, or its node ID as 16 hexadecimal digits.
+     * @return the member, or an empty result if no live member matches.
+     * @throws IllegalStateException if the node has not been started.
+     */
+    Optional<Member> member(String name);
+
+    /**
+     * Returns the live member that started first. It is a convenient choice for work that one member should do, but is
+     * <strong>unsuitable for mutual exclusion</strong>: during a partition, a pause or a change of membership, several
+     * members or none may consider themselves the oldest.
+     *
+     * @return the oldest member in this node's current view.
+     * @throws IllegalStateException if the node has not been started.
+     */
+    Member oldest();
 
     /**
      * Adds a listener for membership changes.
      *
-     * @param handler receives JOINED for each present member, and then each change.
+     * @param listener receives {@link Member.Event#JOINED} for each live member, and then each change.
+     * @return the subscription.
+     * @throws NodeClosedException if the node is closed.
      */
-    public void onMember(final MemberHandler handler)
-    {
-        conductor.members.add(Objects.requireNonNull(handler, "handler"));
-    }
+    Subscription onMember(MemberHandler listener);
 
     /**
-     * Waits until the cluster has at least the given number of members.
+     * Replaces this member's {@linkplain Member#tags() tags}. Every member then reports {@link Member.Event#UPDATED}.
      *
-     * @param count   the minimum number of members, including this node.
+     * @param tags keys of letters, digits or the characters <code>_./-</code>, and values without commas or control
+     *     characters. Written as <code>key=value,key=value</code>, they may have up to 512 bytes in UTF-8.
+     * @throws IllegalArgumentException if a tag is invalid or the tags are too long.
+     * @throws IllegalStateException if the node has not been started, or is attached to an engine that it does not own.
+     */
+    void updateTags(Map<String, String> tags);
+
+    /**
+     * Waits until the cluster has at least the given number of live members.
+     *
+     * @param count   the number of members, including this one.
      * @param timeout the maximum time to wait.
      * @return false on timeout, close or interrupt.
+     * @throws IllegalStateException if the node has not been started.
      */
-    public boolean awaitMembers(final int count, final Duration timeout)
-    {
-        return engine().awaitMembers(count, timeout.toNanos());
-    }
+    boolean awaitMembers(int count, Duration timeout);
 
     /**
-     * Waits until this node has received the existing contents of all replicated tables from its peers. See
-     * {@link SharedTable#awaitInitialSync}.
+     * Waits until this node has received the existing entries of all tables. The sync cannot finish while all seeds are
+     * unreachable. The first node of a cluster takes two seconds to conclude that there is nothing to receive.
      *
      * @param timeout the maximum time to wait.
      * @return false on timeout, close or interrupt.
+     * @throws IllegalStateException if the node has not been started.
      */
-    public boolean awaitInitialSync(final Duration timeout)
-    {
-        return client.reservedTable(TopicNames.TABLE_NAME).awaitInitialSync(timeout.toNanos());
-    }
+    boolean awaitInitialSync(Duration timeout);
 
     /**
-     * Checks whether this node can deliver and store data. The node is unhealthy while a callback is blocked, callbacks
-     * lag by more than five seconds, its client is detached, the engine has stopped or is stuck, the journal cannot be
-     * written, the table has no space for replicated entries, or the engine directory is missing. The reachability of
-     * other members is not considered.
-     *
-     * @return the current state.
-     */
-    public Health health()
-    {
-        return conductor.health();
-    }
-
-    /**
-     * Returns the underlying engine, for counters, key management and allocation-free clients.
+     * Returns the engine of this node, for counters, key management and allocation-free clients.
      *
      * @return the engine. Closing it also closes this node.
+     * @throws IllegalStateException if the node has not been started, or is attached to an engine that it does not own.
      */
-    public GossipEngine engine()
-    {
-        return conductor.engine;
-    }
+    GossipEngine engine();
 
     /**
-     * Leaves the cluster and closes this node. First waits up to <code>hearsay.closeTimeout</code> for peers to
-     * acknowledge the messages that this node published. When this method returns, all futures from this node are
-     * complete, and further operations fail. Repeated calls have no effect.
+     * Leaves the cluster, or detaches from the engine. First waits up to {@link HearsayBuilder#closeTimeout} for other
+     * members to acknowledge this node's messages. When this method returns, all futures from this node are complete.
+     * Repeated calls have no effect.
      * <p>
-     * While closing, the node waits about one second for queued application callbacks to finish. It then discards the
-     * callbacks that have not started, and interrupts the running callbacks. If a callback ignores the interrupt, its
-     * thread stays alive until the callback returns.
+     * The node waits about one second for queued callbacks. It then discards the callbacks that have not started, and
+     * interrupts the callbacks that are running on its threads.
      */
     @Override
-    public void close()
-    {
-        conductor.close();
-    }
-
-    /**
-     * A thread-safe replicated table whose keys and values are strings. See {@link SharedTable} for how tables behave.
-     */
-    public final class Table
-    {
-        private final SharedTable table;
-        private final String name;
-
-        /** Idle views for readers, so that concurrent readers do not wait for each other or for a writer. */
-        private final Queue<SharedTable> readers = new ConcurrentLinkedQueue<>();
-
-        private Table(final String name)
-        {
-            this.name = name;
-            table = client.table(name);
-        }
-
-        /**
-         * Sets the value of a key on all nodes.
-         *
-         * @param key   at most {@link SharedTable#MAX_KEY_LENGTH} bytes in UTF-8.
-         * @param value at most {@link SharedTable#MAX_VALUE_LENGTH} bytes in UTF-8.
-         * @return a stage that completes when every live member has the write, or fails as described for
-         *     {@link Hearsay#publish}.
-         */
-        public CompletionStage<Receipt> put(final String key, final String value)
-        {
-            return write(key, value, () -> table.put(key, value));
-        }
-
-        /**
-         * Sets a value that expires on all nodes, unless a later write replaces it.
-         *
-         * @param key   at most {@link SharedTable#MAX_KEY_LENGTH} bytes in UTF-8.
-         * @param value at most {@link SharedTable#MAX_VALUE_LENGTH} bytes in UTF-8.
-         * @param ttl   the time to live. Each node removes the entry within about 50 ms after this time.
-         * @return a stage as described for {@link #put(String, String)}.
-         * @throws IllegalArgumentException if the time to live is not positive.
-         */
-        public CompletionStage<Receipt> put(final String key, final String value, final Duration ttl)
-        {
-            final DirectBuffer keyBytes = Message.encode(key);
-            final DirectBuffer bytes = Message.encode(value);
-            final long ttlNs = TimeUnit.NANOSECONDS.convert(ttl);
-            return write(
-                key, value, () -> table.put(keyBytes, 0, keyBytes.capacity(), bytes, 0, bytes.capacity(), ttlNs));
-        }
-
-        /**
-         * Sets a value that this node owns, for presence and service discovery. The entry disappears on the other nodes
-         * when this node leaves or fails, and returns if this node was only unreachable.
-         *
-         * @param key   at most {@link SharedTable#MAX_KEY_LENGTH} bytes in UTF-8.
-         * @param value at most {@link SharedTable#MAX_VALUE_LENGTH} bytes in UTF-8.
-         * @return a stage as described for {@link #put(String, String)}.
-         */
-        public CompletionStage<Receipt> putEphemeral(final String key, final String value)
-        {
-            final DirectBuffer keyBytes = Message.encode(key);
-            final DirectBuffer bytes = Message.encode(value);
-            return write(
-                key, value, () -> table.putEphemeral(keyBytes, 0, keyBytes.capacity(), bytes, 0, bytes.capacity()));
-        }
-
-        /**
-         * Sets many values without waiting for each receipt. The operation is not atomic: readers can see some of the
-         * entries before the others, and a failure does not undo earlier entries. Blocks during back pressure, and
-         * skips the remaining entries once a write has failed.
-         *
-         * @param entries the keys and values, which are written in iteration order.
-         * @return a stage that completes when every live member has all entries, or fails with the first failure.
-         */
-        public CompletionStage<Void> putAll(final Map<String, String> entries)
-        {
-            return conductor.operations.all(
-                entries.entrySet().iterator(), entry -> put(entry.getKey(), entry.getValue()));
-        }
-
-        /**
-         * Removes a key on all nodes. A removal needs no free space in the table.
-         *
-         * @param key the key to remove.
-         * @return a stage that completes when every live member has the removal, or fails as described for
-         *     {@link Hearsay#publish}.
-         */
-        public CompletionStage<Receipt> remove(final String key)
-        {
-            return write(key, "", () -> table.remove(key));
-        }
-
-        /**
-         * Reads a value from this node's replica. The result reflects every earlier write through this node.
-         *
-         * @param key the key to read.
-         * @return the value, or null if there is none.
-         */
-        public String get(final String key)
-        {
-            return read(reader -> reader.get(key));
-        }
-
-        /**
-         * Counts the keys in this node's replica. The time taken is proportional to the size of all tables.
-         *
-         * @return the number of entries that {@link #forEach} would visit.
-         */
-        public int size()
-        {
-            return read(SharedTable::size);
-        }
-
-        /**
-         * Visits the entries of this node's replica in no particular order, including every earlier write through this
-         * node. A key that exists during the whole call is visited exactly once, and any other key at most once.
-         *
-         * @param action receives each key and value on the calling thread. It may use this table.
-         */
-        public void forEach(final BiConsumer<String, String> action)
-        {
-            read(reader -> reader.forEach((buffer, keyOffset, keyLength, valueOffset, valueLength) -> action.accept(
-                buffer.getStringWithoutLengthUtf8(keyOffset, keyLength),
-                buffer.getStringWithoutLengthUtf8(valueOffset, valueLength))));
-        }
-
-        /**
-         * Adds a listener that receives all current values and then each change. The node keeps a copy of the table on
-         * the heap for each listener.
-         *
-         * @param listener receives the changes, the causes of removals, and the end of the initial snapshot.
-         */
-        public void watch(final TableListener listener)
-        {
-            conductor.subscriptions.watch(name, client.table(name), Objects.requireNonNull(listener, "listener"));
-        }
-
-        /**
-         * Works like {@link #watch}, with a single callback.
-         *
-         * @param changeHandler receives the key and the value, which is null for a removal.
-         */
-        public void onChange(final BiConsumer<String, String> changeHandler)
-        {
-            Objects.requireNonNull(changeHandler, "changeHandler");
-            watch(new TableListener()
-            {
-                @Override
-                public void onPut(final String key, final String value)
-                {
-                    changeHandler.accept(key, value);
-                }
-
-                @Override
-                public void onRemove(final String key, final RemovalCause cause)
-                {
-                    changeHandler.accept(key, null);
-                }
-            });
-        }
-
-        private <T> T read(final Function<SharedTable, T> query)
-        {
-            final SharedTable idle = readers.poll();
-            final SharedTable reader = idle == null ? client.table(name) : idle;
-            final T result = query.apply(reader);
-            readers.add(reader);
-            return result;
-        }
-
-        private CompletionStage<Receipt> write(final String key, final String value, final LongSupplier action)
-        {
-            final LongSupplier synchronizedAction = () ->
-            {
-                synchronized (table)
-                {
-                    return action.getAsLong();
-                }
-            };
-            return conductor.operations.publish(synchronizedAction, () -> TableLimits.explain(key, value));
-        }
-    }
+    void close();
 }

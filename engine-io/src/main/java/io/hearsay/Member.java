@@ -1,56 +1,18 @@
 package io.hearsay;
 
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.List;
+import java.time.Instant;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
-
-import io.hearsay.internal.core.table.MemberEntry;
-import io.hearsay.internal.status.Amounts;
-import io.hearsay.internal.status.MemberStatus;
+import java.util.Optional;
 
 /**
- * An immutable snapshot of a cluster member. Each node runs an independent failure detector, so nodes may disagree
- * about a member's state during a network fault.
+ * An immutable snapshot of a cluster member. Two snapshots are equal if they have the same {@linkplain #nodeId() node
+ * ID}. Each node runs an independent failure detector, so nodes may disagree about a member's state during a fault.
  * <p>
- * If a member's attributes are unavailable, for example because it crashed immediately after starting, the name is its
- * {@link #id()}, the other strings and the tags are empty, and the start time is 0.
- *
- * @param nodeId the ID of this incarnation of the member, which is also the origin of its messages.
- * @param name the member's <code>hearsay.nodeName</code>, or its address if that option is not set.
- * @param address the advertised address as <code>host:port</code>.
- * @param version the member's Hearsay version, or an empty string if it does not run from a packaged jar.
- * @param metadata the application-defined text set with {@link GossipEngine#metadata}.
- * @param tags the key-value pairs set with {@link GossipEngine#tags}. The map is immutable and sorted by key.
- * @param startedMs the start time in milliseconds since the epoch, according to the member's clock.
- * @param state the member's state according to the local node.
- * @param lastSeenMs the time of the last packet from the member in milliseconds since the epoch, or 0 if there was
- *     none.
+ * If a member's attributes are unavailable, for example because it crashed immediately after starting, its name is its
+ * node ID in hexadecimal, the other strings and the tags are empty, and its start time is {@link Instant#EPOCH}.
  */
-public record Member(
-    long nodeId,
-    String name,
-    String address,
-    String version,
-    String metadata,
-    Map<String, String> tags,
-    long startedMs,
-    State state,
-    long lastSeenMs)
+public interface Member
 {
-    /** Orders the members that share a name. The last member in this order holds the name. */
-    static final Comparator<Member> NAME_PRECEDENCE =
-        Comparator.comparing((Member member) -> member.state == State.ALIVE)
-        .thenComparingLong(Member::startedMs).thenComparingLong(Member::nodeId);
-
-    /** Creates a snapshot with a copy of the tags. */
-    public Member
-    {
-        tags = Collections.unmodifiableMap(new TreeMap<>(tags));
-    }
-
     /** The state of a member according to the local failure detector. */
     public enum State
     {
@@ -99,87 +61,75 @@ public record Member(
     }
 
     /**
+     * Returns the ID of this incarnation of the member. A restarted node has a new ID.
+     *
+     * @return the node ID, which the command-line tools print as 16 hexadecimal digits.
+     */
+    long nodeId();
+
+    /**
+     * Returns the name of the member, which need not be unique.
+     *
+     * @return the member's <code>hearsay.nodeName</code>, or its address if that option is not set.
+     */
+    String name();
+
+    /**
+     * Returns the address that the member advertises.
+     *
+     * @return the address as <code>host:port</code>.
+     */
+    String address();
+
+    /**
+     * Returns the Hearsay release that the member runs.
+     *
+     * @return the version, or an empty string if the member does not run from a packaged jar.
+     */
+    String version();
+
+    /**
+     * Returns the free text that the member advertises.
+     *
+     * @return the member's <code>hearsay.metadata</code>, which is empty by default.
+     */
+    String metadata();
+
+    /**
+     * Returns the key-value pairs that the member advertises.
+     *
+     * @return an unmodifiable map that is sorted by key.
+     */
+    Map<String, String> tags();
+
+    /**
+     * Returns the time at which the member started.
+     *
+     * @return the time according to the member's clock.
+     */
+    Instant startedAt();
+
+    /**
+     * Returns the time at which the local node last received a packet from the member.
+     *
+     * @return the time according to the local clock, or an empty result if there was no packet.
+     */
+    Optional<Instant> lastSeenAt();
+
+    /**
+     * Returns the state of the member.
+     *
+     * @return the state according to the local node.
+     */
+    State state();
+
+    /**
      * Returns whether this member currently belongs to the cluster.
      *
      * @return true if the state is {@link State#ALIVE} or {@link State#SUSPECT}.
      */
-    public boolean isPresent()
+    default boolean isPresent()
     {
-        return state == State.ALIVE || state == State.SUSPECT;
-    }
-
-    /**
-     * Finds a {@linkplain #isPresent() present} member by name, address or node ID.
-     * <p>
-     * Names need not be unique, because a restarted node joins before its previous process has timed out. If several
-     * members match, a responsive member takes precedence over a suspect member, and then the member that started last.
-     *
-     * @param text a name, an address, or a node ID as 16 hexadecimal digits.
-     * @param members the members to search.
-     * @return the matching member.
-     * @throws IllegalArgumentException if no present member matches. The message lists the present members.
-     */
-    public static Member find(final String text, final List<Member> members)
-    {
-        final List<Member> present = members.stream().filter(Member::isPresent).toList();
-        return present.stream()
-            .filter(member -> text.equals(member.name) || text.equals(member.address) || text.equals(member.id()))
-            .max(NAME_PRECEDENCE)
-            .orElseThrow(() -> new IllegalArgumentException("No member matches " + text + ". Candidates: " +
-                present.stream().map(member -> member.name + ", " + member.id() + ", at " + member.address)
-                    .collect(Collectors.joining("; "))));
-    }
-
-    /**
-     * Formats the node ID in the same way as the command-line tools.
-     *
-     * @return the node ID as 16 hexadecimal digits.
-     */
-    public String id()
-    {
-        return Amounts.nodeId(nodeId);
-    }
-
-    Member withState(final State newState)
-    {
-        return new Member(nodeId, name, address, version, metadata, tags, startedMs, newState, lastSeenMs);
-    }
-
-    /** Returns true if the name, address, tags or metadata differ from those in an earlier snapshot. */
-    boolean isUpdateOf(final Member earlier)
-    {
-        return !name.equals(earlier.name) || !address.equals(earlier.address) || !tags.equals(earlier.tags) ||
-            !metadata.equals(earlier.metadata);
-    }
-
-    static Member of(final MemberStatus status)
-    {
-        final State state = switch (status.state())
-        {
-            case MemberEntry.STATE_ALIVE -> State.ALIVE;
-            case MemberEntry.STATE_LEFT -> State.LEFT;
-            case MemberEntry.STATE_FAILED -> State.FAILED;
-            default -> State.SUSPECT;
-        };
-        return of(status.nodeId(), status.entry(), state, status.lastSeenMs());
-    }
-
-    static Member of(final long nodeId, final MemberEntry entry, final State state, final long lastSeenMs)
-    {
-        return new Member(
-            nodeId,
-            entry.attributes().getOrDefault(MemberEntry.NAME, Amounts.nodeId(nodeId)),
-            entry.get(MemberEntry.ADDRESS),
-            entry.get(MemberEntry.VERSION),
-            entry.text(),
-            entry.tags(),
-            entry.startedMs(),
-            state,
-            lastSeenMs);
-    }
-
-    static List<Member> listOf(final List<MemberStatus> members)
-    {
-        return members.stream().map(Member::of).toList();
+        return state() == State.ALIVE || state() == State.SUSPECT;
     }
 }

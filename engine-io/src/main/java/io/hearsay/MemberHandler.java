@@ -1,10 +1,10 @@
 package io.hearsay;
 
 /**
- * Receives membership events. A {@link GossipClient} calls the handler on its polling thread, and a {@link Hearsay}
- * node calls it on its callback thread.
+ * Receives membership events. A polling client calls the handler on its polling thread, and a {@link Hearsay} node
+ * calls it on its callback thread.
  *
- * @see ClientContext#memberHandler
+ * @see Hearsay#onMember
  */
 @FunctionalInterface
 public interface MemberHandler

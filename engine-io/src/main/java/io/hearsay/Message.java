@@ -1,30 +1,46 @@
 package io.hearsay;
 
-import java.nio.charset.StandardCharsets;
-
-import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
+import java.time.Instant;
 
 /**
- * An immutable text message or request received by a {@link Hearsay} node.
+ * A received message or request. Immutable, except possibly for its value.
  *
- * @param topic the topic name.
- * @param text the payload, decoded from UTF-8.
- * @param nodeId the node ID of the publisher.
- * @param sender the member that published the message.
- * @param publishedMs the publication time in milliseconds since the epoch, according to the publisher's clock.
+ * @param <T> the type of the value.
  */
-public record Message(String topic, String text, long nodeId, Member sender, long publishedMs)
+public interface Message<T>
 {
-    static Message decode(
-        final String topic, final DirectBuffer buffer, final int offset, final int length, final MessageHeader header)
-    {
-        final String text = buffer.getStringWithoutLengthUtf8(offset, length);
-        return new Message(topic, text, header.origin(), header.member(), header.publishedMs());
-    }
+    /**
+     * Returns the name under which the message was sent.
+     *
+     * @return the name of the topic or endpoint.
+     */
+    String topic();
 
-    static DirectBuffer encode(final String text)
-    {
-        return new UnsafeBuffer(text.getBytes(StandardCharsets.UTF_8));
-    }
+    /**
+     * Returns the content of the message.
+     *
+     * @return the decoded value, which no other listener shares.
+     */
+    T value();
+
+    /**
+     * Returns the member that sent the message.
+     *
+     * @return the sender, as this node knew it when the message arrived.
+     */
+    Member sender();
+
+    /**
+     * Returns whether the message was sent through this node's engine.
+     *
+     * @return true if the sender is this member.
+     */
+    boolean isLocal();
+
+    /**
+     * Returns the time at which the message was sent.
+     *
+     * @return the time according to the sender's clock, with millisecond resolution.
+     */
+    Instant publishedAt();
 }

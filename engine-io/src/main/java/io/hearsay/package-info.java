@@ -1,12 +1,13 @@
 /**
- * The public API of Hearsay.
+ * The main API of Hearsay. Start with {@link io.hearsay.Hearsay}, a cluster node that provides typed
+ * {@linkplain io.hearsay.Topic topics}, {@linkplain io.hearsay.Table replicated tables},
+ * {@linkplain io.hearsay.Endpoint requests} and the list of {@linkplain io.hearsay.Member members}.
  * <p>
- * {@link Hearsay} is a cluster node with text messages, callbacks and futures, and suits most applications. For lower
- * latency, launch a {@link GossipEngine} and attach a {@link GossipClient}, which publishes and polls buffers through
- * shared memory from the same process or another process. {@link SharedTable} provides replicated key-value tables, and
- * {@link EngineControl} rotates the keys of a running engine.
- * <p>
- * Each type documents its thread safety. Arguments must not be null unless stated otherwise. Packages under
- * <code>io.hearsay.internal</code> are not part of the API.
+ * Later releases may add methods to the interfaces in this package. Applications should implement only
+ * {@link io.hearsay.Codec} and the functional interfaces. Packages under <code>io.hearsay.internal</code> are not part
+ * of the API.
  */
+@NullMarked
 package io.hearsay;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,14 +1,10 @@
 package io.hearsay;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
@@ -17,6 +13,10 @@ import io.hearsay.internal.host.Host;
 import io.hearsay.internal.metrics.StatusPage;
 import org.agrona.LangUtil;
 import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Verifies that failing or blocked application callbacks cannot stop timeouts, futures or later deliveries.
@@ -28,18 +28,19 @@ class CallbackIsolationTest extends HearsayFixture
     {
         final Hearsay a = join("a");
         final Hearsay b = join("b");
-        b.subscribe("orders", message -> LangUtil.rethrowUnchecked(new IOException("checked")));
-        b.subscribe("orders", message -> LangUtil.rethrowUnchecked(new StackOverflowError()));
-        b.subscribe("orders", message -> Thread.currentThread().interrupt());
-        b.subscribe("orders", message -> events.add(message.text() + " " + Thread.currentThread().isInterrupted()));
+        b.topic("orders").subscribe(message -> LangUtil.rethrowUnchecked(new IOException("checked")));
+        b.topic("orders").subscribe(message -> LangUtil.rethrowUnchecked(new StackOverflowError()));
+        b.topic("orders").subscribe(message -> Thread.currentThread().interrupt());
+        b.topic("orders").subscribe(
+            message -> events.add(message.value() + " " + Thread.currentThread().isInterrupted()));
 
-        a.publish("orders", "1").toCompletableFuture().cancel(true);
-        get(a.publish("orders", "2"));
+        a.topic("orders").publish("1").cancel(true);
+        get(a.topic("orders").publish("2"));
 
         assertEquals(List.of("1 false", "2 false"), List.of(events.take(), events.take()));
         awaitError("checked");
         awaitError("StackOverflowError");
-        get(b.publish("other", ""));
+        get(b.topic("other").publish(""));
     }
 
     @Test
@@ -47,16 +48,16 @@ class CallbackIsolationTest extends HearsayFixture
     {
         final Hearsay a = join("a");
         final Hearsay b = join("b");
-        a.onRequest("limit", request -> "remote");
-        b.onRequest("limit", request -> "local");
-        b.subscribe("changed", message ->
+        a.endpoint("limit").serveSync(request -> "remote");
+        b.endpoint("limit").serveSync(request -> "local");
+        b.topic("changed").subscribe(message ->
         {
-            get(b.publish("other", "").thenRun(() -> get(b.table("limits").put("key", "value"))));
-            events.add(get(b.request(message.text(), "limit", "", NEVER)));
+            get(b.topic("other").publish("").thenRun(() -> get(b.table("limits").put("key", "value"))));
+            events.add(get(request(b, message.value(), "limit", "", NEVER)));
         });
 
-        a.publish("changed", "a");
-        a.publish("changed", "b");
+        a.topic("changed").publish("a");
+        a.topic("changed").publish("b");
 
         assertEquals(List.of("remote", "local"), List.of(events.take(), events.take()));
     }
@@ -67,21 +68,21 @@ class CallbackIsolationTest extends HearsayFixture
         final Hearsay a = join("a");
         final Hearsay b = join("b");
         final StatusPage page = new StatusPage(b.engine().directory(), Host.REAL);
-        b.subscribe("slow", message -> events.add(block() + " " + message.text()));
-        b.subscribe("later", message -> events.add("later"));
+        b.topic("slow").subscribe(message -> events.add(block() + " " + message.value()));
+        b.topic("later").subscribe(message -> events.add("later"));
         b.onGap(gap -> events.add(gap.toString()));
 
-        a.publish("slow", "1");
-        a.publish("slow", "2");
+        a.topic("slow").publish("1");
+        a.topic("slow").publish("2");
         for (int i = 0; i < 300; i++) // Publish more data than the message log and the delivery ring can hold.
         {
-            get(a.publish("prices", "x".repeat(100_000)));
+            get(a.topic("prices").publish("x".repeat(100_000)));
         }
-        a.publish("later", "");
+        a.topic("later").publish("");
 
         assertEquals("later", events.take());
         assertEquals(1, blocked.get());
-        get(b.publish("other", ""));
+        get(b.topic("other").publish(""));
         assertFalse(b.health().isHealthy());
         awaitError("topic \"slow\" has been blocked");
         assertFalse(page.status().isReady());
@@ -98,26 +99,26 @@ class CallbackIsolationTest extends HearsayFixture
     {
         final Hearsay a = join("a");
         final Hearsay b = join("b", HearsayFixture::smallQueue);
-        final CompletableFuture<Message> end = new CompletableFuture<>();
+        final CompletableFuture<Message<String>> end = new CompletableFuture<>();
         final AtomicLong next = new AtomicLong();
         b.onGap(gap -> next.addAndGet(gap.count()));
-        b.subscribe("end", end::complete);
-        b.subscribe("slow", message ->
+        b.topic("end").subscribe(end::complete);
+        b.topic("slow").subscribe(message ->
         {
             block();
-            if (Long.parseLong(message.text().trim()) != next.getAndIncrement())
+            if (Long.parseLong(message.value().trim()) != next.getAndIncrement())
             {
-                events.add(message.text().trim());
+                events.add(message.value().trim());
             }
         });
 
-        IntStream.range(0, 1_500).forEach(i -> a.publish("slow", i + " ".repeat(1_000)));
-        a.publish("end", "");
+        IntStream.range(0, 1_500).forEach(i -> a.topic("slow").publish(i + " ".repeat(1_000)));
+        a.topic("end").publish("");
         get(end);
         awaitError("LISTENER_OVERFLOW");
         release.countDown();
         awaitHealthy(b);
-        a.publish("slow", "1500");
+        a.topic("slow").publish("1500");
 
         Await.until(() -> next.get() == 1_501, "each message or its gap");
         assertEquals(List.of(), List.copyOf(events));
@@ -128,13 +129,13 @@ class CallbackIsolationTest extends HearsayFixture
     {
         final Hearsay a = join("a");
         final Hearsay b = join("b", HearsayFixture::smallQueue);
-        b.subscribe("slow", message ->
+        b.topic("slow").subscribe(message ->
         {
-            get(a.publish("round trip", ""));
-            events.add(message.text().trim());
+            get(a.topic("round trip").publish(""));
+            events.add(message.value().trim());
         });
 
-        IntStream.range(0, 200).forEach(i -> a.publish("slow", i + " ".repeat(8_000)));
+        IntStream.range(0, 200).forEach(i -> a.topic("slow").publish(i + " ".repeat(8_000)));
 
         for (int i = 0; i < 200; i++)
         {
@@ -156,15 +157,15 @@ class CallbackIsolationTest extends HearsayFixture
         }));
         freeze();
         b.onMember((event, member) -> block());
-        b.table("limits").onChange((key, value) -> block());
-        b.onRequest("limit", request -> block());
-        b.subscribe("later", message -> events.add("later"));
+        b.table("limits").watch(change -> block());
+        b.endpoint("limit").serveSync(request -> block());
+        b.topic("later").subscribe(message -> events.add("later"));
 
         get(a.table("limits").put("key", "value"));
-        b.request("b", "limit", "", NEVER);
+        request(b, "b", "limit", "", NEVER);
         Await.until(() -> blocked.get() == 4, "all callbacks to block");
-        assertFails("TIMED_OUT", b.request("b", "limit", "", Duration.ofMillis(50)));
-        get(b.publish("later", ""));
+        assertFails(TimeoutException.class, request(b, "b", "limit", "", Duration.ofMillis(50)));
+        get(b.topic("later").publish(""));
 
         assertEquals("later", events.take());
         b.close();
@@ -177,13 +178,13 @@ class CallbackIsolationTest extends HearsayFixture
         final Hearsay a = join("a");
         final Hearsay b = join("b");
         final CompletableFuture<String> response = new CompletableFuture<>();
-        a.onRequest("limit", request -> get(response));
-        IntStream.range(0, 200).forEach(i -> b.request("a", "limit", "", NEVER).thenRun(this::block));
+        a.endpoint("limit").serveSync(request -> get(response));
+        IntStream.range(0, 200).forEach(i -> request(b, "a", "limit", "", NEVER).thenRun(this::block));
 
         response.complete("");
 
         Await.until(() -> blocked.get() == 200, "all stages to block");
-        get(b.publish("other", ""));
+        get(b.topic("other").publish(""));
         b.close();
         Await.until(() -> interrupted.get() == 200, "all stages to be interrupted");
     }
@@ -193,16 +194,16 @@ class CallbackIsolationTest extends HearsayFixture
     {
         final Hearsay a = join("a");
         final Hearsay b = join("b");
-        b.onRequest("throws", request -> Integer.toString(Integer.parseInt(request.text())));
-        b.onRequest("null", request -> null);
-        b.onRequest("long", request -> "x".repeat(2_000_000));
-        b.onRequest("empty", request -> "");
+        b.endpoint("throws").serveSync(request -> Integer.toString(Integer.parseInt(request.value())));
+        b.endpoint("null").serveSync(request -> null);
+        b.endpoint("long").serveSync(request -> "x".repeat(2_000_000));
+        b.endpoint("empty").serveSync(request -> "");
 
-        assertFails("NumberFormatException: For input string: \"EURUSD\"", a.request("b", "throws", "EURUSD", NEVER));
-        assertFails("returned null", a.request("b", "null", "", NEVER));
-        assertFails("2000000 bytes", a.request("b", "long", "", NEVER));
-        assertFails("no responder", a.request("b", "absent", "", NEVER));
-        assertEquals("", get(a.request("b", "empty", "", NEVER)));
+        assertFails("NumberFormatException: For input string: \"EURUSD\"", request(a, "b", "throws", "EURUSD", NEVER));
+        assertFails("returned null", request(a, "b", "null", "", NEVER));
+        assertFails("2000000 bytes", request(a, "b", "long", "", NEVER));
+        assertFails("no responder", request(a, "b", "absent", "", NEVER));
+        assertEquals("", get(request(a, "b", "empty", "", NEVER)));
         awaitError("NumberFormatException");
     }
 
@@ -210,12 +211,12 @@ class CallbackIsolationTest extends HearsayFixture
     void shouldFailRequestsThatOverflowBlockedResponder()
     {
         final Hearsay a = join("a");
-        join("b", HearsayFixture::smallQueue).onRequest("limit", request -> block());
+        join("b", HearsayFixture::smallQueue).endpoint("limit").serveSync(request -> block());
 
-        final CompletionStage<String> first = a.request("b", "limit", "", NEVER);
-        IntStream.range(0, 1_000).forEach(i -> a.request("b", "limit", " ".repeat(1_000), NEVER));
+        final CompletableFuture<String> first = request(a, "b", "limit", "", NEVER);
+        IntStream.range(0, 1_000).forEach(i -> request(a, "b", "limit", " ".repeat(1_000), NEVER));
 
-        assertFails("backlog is full", a.request("b", "limit", "", NEVER));
+        assertFails("backlog is full", request(a, "b", "limit", "", NEVER));
         release.countDown();
         assertEquals("released", get(first));
     }

@@ -1,6 +1,6 @@
 package io.hearsay;
 
-import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.hearsay.internal.core.testing.Await;
@@ -16,8 +16,8 @@ class HeapExhaustionTest extends HearsayFixture
     void shouldStopReportAndFailFuturesWhenConductorRunsOutOfMemory()
     {
         final Hearsay node = joinOnFailingHost();
-        node.onRequest("x", request -> block());
-        final CompletionStage<String> pending = node.request("a", "x", "", NEVER);
+        node.endpoint("x").serveSync(request -> block());
+        final CompletableFuture<String> pending = request(node, "a", "x", "", NEVER);
         Await.until(() -> blocked.get() == 1, "the responder to block");
 
         isHeapFull.set(true);

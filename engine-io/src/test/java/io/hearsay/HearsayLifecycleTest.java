@@ -9,15 +9,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import io.hearsay.internal.core.config.Settings;
+import io.hearsay.engine.GossipEngine;
+import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.testing.Await;
-import io.hearsay.internal.host.Host;
 import org.agrona.IoUtil;
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +45,7 @@ class HearsayLifecycleTest extends HearsayFixture
 
         awaitError("The engine stopped");
         awaitProblem(node, "the engine has stopped");
+        assertEquals(Hearsay.State.FAILED, node.state());
     }
 
     @Test
@@ -51,11 +53,11 @@ class HearsayLifecycleTest extends HearsayFixture
     {
         final Hearsay seed = join("seed");
         final Hearsay b = join("b");
-        join("c").subscribe("x", message -> events.add(message.text()));
-        join("d").onRequest("name", request -> "d");
+        join("c").topic("x").subscribe(message -> events.add(message.value()));
+        join("d").endpoint("name").serveSync(request -> "d");
 
         seed.close();
-        b.publish("x", get(b.request("d", "name", "", LONG)));
+        b.topic("x").publish(get(request(b, "d", "name", "", LONG)));
 
         assertEquals("d", events.take());
     }
@@ -76,7 +78,7 @@ class HearsayLifecycleTest extends HearsayFixture
         final Hearsay a = join("a");
         final Hearsay b = join("b", context -> freezable(context).option("hearsay.gapTimeout", "1s"));
         join("c");
-        b.subscribe("invalidate", message -> events.add(message.text()));
+        b.topic("invalidate").subscribe(message -> events.add(message.value()));
         b.onGap(gap ->
         {
             if (gap.nodeId() == a.engine().nodeId() && gap.count() > 0)
@@ -88,14 +90,14 @@ class HearsayLifecycleTest extends HearsayFixture
         freeze();
         awaitProblem(b, "stuck");
         Await.until(() -> !a.awaitMembers(3, Duration.ZERO), "b to fail");
-        a.publish("invalidate", "lost");
-        IntStream.range(0, 40).forEach(i -> get(a.publish("prices", "x".repeat(500_000))));
+        a.topic("invalidate").publish("lost");
+        IntStream.range(0, 40).forEach(i -> get(a.topic("prices").publish("x".repeat(500_000))));
         release.countDown();
 
         assertEquals("gap", events.take());
         do
         {
-            a.publish("invalidate", "later"); // Retry, because this message can also be lost while the log is full.
+            a.topic("invalidate").publish("later"); // This message can also be lost while the log is full.
         }
         while (!"later".equals(events.take()));
         awaitError("Delivery gap");
@@ -108,19 +110,19 @@ class HearsayLifecycleTest extends HearsayFixture
         final Hearsay a = join("a");
         final Hearsay b = join("b", context -> context.option("hearsay.clientLivenessTimeout", "2s"));
         final Hearsay c = join("c");
-        a.onRequest("limit", request -> block());
+        a.endpoint("limit").serveSync(request -> block());
         a.table("limits").put("kept", "1");
         a.table("limits").put("removed", "1");
-        b.table("limits").onChange((key, value) -> events.add(key + "=" + value));
+        b.table("limits").watch(change -> events.add(change.key() + "=" + change.newValue()));
         b.onMember((event, member) -> events.add(event + " " + member.name()));
         b.onGap(gap -> events.add(gap.cause().name()));
-        b.subscribe("later", message -> events.add("later"));
+        b.topic("later").subscribe(message -> events.add("later"));
         Await.until(() -> events.size() == 5, "the initial events");
         events.clear();
-        final CompletionStage<String> request = b.request("a", "limit", "", NEVER);
+        final CompletableFuture<String> request = request(b, "a", "limit", "", NEVER);
 
         // Holding this lock blocks the node's polling thread at its next health update, which stops its heartbeats.
-        synchronized (b.engine().counters)
+        synchronized (TestEngines.counterLock(b.engine()))
         {
             Await.until(() -> b.engine().counter("client-timeouts") == 1, "the disconnection");
             awaitProblem(b, "HEARTBEAT_TIMEOUT");
@@ -131,8 +133,8 @@ class HearsayLifecycleTest extends HearsayFixture
             get(a.table("limits").remove("removed"));
         }
 
-        assertFails("DISCONNECTED", request);
-        get(b.publish("later", ""));
+        assertFails(MemberUnreachableException.class, request);
+        get(b.topic("later").publish(""));
         final List<String> received = new ArrayList<>();
         for (String event = events.take(); !"later".equals(event); event = events.take())
         {
@@ -150,8 +152,8 @@ class HearsayLifecycleTest extends HearsayFixture
             freezable(context).option("hearsay.deliveryTimeout", "500ms").option("hearsay.gapTimeout", "500ms"));
         freeze();
 
-        assertFails("TIMED_OUT", a.request("a", "x", "", Duration.ofMillis(10)));
-        assertFails("not confirmed within 11000 ms", a.publish("x", ""));
+        assertFails(TimeoutException.class, request(a, "a", "x", "", Duration.ofMillis(10)));
+        assertFails("not confirmed within 11000 ms", a.topic("x").publish(""));
     }
 
     @Test
@@ -166,13 +168,13 @@ class HearsayLifecycleTest extends HearsayFixture
             }
         }));
         freeze();
-        final CompletionStage<Receipt> receipt = a.publish("x", "");
-        final CompletionStage<String> request = a.request("a", "x", "", NEVER);
+        final CompletableFuture<Receipt> receipt = a.topic("x").publish("");
+        final CompletableFuture<String> request = request(a, "a", "x", "", NEVER);
 
         release.countDown();
 
         assertFails("not confirmed", receipt);
-        assertFails("DISCONNECTED", request);
+        assertFails(NodeClosedException.class, request);
         assertEquals(List.of("the engine has stopped"), a.health().problems());
         awaitError("fatal");
     }
@@ -183,16 +185,14 @@ class HearsayLifecycleTest extends HearsayFixture
         final Hearsay a = join("a");
         join("pricing", this::freezable);
         freeze();
-        final Hearsay restarted = Hearsay.join(
-            TestEngines.context(parent.resolve("restarted")).nodeName("pricing").discovery(a.engine().localAddress()));
-        nodes.add(restarted);
-        restarted.onRequest("price", request -> "1.08");
+        final Hearsay restarted = build("restarted", context -> context.nodeName("pricing")).start();
+        restarted.endpoint("price").serveSync(request -> "1.08");
         Await.until(
             () -> a.members().stream().anyMatch(member ->
             member.nodeId() == restarted.engine().nodeId() && member.state() == Member.State.ALIVE),
             "the new member");
 
-        assertEquals("1.08", get(a.request("pricing", "price", "EURUSD", LONG)));
+        assertEquals("1.08", get(request(a, "pricing", "price", "EURUSD", LONG)));
     }
 
     @Test
@@ -206,37 +206,19 @@ class HearsayLifecycleTest extends HearsayFixture
     }
 
     @Test
-    void shouldResolveReceiptsThatAreAddedOutOfOrder()
-    {
-        final Hearsay a = join("a");
-        final GossipClient client = a.engine().newClient();
-        final FutureCompleter completer = new FutureCompleter(new Workers(Host.REAL), 0);
-        final Operations operations = new Operations(Host.REAL, client, completer, new Settings());
-        final long position = client.offer(Message.encode("x"), 0, 1);
-        assertTrue(client.awaitConfirmed(position, LONG.toNanos()));
-
-        final CompletionStage<Receipt> later = operations.publish(() -> position + 1);
-        final CompletionStage<Receipt> earlier = operations.publish(() -> position);
-        operations.close();
-        completer.doWork(0);
-        completer.close();
-
-        get(earlier);
-        assertFails("closed", later);
-    }
-
-    @Test
     void shouldCompleteFuturesCreatedBeforeDuringAndAfterClose() throws InterruptedException
     {
-        join("a").onRequest("x", request -> block());
+        join("a").endpoint("x").serveSync(request -> block());
         final Hearsay b = join("b");
-        final BlockingQueue<CompletionStage<?>> stages = new LinkedBlockingQueue<>();
+        final Member a = b.member("a").orElseThrow();
+        final BlockingQueue<CompletableFuture<?>> stages = new LinkedBlockingQueue<>();
         final List<Thread> publishers = Stream.generate(() -> new Thread(() ->
         {
             while (!b.engine().isClosed())
             {
-                stages.add(b.publish("x", ""));
-                stages.add(b.request("a", "x", "", NEVER));
+                stages.add(b.topic("x").publish(""));
+                stages.add(b.endpoint("x").request(a, "", NEVER));
+                stages.add(b.endpoint("x").requestAny("", NEVER));
             }
         })).limit(3).toList();
         publishers.forEach(Thread::start);
@@ -250,9 +232,11 @@ class HearsayLifecycleTest extends HearsayFixture
         {
             publisher.join();
         }
-        assertTrue(stages.stream().allMatch(stage -> stage.toCompletableFuture().isDone()));
+        assertTrue(stages.stream().allMatch(stage -> stage.isDone()));
         assertFails("closed", b.table("limits").put("key", "value"));
-        assertFails("closed", b.request("a", "x", "", NEVER));
+        assertFails(NodeClosedException.class, b.endpoint("x").request(a, "", NEVER));
+        assertThrows(NodeClosedException.class, () -> b.table("limits").get("key"));
+        assertThrows(NodeClosedException.class, () -> b.topic("x").subscribe(message -> {}));
     }
 
     @Test
@@ -267,17 +251,17 @@ class HearsayLifecycleTest extends HearsayFixture
         final Hearsay b = join("b");
         final Hearsay c = join("c", context -> context.errorHandler(error -> close.accept(nodes.get(2))));
 
-        a.onRequest("x", request -> block());
-        b.request("a", "x", "", NEVER).thenRun(() -> close.accept(b));
+        a.endpoint("x").serveSync(request -> block());
+        request(b, "a", "x", "", NEVER).thenRun(() -> close.accept(b));
         release.countDown();
         assertEquals("closed true", events.take());
 
-        c.subscribe("c", message -> Integer.parseInt(message.text()));
-        c.publish("c", "");
+        c.topic("c").subscribe(message -> Integer.parseInt(message.value()));
+        c.topic("c").publish("");
         assertEquals("closed true", events.take());
 
-        a.subscribe("a", message -> close.accept(a));
-        a.publish("a", "");
+        a.topic("a").subscribe(message -> close.accept(a));
+        a.topic("a").publish("");
         assertEquals("closed true", events.take());
         TestEngines.assertNoLeaks(parent);
     }
@@ -312,20 +296,20 @@ class HearsayLifecycleTest extends HearsayFixture
         }
         try (URLClassLoader loader = new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader()))
         {
-            final Object context = loader.loadClass(TestEngines.class.getName())
-                .getMethod("context", Path.class).invoke(null, parent.resolve("a"));
-            final Class<?> type = loader.loadClass(Hearsay.class.getName());
-            ((AutoCloseable)type.getMethod("join", context.getClass()).invoke(null, context)).close();
+            final Object builder = loader.loadClass(TestEngines.class.getName())
+                .getMethod("builder", Path.class).invoke(null, parent.resolve("a"));
+            final Object node = builder.getClass().getMethod("build").invoke(builder);
+            ((AutoCloseable)node.getClass().getMethod("start").invoke(node)).close();
             return new WeakReference<>(loader);
         }
     }
 
     private WeakReference<Object> subscribeBlockingListener(final Hearsay node)
     {
-        final Consumer<Message> listener = message -> block();
-        node.subscribe("x", listener);
-        node.publish("x", "running");
-        node.publish("x", "queued");
+        final Consumer<Message<String>> listener = message -> block();
+        node.topic("x").subscribe(listener);
+        node.topic("x").publish("running");
+        node.topic("x").publish("queued");
         Await.until(() -> blocked.get() == 1, "the listener to block");
         return new WeakReference<>(listener);
     }

@@ -1,45 +1,37 @@
 package io.hearsay;
 
+import java.lang.ref.Reference;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import io.hearsay.internal.core.testing.Await;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Tests replicated tables through the high-level API, on real sockets and threads. */
 class HearsayTableTest extends HearsayFixture
 {
-    private final TableListener recorder = new TableListener()
+    private void record(final Table<String> table)
     {
-        @Override
-        public void onPut(final String key, final String value)
-        {
-            events.add(key + "=" + value);
-        }
-
-        @Override
-        public void onRemove(final String key, final RemovalCause cause)
-        {
-            events.add(key + " " + cause);
-        }
-
-        @Override
-        public void onSnapshotComplete()
-        {
-            events.add("complete");
-        }
-    };
+        table.watch(change -> events.add(
+            change.key() + (change.cause() == Change.Cause.PUT ? "=" + change.newValue() : " " + change.cause())))
+            .ready().thenRun(() -> events.add("complete"));
+    }
 
     private static Map<String, String> entries(final int count, final int valueLength)
     {
@@ -47,11 +39,93 @@ class HearsayTableTest extends HearsayFixture
             .collect(Collectors.toMap(i -> "key-" + i, i -> "v".repeat(valueLength)));
     }
 
-    private static Map<String, String> contents(final Hearsay.Table table)
+    private static Map<String, String> contents(final Table<String> table)
     {
         final Map<String, String> contents = new HashMap<>();
-        table.forEach((key, value) -> assertNull(contents.put(key, value)));
+        table.asMap().forEach((key, value) -> assertNull(contents.put(key, value)));
         return contents;
+    }
+
+    @Test
+    void shouldReportExceededLimits()
+    {
+        final Hearsay a = join("a");
+        final Table<String> table = a.table("limits");
+        Map.<String, Executable>of(
+            "key is too long: it has 257 bytes, but the limit is 256", () -> table.put("k".repeat(257), ""),
+            "key is too long: it has 258 bytes, but the limit is 256", () -> table.remove("ü".repeat(129)),
+            "value is too long: it has 65537 bytes, but the limit is 65536", () -> table.put("k", "v".repeat(65_537)),
+            "is reserved", () -> a.table("hearsay.endpoints"))
+            .forEach((expected, call) ->
+                assertTrue(assertThrows(IllegalArgumentException.class, call).getMessage().contains(expected)));
+    }
+
+    @Test
+    void shouldReportOldAndNewValuesAndSkipUndecodableOnes() throws InterruptedException
+    {
+        final Hearsay a = join("a");
+        final Table<Integer> table = a.table("t", Codec.json(Integer.class));
+        get(table.put("k", 1));
+        table.watch(change -> events.add(change.cause() + " " + change.oldValue() + " " + change.newValue()));
+        assertEquals("PUT null 1", events.take());
+
+        table.put("k", 2);
+        assertEquals("PUT 1 2", events.take());
+        table.remove("k");
+        assertEquals("REMOVED 2 null", events.take());
+        a.table("t").put("k", "garbage");
+        assertThrows(CodecException.class, () -> table.get("k"));
+        awaitError("key k");
+        table.put("k", 3);
+        assertEquals("PUT null 3", events.take());
+    }
+
+    @Test
+    void shouldDecodeAnUnchangedValueOnceAndSeeEveryConfirmedWrite()
+    {
+        final Table<String> writer = join("a").table("t");
+        final AtomicInteger decoded = new AtomicInteger();
+        final Table<String> reader = join("b").table("t", Codec.of(
+            Codec.text()::encode, bytes -> decoded.incrementAndGet() + ":" + Codec.text().decode(bytes)));
+
+        for (int i = 1; i <= 200; i++)
+        {
+            get(writer.put("key", "" + i));
+            assertEquals(i + ":" + i, reader.get("key"));
+            get(writer.put("other", ""));
+            assertSame(reader.get("key"), reader.get("key"));
+        }
+    }
+
+    @Test
+    void shouldReleaseCachedValuesOfRemovedKeys()
+    {
+        final Table<String> table = join("a").table("t");
+        table.put("first", "value");
+        final WeakReference<String> first = new WeakReference<>(table.get("first"));
+        table.remove("first");
+
+        for (int i = 0; i < 3_000; i++)
+        {
+            table.put("" + i, "value");
+            assertEquals("value", table.get("" + i));
+            table.remove("" + i);
+        }
+
+        System.gc();
+        assertTrue(first.refersTo(null));
+        Reference.reachabilityFence(table);
+    }
+
+    @Test
+    void shouldNotShareArraysBetweenReaders()
+    {
+        final Table<byte[]> table = join("a").table("t", Codec.bytes());
+        get(table.put("key", new byte[]{1}));
+
+        table.get("key")[0] = 2;
+
+        assertArrayEquals(new byte[]{1}, table.get("key"));
     }
 
     @Test
@@ -59,10 +133,10 @@ class HearsayTableTest extends HearsayFixture
     {
         final Hearsay a = join("a");
         final Hearsay b = join("b");
-        final Hearsay.Table sessions = a.table("sessions");
+        final Table<String> sessions = a.table("sessions");
         for (int round = 0; round < 300; round++)
         {
-            final List<CompletionStage<Receipt>> receipts = new ArrayList<>();
+            final List<CompletableFuture<Receipt>> receipts = new ArrayList<>();
             for (int i = 0; i < 200; i++)
             {
                 receipts.add(sessions.put(round + "-" + i, "user"));
@@ -71,7 +145,7 @@ class HearsayTableTest extends HearsayFixture
             receipts.forEach(HearsayFixture::get);
         }
 
-        assertEquals(0, b.table("sessions").size());
+        assertEquals(0, b.table("sessions").asMap().size());
     }
 
     @Test
@@ -86,22 +160,23 @@ class HearsayTableTest extends HearsayFixture
     @Test
     void shouldStoreEveryConfirmedPutOfALoadBeyondCapacity()
     {
-        final Hearsay.Table a = join("a", context -> context.option("hearsay.tableLength", "4m")).table("t");
-        final Hearsay.Table b = join("b", context -> context.option("hearsay.tableLength", "4m")).table("t");
-        final Map<String, CompletionStage<Receipt>> puts = new HashMap<>();
+        final Table<String> a = join("a", context -> context.option("hearsay.tableLength", "4m")).table("t");
+        final Table<String> b = join("b", context -> context.option("hearsay.tableLength", "4m")).table("t");
+        final Map<String, CompletableFuture<Receipt>> puts = new HashMap<>();
         entries(4_000, 1_000).forEach((key, value) -> puts.put(key, a.put(key, value)));
 
         puts.forEach((key, put) ->
             assertEquals(get(put.handle((receipt, error) -> error == null)), b.get(key) != null));
-        assertTrue(b.size() > 1_000 && b.size() < 4_000);
-        assertFails("full", a.putAll(entries(4_000, 1_000)));
-        assertEquals(b.size(), join("c", context -> context.option("hearsay.tableLength", "4m")).table("t").size());
+        assertTrue(b.asMap().size() > 1_000 && b.asMap().size() < 4_000);
+        assertFails(TableFullException.class, a.putAll(entries(4_000, 1_000)));
+        assertThrows(TableFullException.class, () -> a.asMap().put("new", "v".repeat(2_000)));
+        assertEquals(b.asMap(), join("c", context -> context.option("hearsay.tableLength", "4m")).table("t").asMap());
     }
 
     @Test
     void shouldFailReceiptsAndBeUnhealthyWhileAReplicaIsFull()
     {
-        final Hearsay.Table table = join("a").table("t");
+        final Table<String> table = join("a").table("t");
         final Hearsay b = join("b", context -> context.option("hearsay.tableLength", "256k"));
 
         final Map<String, String> entries = entries(300, 1_000);
@@ -117,7 +192,7 @@ class HearsayTableTest extends HearsayFixture
     @Test
     void shouldReadOwnWritesBeforeTheEngineHasAppliedThem()
     {
-        final Hearsay.Table table = join("a", this::freezable).table("t");
+        final Table<String> table = join("a", this::freezable).table("t");
         get(table.putAll(Map.of("kept", "1", "changed", "1", "removed", "1")));
         freeze();
 
@@ -128,7 +203,7 @@ class HearsayTableTest extends HearsayFixture
         assertEquals("2", table.get("added"));
         assertNull(table.get("removed"));
         assertEquals(Map.of("kept", "1", "changed", "2", "added", "2"), contents(table));
-        assertEquals(3, table.size());
+        assertEquals(3, table.asMap().size());
     }
 
     @Test
@@ -136,10 +211,10 @@ class HearsayTableTest extends HearsayFixture
     {
         final Hearsay a = join("a");
         get(a.table("t").putAll(entries(1_000, 1)));
-        final Hearsay b = Hearsay.join(TestEngines.context(parent.resolve("b")).discovery(a.engine().localAddress()));
-        nodes.add(b);
+        final Hearsay b = build("b", context -> context);
 
-        b.table("t").watch(recorder);
+        record(b.table("t"));
+        b.start();
 
         int count = 0;
         while (!events.take().equals("complete"))
@@ -154,7 +229,7 @@ class HearsayTableTest extends HearsayFixture
     {
         final Hearsay a = join("a");
         final Hearsay b = join("b");
-        a.table("t").watch(recorder);
+        record(a.table("t"));
         assertEquals("complete", events.take());
         for (final String key : List.of("removed", "expiring", "owned"))
         {
@@ -169,16 +244,16 @@ class HearsayTableTest extends HearsayFixture
         b.close();
         Await.until(() -> events.remove("owned OWNER_ABSENT"), "the ephemeral entry to disappear");
 
-        assertEquals(0, a.table("t").size());
+        assertEquals(0, a.table("t").asMap().size());
         assertThrows(IllegalArgumentException.class, () -> a.table("t").put("key", "value", Duration.ZERO));
     }
 
     @Test
     void shouldReportARemovalThatWasPurgedWhileTheWatcherWasBlocked()
     {
-        final Hearsay.Table table = join("a").table("t");
+        final Table<String> table = join("a").table("t");
         get(table.putAll(Map.of("kept", "1", "removed", "1")));
-        table.onChange((key, value) -> events.add(key + "=" + value + " " + block()));
+        table.watch(change -> events.add(change.key() + "=" + change.newValue() + " " + block()));
         Await.until(() -> blocked.get() > 0, "the watcher to block");
 
         table.remove("removed");

@@ -1,10 +1,13 @@
 package io.hearsay;
 
+import io.hearsay.engine.ClientContext;
+import io.hearsay.engine.GossipClient;
+import io.hearsay.engine.TestEngines;
+import org.junit.jupiter.api.Test;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-
-import org.junit.jupiter.api.Test;
 
 /** Tests the member counts of receipts and the <code>minMembers</code> option on real sockets. */
 class MemberCountTest extends HearsayFixture
@@ -12,7 +15,7 @@ class MemberCountTest extends HearsayFixture
     @Test
     void shouldCountPublisherInSingleNodeCluster()
     {
-        assertEquals(1, get(join("a").publish("x", "")).memberCount());
+        assertEquals(1, get(join("a").topic("x").publish("")).memberCount());
     }
 
     @Test
@@ -31,7 +34,7 @@ class MemberCountTest extends HearsayFixture
         join("b");
         join("c");
 
-        assertEquals(3, get(a.publish("x", "")).memberCount());
+        assertEquals(3, get(a.topic("x").publish("")).memberCount());
         assertEquals(3, get(a.table("t").put("key", "value")).memberCount());
         assertEquals(3, get(a.table("t").remove("key")).memberCount());
     }
@@ -40,11 +43,11 @@ class MemberCountTest extends HearsayFixture
     void shouldFailUntilEnoughMembersHaveJoined()
     {
         final Hearsay a = join("a", context -> context.minMembers(2));
-        assertFails("(1 including this node, but hearsay.minMembers is 2)", a.publish("x", ""));
+        assertFails("(1 including this node, but hearsay.minMembers is 2)", a.topic("x").publish(""));
         assertFails("(1 including this node, but hearsay.minMembers is 2)", a.table("t").put("key", "value"));
 
         join("b");
-        assertEquals(2, get(a.publish("x", "")).memberCount());
+        assertEquals(2, get(a.topic("x").publish("")).memberCount());
     }
 
     @Test
@@ -55,12 +58,12 @@ class MemberCountTest extends HearsayFixture
         join("c", this::freezable);
         try (GossipClient client = a.engine().newClient(new ClientContext().publishOnly()))
         {
-            final long before = client.offer(Message.encode("x"), 0, 1);
+            final long before = client.offer(TestEngines.bytes("x"), 0, 1);
             assertTrue(client.awaitConfirmed(before, LONG.toNanos()));
 
             freeze();
-            final long after = client.offer(Message.encode("x"), 0, 1);
-            assertEquals(2, get(b.publish("x", "")).memberCount());
+            final long after = client.offer(TestEngines.bytes("x"), 0, 1);
+            assertEquals(2, get(b.topic("x").publish("")).memberCount());
             assertFalse(client.awaitConfirmed(after, LONG.toNanos()));
             assertEquals(2, client.memberCount(after));
             assertTrue(client.isConfirmed(before));

@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 import io.aeron.Aeron;
-import io.hearsay.ClientContext;
-import io.hearsay.GossipClient;
+import io.hearsay.engine.ClientContext;
+import io.hearsay.engine.GossipClient;
 import io.hearsay.internal.host.ErrorLogger;
 import org.agrona.ErrorHandler;
 import org.agrona.collections.Int2ObjectHashMap;

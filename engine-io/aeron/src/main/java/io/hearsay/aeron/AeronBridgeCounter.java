@@ -75,13 +75,21 @@ public enum AeronBridgeCounter
         this.explanation = explanation;
     }
 
-    /** Returns the counter's display name. */
+    /**
+     * Returns the counter's display name.
+     *
+     * @return the label.
+     */
     public String label()
     {
         return label;
     }
 
-    /** Returns a one-line description of the counter. */
+    /**
+     * Returns a one-line description of the counter.
+     *
+     * @return the explanation.
+     */
     public String explanation()
     {
         return explanation;

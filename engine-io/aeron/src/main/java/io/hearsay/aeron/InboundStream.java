@@ -5,7 +5,7 @@ import io.aeron.ControlledFragmentAssembler;
 import io.aeron.Subscription;
 import io.aeron.logbuffer.ControlledFragmentHandler;
 import io.aeron.logbuffer.Header;
-import io.hearsay.GossipClient;
+import io.hearsay.engine.GossipClient;
 import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 

@@ -2,9 +2,9 @@ package io.hearsay.aeron;
 
 import io.aeron.Publication;
 import io.aeron.ReservedValueSupplier;
-import io.hearsay.ControlledMessageHandler;
-import io.hearsay.GossipClient;
-import io.hearsay.MessageHeader;
+import io.hearsay.engine.ControlledMessageHandler;
+import io.hearsay.engine.GossipClient;
+import io.hearsay.engine.MessageHeader;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
 
@@ -56,7 +56,7 @@ final class Republisher implements ControlledMessageHandler, ReservedValueSuppli
             return Action.CONTINUE;
         }
 
-        mark = LoopMarker.of(header.origin());
+        mark = LoopMarker.of(header.nodeId());
         final long result = stream.offer(payload, offset, length, this);
         if (result > 0)
         {

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-import io.hearsay.ClientContext;
+import io.hearsay.engine.ClientContext;
 import io.hearsay.internal.core.testing.Seeded;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.CompositeAgent;

@@ -5,8 +5,8 @@ import java.util.List;
 
 import io.aeron.ExclusivePublication;
 import io.aeron.Subscription;
-import io.hearsay.ClientContext;
-import io.hearsay.GossipClient;
+import io.hearsay.engine.ClientContext;
+import io.hearsay.engine.GossipClient;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

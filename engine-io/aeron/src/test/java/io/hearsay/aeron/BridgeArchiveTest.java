@@ -1,8 +1,5 @@
 package io.hearsay.aeron;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.nio.file.Path;
 
 import io.aeron.archive.Archive;
@@ -12,12 +9,15 @@ import io.aeron.archive.client.AeronArchive;
 import io.aeron.archive.codecs.SourceLocation;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
-import io.hearsay.ChildJvm;
-import io.hearsay.ClientContext;
-import io.hearsay.GossipClient;
+import io.hearsay.engine.ChildJvm;
+import io.hearsay.engine.ClientContext;
+import io.hearsay.engine.GossipClient;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Records a republished stream with Aeron Archive and replays it in another process.

@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 
 import io.aeron.ExclusivePublication;
 import io.aeron.Subscription;
-import io.hearsay.ClientContext;
-import io.hearsay.GossipClient;
+import io.hearsay.engine.ClientContext;
+import io.hearsay.engine.GossipClient;
 import io.hearsay.internal.core.testing.Seeded;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;

@@ -2,7 +2,7 @@ package io.hearsay.aeron;
 
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
-import io.hearsay.ChildJvm;
+import io.hearsay.engine.ChildJvm;
 
 /**
  * A child process that runs an Aeron media driver until it is killed.

@@ -2,7 +2,7 @@ package io.hearsay.aeron;
 
 import io.aeron.Subscription;
 import io.aeron.archive.client.AeronArchive;
-import io.hearsay.ChildJvm;
+import io.hearsay.engine.ChildJvm;
 import io.hearsay.internal.core.testing.Await;
 
 /**

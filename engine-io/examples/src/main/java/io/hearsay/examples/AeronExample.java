@@ -1,7 +1,7 @@
 package io.hearsay.examples;
 
-import io.hearsay.GossipEngine;
 import io.hearsay.aeron.AeronBridge;
+import io.hearsay.engine.GossipEngine;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.BackoffIdleStrategy;
 

@@ -2,9 +2,9 @@ package io.hearsay.examples;
 
 import java.nio.file.Path;
 
-import io.hearsay.ClientContext;
-import io.hearsay.GossipClient;
-import io.hearsay.MessageHandler;
+import io.hearsay.engine.ClientContext;
+import io.hearsay.engine.GossipClient;
+import io.hearsay.engine.MessageHandler;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-import io.hearsay.GossipEngine;
+import io.hearsay.engine.GossipEngine;
 
 /**
  * Combines static addresses, a file, DNS and a custom discovery source. Shown in DISCOVERY.md.

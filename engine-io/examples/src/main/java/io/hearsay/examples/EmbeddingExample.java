@@ -3,8 +3,8 @@ package io.hearsay.examples;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 
-import io.hearsay.GossipClient;
-import io.hearsay.GossipEngine;
+import io.hearsay.engine.GossipClient;
+import io.hearsay.engine.GossipEngine;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**

@@ -2,10 +2,10 @@ package io.hearsay.examples;
 
 import java.nio.file.Path;
 
-import io.hearsay.ClientContext;
-import io.hearsay.GossipClient;
-import io.hearsay.GossipEngine;
-import io.hearsay.History;
+import io.hearsay.engine.ClientContext;
+import io.hearsay.engine.GossipClient;
+import io.hearsay.engine.GossipEngine;
+import io.hearsay.engine.History;
 
 /**
  * Enables the journal and replays the messages stored in it. Shown in JOURNAL.md.

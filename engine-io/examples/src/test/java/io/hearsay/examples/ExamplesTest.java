@@ -1,8 +1,5 @@
 package io.hearsay.examples;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -12,6 +9,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -19,9 +17,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 import io.hearsay.Discovery;
-import io.hearsay.GossipClient;
-import io.hearsay.GossipEngine;
-import io.hearsay.TestEngines;
+import io.hearsay.engine.GossipClient;
+import io.hearsay.engine.GossipEngine;
+import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.status.EngineStatus;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -29,9 +27,13 @@ import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Runs the examples and checks that the guides show their current source code.
@@ -65,7 +67,6 @@ class ExamplesTest
     @CsvSource({
         MAIN + "EmbeddingExample.java, engine-io/docs/CLIENTS.md",
         MAIN + "AttachExample.java, engine-io/docs/CLIENTS.md",
-        MAIN + "HearsayExample.java, engine-io/docs/CLIENTS.md",
         MAIN + "DiscoveryExample.java, engine-io/docs/DISCOVERY.md",
         MAIN + "DatabaseExample.java, engine-io/docs/DISCOVERY.md",
         MAIN + "JournalExample.java, engine-io/docs/JOURNAL.md",
@@ -100,14 +101,25 @@ class ExamplesTest
     }
 
     @Test
-    void shouldRunHighLevelApiExample()
+    @Timeout(120)
+    void shouldRunApplicationExamples() throws IOException, InterruptedException
     {
-        final List<String> log = HearsayExample.run(
-            "a long secret of many words", events -> Await.until(() -> events.size() == 5, "all five callbacks"));
+        final List<String> output = new ArrayList<>();
+
+        FeatureFlags.run(output::add);
+        ServiceRegistry.run(output::add);
+        PriceFeed.run(output::add);
+
         assertEquals(
-            List.of("1000000", "EURUSD is 1000000", "JOINED pricing-3", "confirmed",
-                "pricing-3: EURUSD=1000000"),
-            log.stream().sorted().toList());
+            List.of(
+                "User 42 sees the new checkout: false",
+                "User 42 sees the new checkout: true",
+                "pricing-1 is at http://10.0.0.7:8080",
+                "pricing-2 is at http://10.0.0.8:8080",
+                "pricing-1 is gone",
+                "Available: [http://10.0.0.8:8080]",
+                "Received 100000 prices with the sum 5000050000"),
+            output);
     }
 
     /** Discovers the engine that runs in the given directory, once that engine has started. */

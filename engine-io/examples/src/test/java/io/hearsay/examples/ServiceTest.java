@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.crypto.keys.KeyFile;
@@ -22,7 +23,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Runs the example service from CLIENTS.md in two processes.
+ * Runs the example services from API.md in two processes each.
  */
 @Timeout(120)
 class ServiceTest
@@ -38,18 +39,18 @@ class ServiceTest
     void shouldHaveTheSameLimitsInAllProcesses() throws IOException, InterruptedException
     {
         final Matcher source = Pattern.compile("(?s)```java\n(import[^`]*class RiskLimits.*?)```")
-            .matcher(Documents.read("engine-io/docs/CLIENTS.md"));
+            .matcher(Documents.read("engine-io/docs/API.md"));
         assertTrue(source.find());
         assertTrue(source.group(1).lines().count() <= MAX_LINES);
         Files.writeString(directory.resolve("RiskLimits.java"), source.group(1));
         KeyFile.generate(directory.resolve("key"));
 
         final int[] ports = freePorts();
-        final Process a = start("a", ports[0], ports[2], ports[3]);
-        final Process b = start("b", ports[1], ports[3], ports[2]);
+        final Process a = start("RiskLimits", "a", ports[0], ports[2], ports[3]);
+        final Process b = start("RiskLimits", "b", ports[1], ports[3], ports[2]);
         try
         {
-            Await.until(() -> request(ports[0], "peers", null).contains("name=b"), "the nodes to discover each other");
+            Await.until(() -> request(ports[0], "peers", null).contains("b ("), "the nodes to discover each other");
             assertEquals("1000000\n", request(ports[0], "limits/EURUSD", "1000000"));
             assertEquals("1000000\n", request(ports[1], "limits/EURUSD", null));
             Await.until(() -> request(ports[1], "ready", null).equals("limits\n"), "the initial table sync");
@@ -61,6 +62,35 @@ class ServiceTest
             b.destroy();
         }
         assertEquals(143, a.waitFor()); // A JVM exits with status 143 after SIGTERM.
+        assertEquals(143, b.waitFor());
+    }
+
+    @Test
+    void shouldRunTheIntroductoryService() throws IOException, InterruptedException
+    {
+        final Matcher source = Pattern.compile("(?s)```java\n(import[^`]*class Pricing.*?)```")
+            .matcher(Documents.read("engine-io/docs/API.md"));
+        assertTrue(source.find());
+        assertTrue(source.group(1).lines().count() <= 30);
+        Files.writeString(directory.resolve("Pricing.java"), source.group(1));
+        KeyFile.generate(directory.resolve("key"));
+
+        final int[] ports = freePorts();
+        final Process a = start("Pricing", "a", 0, ports[0], ports[1]);
+        final Process b = start("Pricing", "b", 0, ports[1], ports[0]);
+        try
+        {
+            Await.until(
+                () -> Stream.of("b JOINED", "limit null -> Limit[symbol=EURUSD", "b breached Limit[symbol=EURUSD")
+                    .allMatch(Documents.read(directory.resolve("a.out"))::contains),
+                "the output of the first process");
+        }
+        finally
+        {
+            a.destroy();
+            b.destroy();
+        }
+        assertEquals(143, a.waitFor());
         assertEquals(143, b.waitFor());
     }
 
@@ -81,7 +111,8 @@ class ServiceTest
         return ports;
     }
 
-    private Process start(final String name, final int http, final int port, final int other) throws IOException
+    private Process start(final String main, final String name, final int http, final int port, final int other)
+        throws IOException
     {
         return new ProcessBuilder(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -90,7 +121,8 @@ class ServiceTest
             "-Dhearsay.nodeName=" + name, "-Dhearsay.directory=" + directory.resolve(name),
             "-Dhearsay.bind=127.0.0.1:" + port, "-Dhearsay.discovery=127.0.0.1:" + other,
             "-Dhearsay.keyFile=" + directory.resolve("key"),
-            directory.resolve("RiskLimits.java").toString(), Integer.toString(http)).inheritIO().start();
+            directory.resolve(main + ".java").toString(), Integer.toString(http))
+            .redirectErrorStream(true).redirectOutput(directory.resolve(name + ".out").toFile()).start();
     }
 
     /** Sends an HTTP request and returns the response body, or an empty string if the service is not listening yet. */

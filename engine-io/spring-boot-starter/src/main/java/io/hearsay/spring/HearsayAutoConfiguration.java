@@ -1,50 +1,111 @@
 package io.hearsay.spring;
 
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-
-import io.hearsay.GossipEngine;
 import io.hearsay.Hearsay;
-import io.hearsay.Member;
+import io.hearsay.HearsayBuilder;
 import io.hearsay.internal.metrics.StatusPage;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.CachingConfigurer;
+import org.springframework.cache.interceptor.CacheAspectSupport;
+import org.springframework.cache.interceptor.CacheResolver;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.Environment;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Creates a {@link Hearsay} bean from the application's {@code hearsay.*} properties. Define a
- * {@link GossipEngine.Context} bean for settings that have no property, such as a custom discovery.
+ * Creates a {@link Hearsay} bean from the application's {@code hearsay.*} properties, unless {@code hearsay.enabled} is
+ * false. The node starts after the application's singletons have been created and its listeners have been registered.
+ * Define a {@link HearsayBuilder} bean for settings that have no property, such as a custom discovery.
  */
-@AutoConfiguration
+@AutoConfiguration(beforeName = {
+    "org.springframework.boot.autoconfigure.cache.CacheAutoConfiguration",
+    "org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration"})
+@ConditionalOnProperty(name = HearsayOptions.ENABLED, matchIfMissing = true)
 public final class HearsayAutoConfiguration
 {
+    /** Creates the configuration. Spring Boot calls this constructor. */
+    public HearsayAutoConfiguration()
+    {
+    }
+
     @Bean
     @ConditionalOnMissingBean
-    Hearsay hearsay(final ConfigurableEnvironment environment, final ObjectProvider<GossipEngine.Context> contexts)
+    Hearsay hearsay(final ConfigurableEnvironment environment, final ObjectProvider<HearsayBuilder> builders)
     {
-        final GossipEngine.Context context = contexts.getIfAvailable(GossipEngine.Context::new);
-        HearsayOptions.apply(environment, context);
-        return Hearsay.join(context);
+        final HearsayBuilder builder = builders.getIfAvailable(Hearsay::builder);
+        HearsayOptions.apply(environment, builder);
+        return builder.build();
     }
 
     @Bean
-    static HearsayListeners hearsayListeners(final ObjectProvider<Hearsay> node)
+    static HearsayListeners hearsayListeners(final ObjectProvider<Hearsay> node, final Environment environment)
     {
-        return new HearsayListeners(node);
+        return new HearsayListeners(node, environment);
     }
 
-    /** Adds a health indicator if Spring Boot's health module is on the class path. */
+    /** Creates the beans that have listeners at startup, even with lazy initialization, so that they miss nothing. */
+    @Bean
+    static LazyInitializationExcludeFilter hearsayEagerListeners()
+    {
+        return (name, definition, type) -> HearsayListeners.hasListeners(type);
+    }
+
+    @Bean
+    HearsayLifecycle hearsayLifecycle(final Hearsay node, final HearsayListeners listeners)
+    {
+        return new HearsayLifecycle(node, listeners);
+    }
+
+    /** Provides the caches of an application that has enabled caching and has not chosen another provider. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnBean(CacheAspectSupport.class)
+    @ConditionalOnMissingBean(value = CacheManager.class, name = "cacheResolver")
+    @ConditionalOnExpression("'${spring.cache.type:}'.isEmpty()")
+    static class CacheConfiguration
+    {
+        @Bean
+        HearsayCacheManager cacheManager(final Hearsay node, final Environment environment)
+        {
+            return new HearsayCacheManager(
+                node, environment.getProperty(HearsayOptions.CACHE_SPEC, HearsayCacheManager.DEFAULT_SPEC));
+        }
+
+        @Bean
+        @ConditionalOnMissingBean
+        static CachingConfigurer hearsayCachingConfigurer(final ObjectProvider<HearsayCacheManager> manager)
+        {
+            return new CachingConfigurer()
+            {
+                @Override
+                public CacheManager cacheManager()
+                {
+                    return manager.getObject();
+                }
+
+                @Override
+                public CacheResolver cacheResolver()
+                {
+                    return manager.getObject().cacheResolver();
+                }
+            };
+        }
+    }
+
+    /** Adds a health indicator for Spring Boot 4. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(HealthIndicator.class)
     static class HealthConfiguration
@@ -53,27 +114,24 @@ public final class HearsayAutoConfiguration
         @ConditionalOnEnabledHealthIndicator("hearsay")
         HealthIndicator hearsayHealthIndicator(final Hearsay node)
         {
-            return () -> health(
-                node.members(), node.engine().nodeId(), node.awaitInitialSync(Duration.ZERO), node.health().problems());
+            return () ->
+            {
+                final NodeHealth health = NodeHealth.of(node);
+                return (health.isUp() ? Health.up() : Health.down()).withDetails(health.details()).build();
+            };
         }
+    }
 
-        /**
-         * Reports UP if the node has no problems, the initial table sync has finished, and either another member is
-         * alive or there are no other members.
-         */
-        static Health health(
-            final List<Member> members, final long localId, final boolean isSynced, final List<String> problems)
+    /** Adds a health indicator for Spring Boot 3. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = Boot3HealthIndicator.INTERFACE)
+    @ConditionalOnExpression("${management.health.hearsay.enabled:${management.health.defaults.enabled:true}}")
+    static class Boot3HealthConfiguration
+    {
+        @Bean
+        static Boot3HealthIndicator hearsayBoot3HealthRegistrar()
         {
-            final Map<String, Member.State> others = new TreeMap<>();
-            members.stream().filter(member -> member.nodeId() != localId && member.state() != Member.State.LEFT)
-                .forEach(member -> others.merge(member.name(), member.state(), (one, other) ->
-                    // A node that has restarted can have several entries with the same name. Report the healthiest
-                    // state among those entries.
-                    one.compareTo(other) < 0 ? one : other));
-            final boolean isConnected = others.isEmpty() || others.containsValue(Member.State.ALIVE);
-            return (isConnected && isSynced && problems.isEmpty() ? Health.up() : Health.down())
-                .withDetail("members", others).withDetail("tablesComplete", isSynced)
-                .withDetail("problems", problems).build();
+            return new Boot3HealthIndicator();
         }
     }
 
@@ -85,7 +143,7 @@ public final class HearsayAutoConfiguration
         @Bean
         HearsayMetrics hearsayMetrics(final Hearsay node)
         {
-            return new HearsayMetrics(node.engine());
+            return new HearsayMetrics(node);
         }
     }
 
@@ -98,7 +156,8 @@ public final class HearsayAutoConfiguration
         @Bean
         HearsayEndpoint hearsayEndpoint(final Hearsay node)
         {
-            return new HearsayEndpoint(new StatusPage(node.engine().directory(), System::currentTimeMillis));
+            return new HearsayEndpoint(
+                SingletonSupplier.of(() -> new StatusPage(node.engine().directory(), System::currentTimeMillis)));
         }
     }
 }

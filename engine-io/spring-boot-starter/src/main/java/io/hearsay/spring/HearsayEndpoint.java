@@ -1,6 +1,7 @@
 package io.hearsay.spring;
 
 import java.io.IOException;
+import java.util.function.Supplier;
 
 import io.hearsay.internal.metrics.StatusPage;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
@@ -13,9 +14,9 @@ import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
 @WebEndpoint(id = "hearsay")
 final class HearsayEndpoint
 {
-    private final StatusPage page;
+    private final Supplier<StatusPage> page;
 
-    HearsayEndpoint(final StatusPage page)
+    HearsayEndpoint(final Supplier<StatusPage> page)
     {
         this.page = page;
     }
@@ -31,8 +32,8 @@ final class HearsayEndpoint
     {
         return switch (name)
         {
-            case "metrics" -> page.metrics();
-            case "status" -> page.status().text();
+            case "metrics" -> page.get().metrics();
+            case "status" -> page.get().status().text();
             default -> null; // Spring Boot Actuator turns a null return value into an HTTP 404 response.
         };
     }

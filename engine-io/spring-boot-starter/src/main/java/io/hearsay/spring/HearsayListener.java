@@ -8,14 +8,19 @@ import java.lang.annotation.Target;
 
 /**
  * Calls a bean method for each message on a topic, including locally published messages. The method must have one
- * parameter of type {@link String} or {@link io.hearsay.Message}. The listener is active from application startup until
- * shutdown begins, and follows the threading rules of {@link io.hearsay.Hearsay}.
+ * parameter of type <code>T</code> or <code>Message&lt;T&gt;</code>. If <code>T</code> is neither <code>String</code>
+ * nor <code>byte[]</code>, the payload is decoded with {@link io.hearsay.Codec#json}. The listener is active from the
+ * start of the node until shutdown begins, and follows the threading rules of {@link io.hearsay.Hearsay}.
  */
 @Documented
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
 public @interface HearsayListener
 {
-    /** Returns the name of the topic to subscribe to. */
+    /**
+     * Returns the topic to subscribe to.
+     *
+     * @return the name, which may contain property placeholders such as <code>${shop.topic}</code>.
+     */
     String value();
 }

@@ -2,11 +2,17 @@ package io.hearsay.spring;
 
 import java.lang.reflect.Method;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 
+import io.hearsay.Codec;
 import io.hearsay.Gap;
+import io.hearsay.GapCause;
 import io.hearsay.Hearsay;
 import io.hearsay.Message;
 import org.springframework.aop.support.AopUtils;
@@ -14,26 +20,45 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.MethodIntrospector;
+import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.core.env.Environment;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Registers the methods annotated with {@link HearsayListener} or {@link HearsayGapListener}. The listeners use
- * Spring's default lifecycle phase, which starts after the web server starts and stops before the web server stops. The
- * Hearsay node stays open until the beans that depend on it have been destroyed.
+ * Registers the methods annotated with {@link HearsayListener} or {@link HearsayGapListener}. The listeners are started
+ * by {@link HearsayLifecycle}, and stop in Spring's default lifecycle phase, before the web server. The Hearsay node
+ * stays open until the beans that depend on it have been destroyed.
  */
 final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
 {
     private final ObjectProvider<Hearsay> node;
+    private final Environment environment;
     private final Deque<Runnable> subscriptions = new ConcurrentLinkedDeque<>();
     private final AtomicInteger activeCalls = new AtomicInteger();
     private final AtomicReference<Runnable> onStopped = new AtomicReference<>();
+    private final List<Consumer<Gap>> gapListeners = new CopyOnWriteArrayList<>();
+    private final AtomicBoolean hasSkipped = new AtomicBoolean();
     private volatile boolean isRunning;
 
-    HearsayListeners(final ObjectProvider<Hearsay> node)
+    /** Reports the events that were skipped while the application context was stopped. */
+    private record RestartGap(long nodeId, long count, GapCause cause) implements Gap
+    {
+    }
+
+    HearsayListeners(final ObjectProvider<Hearsay> node, final Environment environment)
     {
         this.node = node;
+        this.environment = environment;
+    }
+
+    static boolean hasListeners(final Class<?> type)
+    {
+        return type != null && AnnotationUtils.isCandidateClass(type, HearsayListener.class) &&
+            !MethodIntrospector.selectMethods(type, (ReflectionUtils.MethodFilter)method ->
+                AnnotatedElementUtils.hasAnnotation(method, HearsayListener.class) ||
+                AnnotatedElementUtils.hasAnnotation(method, HearsayGapListener.class)).isEmpty();
     }
 
     @Override
@@ -45,7 +70,8 @@ final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
             MethodIntrospector.selectMethods(type, (MethodIntrospector.MetadataLookup<HearsayListener>)method ->
                     AnnotatedElementUtils.findMergedAnnotation(method, HearsayListener.class))
                 .forEach((method, listener) -> add(
-                    bean, AopUtils.selectInvocableMethod(method, bean.getClass()), listener.value()));
+                    bean, AopUtils.selectInvocableMethod(method, bean.getClass()),
+                    environment.resolveRequiredPlaceholders(listener.value())));
             MethodIntrospector.selectMethods(type, (ReflectionUtils.MethodFilter)method ->
                     AnnotatedElementUtils.findMergedAnnotation(method, HearsayGapListener.class) != null)
                 .forEach(method -> addGapListener(bean, AopUtils.selectInvocableMethod(method, bean.getClass())));
@@ -59,17 +85,22 @@ final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
 
     private void add(final Object bean, final Method method, final String topic)
     {
-        final Class<?> type = method.getParameterCount() == 1 ? method.getParameterTypes()[0] : null;
-        if (type != String.class && type != Message.class)
+        final ResolvableType parameter = method.getParameterCount() == 1 ?
+            ResolvableType.forMethodParameter(method, 0, bean.getClass()) : ResolvableType.NONE;
+        final boolean isMessage = parameter.resolve() == Message.class;
+        final ResolvableType payload = isMessage ? parameter.getGeneric() : parameter;
+        if (payload.resolve(Object.class) == Object.class || payload.hasGenerics())
         {
-            throw new IllegalStateException(
-                "@HearsayListener method " + method + " must have one parameter of type String or " +
-                Message.class.getName() + ".");
+            throw new IllegalStateException("@HearsayListener method " + method + " must have one parameter of type " +
+                "T or Message<T>, where T is String, byte[] or a class without type parameters, such as a record.");
         }
 
+        final Class<?> type = payload.toClass();
+        final Codec<?> codec =
+            type == String.class ? Codec.text() : type == byte[].class ? Codec.bytes() : Codec.json(type);
         ReflectionUtils.makeAccessible(method);
-        subscriptions.add(() -> node.getObject().subscribe(topic, message ->
-            call(bean, method, type == String.class ? message.text() : message)));
+        subscriptions.add(() -> node.getObject().topic(topic, codec).subscribe(message ->
+            call(bean, method, isMessage ? message : message.value())));
     }
 
     private void addGapListener(final Object bean, final Method method)
@@ -82,6 +113,7 @@ final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
         }
 
         ReflectionUtils.makeAccessible(method);
+        gapListeners.add(gap -> call(bean, method, gap));
         // Register the listeners for lost messages first, so that they are already in place when message delivery
         // starts.
         subscriptions.addFirst(() -> node.getObject().onGap(gap -> call(bean, method, gap)));
@@ -96,6 +128,10 @@ final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
             if (isRunning)
             {
                 ReflectionUtils.invokeMethod(method, bean, argument);
+            }
+            else
+            {
+                hasSkipped.set(true);
             }
         }
         finally
@@ -127,6 +163,10 @@ final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
     {
         isRunning = true;
         subscribe();
+        if (hasSkipped.getAndSet(false))
+        {
+            gapListeners.forEach(listener -> listener.accept(new RestartGap(0, 0, GapCause.DISCONNECTED)));
+        }
     }
 
     @Override

@@ -6,7 +6,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 
-import io.hearsay.GossipEngine;
+import io.hearsay.Hearsay;
+import io.hearsay.NodeClosedException;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterKind;
 import io.hearsay.internal.core.counters.CounterScope;
@@ -37,18 +38,18 @@ public final class HearsayMetrics implements MeterBinder
      */
     private static final long SNAPSHOT_NS = TimeUnit.SECONDS.toNanos(1);
 
-    private final GossipEngine engine;
+    private final Hearsay node;
     private final Map<LatencyDescriptor, LatencySnapshot> latencies = new EnumMap<>(LatencyDescriptor.class);
     private long readNs;
 
     /**
      * Creates a meter binder.
      *
-     * @param engine the engine whose metrics are exposed.
+     * @param node the node. All metrics are zero until it has started, or if it does not own its engine.
      */
-    public HearsayMetrics(final GossipEngine engine)
+    public HearsayMetrics(final Hearsay node)
     {
-        this.engine = engine;
+        this.node = node;
     }
 
     @Override
@@ -58,14 +59,15 @@ public final class HearsayMetrics implements MeterBinder
         {
             final MetricName name = MetricName.of(counter);
             final String text = name.text().replace('_', '.');
-            final ToDoubleFunction<GossipEngine> value = source -> source.counter(counter.label()) / name.divisor();
+            final ToDoubleFunction<Hearsay> value =
+                source -> hasEngine() ? source.engine().counter(counter.label()) / name.divisor() : 0;
             if (counter.kind() == CounterKind.GAUGE)
             {
-                Gauge.builder(text, engine, value).baseUnit(name.unit()).description(name.help()).register(registry);
+                Gauge.builder(text, node, value).baseUnit(name.unit()).description(name.help()).register(registry);
             }
             else
             {
-                FunctionCounter.builder(text, engine, value)
+                FunctionCounter.builder(text, node, value)
                     .baseUnit(name.unit()).description(name.help()).register(registry);
             }
         }
@@ -83,9 +85,21 @@ public final class HearsayMetrics implements MeterBinder
     {
         FunctionCounter.builder(
                 "hearsay." + latency.label().replace('-', '.') + ".latency.histogram",
-                engine,
-                source -> count(latency, toUs))
+                node,
+                source -> hasEngine() ? count(latency, toUs) : 0)
             .tag("le", le).description(latency.explanation()).register(registry);
+    }
+
+    private boolean hasEngine()
+    {
+        try
+        {
+            return node.engine() != null;
+        }
+        catch (final IllegalStateException | NodeClosedException ignore)
+        {
+            return false;
+        }
     }
 
     private synchronized double count(final LatencyDescriptor latency, final long toUs)
@@ -93,7 +107,7 @@ public final class HearsayMetrics implements MeterBinder
         final long nowNs = System.nanoTime();
         if (latencies.isEmpty() || nowNs - readNs > SNAPSHOT_NS)
         {
-            try (EngineStatus status = EngineStatus.open(engine.directory()))
+            try (EngineStatus status = EngineStatus.open(node.engine().directory()))
             {
                 for (final LatencyDescriptor each : LatencyDescriptor.values())
                 {

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-import io.hearsay.GossipEngine;
+import io.hearsay.HearsayBuilder;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.EngineProperty;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -29,6 +29,10 @@ import org.springframework.core.env.StandardEnvironment;
  */
 final class HearsayOptions
 {
+    static final String ENABLED = "hearsay.enabled";
+    static final String PASSPHRASE = "hearsay.passphrase";
+    static final String CACHE_SPEC = "hearsay.cache.spec";
+
     private static final ConfigurationPropertyName PREFIX = ConfigurationPropertyName.of("hearsay");
 
     /** Maps each Spring property name, such as {@code hearsay.node-name}, to its engine option key. */
@@ -47,12 +51,12 @@ final class HearsayOptions
     }
 
     /**
-     * Copies the application's {@code hearsay.*} properties to the engine context. System properties are skipped,
-     * because the context already reads them.
+     * Copies the application's {@code hearsay.*} properties to the builder. System properties are skipped,
+     * because the builder already reads them.
      *
      * @throws IllegalArgumentException if a property is unknown or its value is out of range.
      */
-    static void apply(final ConfigurableEnvironment environment, final GossipEngine.Context context)
+    static void apply(final ConfigurableEnvironment environment, final HearsayBuilder builder)
     {
         final List<ConfigurationPropertySource> sources =
             StreamSupport.stream(ConfigurationPropertySources.get(environment).spliterator(), false)
@@ -60,13 +64,14 @@ final class HearsayOptions
                 .toList();
         sources.forEach(HearsayOptions::requireKnown);
         final Binder binder = new Binder(sources, new PropertySourcesPlaceholdersResolver(environment));
+        binder.bind(PASSPHRASE, String.class).ifBound(builder::passphrase);
         KEYS.forEach((name, key) ->
         {
             final String text = binder.bind(name, Bindable.of(String.class)).orElseGet(() ->
                 binder.bind(name, Bindable.listOf(String.class)).map(list -> String.join(",", list)).orElse(null));
             if (text != null)
             {
-                context.option(key, text);
+                builder.option(key, text);
             }
         });
     }
@@ -80,8 +85,9 @@ final class HearsayOptions
         if (source instanceof IterableConfigurationPropertySource names &&
             !isNamed(source, StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME))
         {
-            names.stream().filter(name -> PREFIX.isParentOf(name) && !KEYS.containsKey(name)).forEach(name ->
-                EngineProperty.requireKnown(EngineOption.PREFIX + name.getLastElement(Form.ORIGINAL)));
+            names.stream().filter(name -> PREFIX.isParentOf(name) && !KEYS.containsKey(name))
+                .filter(name -> !List.of(ENABLED, PASSPHRASE).contains(name.toString()))
+                .forEach(name -> EngineProperty.requireKnown(EngineOption.PREFIX + name.getLastElement(Form.ORIGINAL)));
         }
     }
 

@@ -1,8 +1,5 @@
 package io.hearsay.spring;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -17,14 +14,17 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-import io.hearsay.GossipEngine;
-import io.hearsay.TestEngines;
+import io.hearsay.Hearsay;
+import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.metrics.MetricsServer;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import org.agrona.concurrent.SystemEpochClock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Verifies that Micrometer, {@code hearsay metrics} and the Grafana dashboard use the same metric names.
@@ -40,12 +40,12 @@ class HearsayMetricsTest
     @Test
     void shouldHaveTheSameNamesEverywhere() throws IOException, InterruptedException
     {
-        try (GossipEngine engine = GossipEngine.launch(TestEngines.context(directory.resolve("node")));
+        try (Hearsay node = TestEngines.builder(directory.resolve("node")).build().start();
             MetricsServer server = MetricsServer.start(
-                new InetSocketAddress("127.0.0.1", 0), engine.directory(), SystemEpochClock.INSTANCE, error -> { }))
+                new InetSocketAddress("127.0.0.1", 0), node.engine().directory(), SystemEpochClock.INSTANCE, ex -> {}))
         {
             final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-            new HearsayMetrics(engine).bindTo(registry);
+            new HearsayMetrics(node).bindTo(registry);
             final URI uri = URI.create("http://127.0.0.1:" + server.port() + MetricsServer.PATH);
             final Set<String> served = names(SERIES, HttpClient.newHttpClient()
                 .send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString()).body());

@@ -1,7 +1,5 @@
 package io.hearsay.spring;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
@@ -10,6 +8,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.context.annotation.Import;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 @HearsayTest
 @Import(SliceTest.Limits.class)
@@ -25,7 +25,7 @@ class SliceTest
     @Test
     void shouldCallImportedListeners() throws InterruptedException
     {
-        node.publish("limits.changed", "EURUSD=1");
+        node.topic("limits.changed").publish("EURUSD=1");
 
         assertEquals("EURUSD=1", limits.changes.take());
     }

@@ -1,9 +1,5 @@
 package io.hearsay.spring;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -24,6 +20,7 @@ import io.hearsay.Hearsay;
 import io.hearsay.Member;
 import io.hearsay.Message;
 import io.hearsay.Receipt;
+import io.hearsay.internal.member.MemberSnapshot;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -39,6 +36,11 @@ import org.springframework.boot.health.contributor.Status;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.StandardEnvironment;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Runs Spring Boot applications that form a cluster on the loopback interface.
@@ -108,7 +110,7 @@ class StarterTest
         assertEquals(Status.UP, health.getStatus(), health::toString);
         assertEquals(2, other.getBean(MeterRegistry.class).get("hearsay.members").gauge().value());
 
-        node(one).publish("limits.changed", "EURUSD=1");
+        node(one).topic("limits.changed").publish("EURUSD=1");
         final Application listener = other.getBean(Application.class);
         assertEquals(List.of("EURUSD=1", "one: EURUSD=1"), listener.take(2));
 
@@ -131,7 +133,7 @@ class StarterTest
         assertTrue(node(other).awaitInitialSync(TIMEOUT));
 
         node(seed).close();
-        node(one).publish("limits.changed", "1");
+        node(one).topic("limits.changed").publish("1");
 
         assertEquals(List.of("1", "one: 1"), other.getBean(Application.class).take(2));
         assertEquals(Status.UP, status(other));
@@ -148,10 +150,10 @@ class StarterTest
         {
             for (int i = 0; i < 2_000; i++)
             {
-                node(one).publish("blocking", "x".repeat(1_000));
+                node(one).topic("blocking").publish("x".repeat(1_000));
             }
             assertEquals(List.of("LISTENER_OVERFLOW"), application.take(1));
-            node(one).publish("limits.changed", "1");
+            node(one).topic("limits.changed").publish("1");
             assertEquals(List.of("1", "one: 1"), application.take(2));
             assertEquals(Status.DOWN, status(one));
         }
@@ -162,6 +164,21 @@ class StarterTest
 
         assertEquals(List.of("LISTENER_OVERFLOW"), application.take(1));
         assertEquals(Status.UP, status(one));
+    }
+
+    @Test
+    void shouldReportAGapAfterTheContextWasStopped() throws InterruptedException
+    {
+        final ConfigurableApplicationContext one = start("one");
+        final CompletableFuture<Message<String>> delivered = new CompletableFuture<>();
+        node(one).topic("limits.changed").subscribe(delivered::complete);
+        one.stop();
+        node(one).topic("limits.changed").publish("skipped");
+        delivered.join();
+
+        one.start();
+
+        assertEquals(List.of("DISCONNECTED"), one.getBean(Application.class).take(1));
     }
 
     private static Status status(final ConfigurableApplicationContext application)
@@ -206,13 +223,13 @@ class StarterTest
         final Object bean = new Object()
         {
             @HearsayListener("limits.changed")
-            void onNumber(final int number)
+            void onNumbers(final List<Integer> numbers)
             {
-                throw new AssertionError(number);
+                throw new AssertionError(numbers);
             }
         };
-        assertThrows(
-            IllegalStateException.class, () -> new HearsayListeners(null).postProcessAfterInitialization(bean, "bean"));
+        final HearsayListeners listeners = new HearsayListeners(null, new StandardEnvironment());
+        assertThrows(IllegalStateException.class, () -> listeners.postProcessAfterInitialization(bean, "bean"));
     }
 
     @Test
@@ -228,9 +245,10 @@ class StarterTest
     private static Status status(final boolean isSynced, final Map<Long, Member.State> others)
     {
         final List<Member> members = new ArrayList<>();
-        members.add(new Member(1, "local", "", "", "", Map.of(), 0, Member.State.ALIVE, 0));
-        others.forEach((id, state) -> members.add(new Member(id, "node-" + id, "", "", "", Map.of(), 0, state, 0)));
-        return HearsayAutoConfiguration.HealthConfiguration.health(members, 1, isSynced, List.of()).getStatus();
+        others.forEach((id, state) ->
+            members.add(new MemberSnapshot(id, "node-" + id, "", "", "", Map.of(), 0, state, 0)));
+        return NodeHealth.of(isSynced ? Hearsay.State.RUNNING : Hearsay.State.SYNCING, members, List.of()).isUp() ?
+            Status.UP : Status.DOWN;
     }
 
     /** A test application that records received messages and publishes a final message during shutdown. */
@@ -260,9 +278,9 @@ class StarterTest
         }
 
         @HearsayListener("limits.changed")
-        void onMessage(final Message message)
+        void onMessage(final Message<String> message)
         {
-            received.add(message.sender().name() + ": " + message.text());
+            received.add(message.sender().name() + ": " + message.value());
         }
 
         @Bean
@@ -270,7 +288,11 @@ class StarterTest
         {
             return () ->
             {
-                final CompletableFuture<Receipt> receipt = node.publish("limits.changed", "late").toCompletableFuture();
+                if (node.state() == Hearsay.State.CREATED)
+                {
+                    return;
+                }
+                final CompletableFuture<Receipt> receipt = node.topic("limits.changed").publish("late");
                 if (node.awaitMembers(2, Duration.ZERO))
                 {
                     // Wait for delivery, so that a local listener that was still active would receive the message.

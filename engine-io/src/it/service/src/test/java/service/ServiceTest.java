@@ -3,6 +3,7 @@ package service;
 import java.io.File;
 import java.io.IOException;
 import java.lang.module.ModuleFinder;
+import java.lang.module.ModuleReference;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -12,9 +13,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.Collectors;
 
-import io.hearsay.GossipEngine;
+import io.hearsay.Codec;
 import io.hearsay.Hearsay;
+import io.hearsay.engine.GossipEngine;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -67,14 +70,20 @@ class ServiceTest
     void shouldDeliverMessageToOtherNode() throws InterruptedException
     {
         final BlockingQueue<String> received = new LinkedBlockingQueue<>();
-        try (Hearsay a = Hearsay.join(node("a"));
-            Hearsay b = Hearsay.join(node("b", a.engine().localAddress())))
+        try (Hearsay a = join("a");
+            Hearsay b = join("b", a.engine().localAddress()))
         {
-            a.subscribe("limits", (message) -> received.add(message.text()));
+            a.topic("limits").subscribe((message) -> received.add(message.value()));
             assertTrue(b.awaitMembers(2, Duration.ofSeconds(30)));
-            b.publish("limits", "EURUSD=1000000");
+            b.topic("limits").publish("EURUSD=1000000");
             assertEquals("EURUSD=1000000", received.take());
         }
+    }
+
+    private Hearsay join(final String name, final String... seeds)
+    {
+        return Hearsay.builder().bind("127.0.0.1:0").directory(directory.resolve(name)).insecure().seeds(seeds)
+            .build().start();
     }
 
     @Test
@@ -84,11 +93,49 @@ class ServiceTest
     }
 
     @Test
-    void shouldResolveAsJavaModules()
+    void shouldExportOnlyTheApi()
     {
-        final ModuleFinder modules = ModuleFinder.of(jars().values().toArray(Path[]::new));
-        ModuleLayer.boot().configuration().resolve( // Module resolution fails if a package is split across two jars.
-            modules, ModuleFinder.of(), Set.of("io.hearsay", "io.hearsay.core", "io.hearsay.crypto"));
+        assertEquals(
+            Set.of("io.hearsay", "io.hearsay.cache", "io.hearsay.engine"),
+            ModuleFinder.of(jars().values().toArray(Path[]::new)).findAll().stream()
+                .map(ModuleReference::descriptor).filter(module -> module.name().startsWith("io.hearsay"))
+                .peek(module -> assertTrue(!module.isAutomatic(), module.name()))
+                .flatMap(module -> module.exports().stream()).filter(export -> !export.isQualified())
+                .map(export -> export.source()).collect(Collectors.toSet()));
+    }
+
+    @Test
+    void shouldRunOnTheModulePath() throws IOException, InterruptedException
+    {
+        final Path source = Files.writeString(directory.resolve("Main.java"), """
+            class Main
+            {
+                public static void main(String[] args)
+                {
+                    try (var node = io.hearsay.Hearsay.builder().bind("127.0.0.1:0").insecure().build().start())
+                    {
+                        node.table("t").put("version", node.self().version()).join();
+                        System.out.println("version " + node.table("t").get("version"));
+                    }
+                }
+            }
+            """);
+        final Process process = new ProcessBuilder(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "--add-exports", "java.base/jdk.internal.misc=org.agrona", "--add-modules", "io.hearsay",
+            "-p", jars().values().stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)),
+            source.toString()).redirectErrorStream(true).start();
+
+        final String output = new String(process.getInputStream().readAllBytes());
+        assertEquals(0, process.waitFor(), output);
+        assertTrue(output.matches("(?s).*\\nversion \\d.*"), output);
+    }
+
+    @Test
+    void shouldReportMissingJsonDependency()
+    {
+        assertTrue(assertThrows(IllegalStateException.class, () -> Codec.json(String.class))
+            .getMessage().contains("jackson-databind"));
     }
 
     @Test

@@ -14,6 +14,25 @@ public final class ErrorLogger implements ErrorHandler
     {
     }
 
+    /** Returns the text of an application's exception, or its class name if its <code>toString</code> throws. */
+    public static String describe(final Throwable failure)
+    {
+        try
+        {
+            return failure.toString();
+        }
+        catch (final Throwable ignore)
+        {
+            return failure.getClass().getName();
+        }
+    }
+
+    /** Logs a normal event at level INFO. */
+    public void onEvent(final String message)
+    {
+        System.getLogger(NAME).log(System.Logger.Level.INFO, message);
+    }
+
     @Override
     public void onError(final Throwable error)
     {

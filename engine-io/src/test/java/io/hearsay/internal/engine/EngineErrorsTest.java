@@ -10,8 +10,8 @@ import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
-import io.hearsay.GossipEngine;
-import io.hearsay.TestEngines;
+import io.hearsay.engine.GossipEngine;
+import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.host.ErrorLogger;
 import org.agrona.concurrent.UnsafeBuffer;

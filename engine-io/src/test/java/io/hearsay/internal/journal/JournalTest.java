@@ -1,9 +1,5 @@
 package io.hearsay.internal.journal;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +9,7 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.LongStream;
 
-import io.hearsay.TestEngines;
+import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.testing.Await;
 import net.openhft.chronicle.core.io.BackgroundResourceReleaser;
@@ -23,6 +19,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Tests appending, recovery after a restart, read requests, retention and disk syncs.

@@ -17,8 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
-import io.hearsay.GossipEngine;
-import io.hearsay.TestEngines;
+import io.hearsay.engine.GossipEngine;
+import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.shm.EngineFileDescriptor;

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-import io.hearsay.GossipClient;
-import io.hearsay.GossipEngine;
-import io.hearsay.TestEngines;
+import io.hearsay.engine.GossipClient;
+import io.hearsay.engine.GossipEngine;
+import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.counters.EngineCounters;

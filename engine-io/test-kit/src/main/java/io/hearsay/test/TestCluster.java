@@ -13,7 +13,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-import io.hearsay.GossipEngine;
 import io.hearsay.Hearsay;
 import io.hearsay.internal.sim.SimulatedHost;
 import io.hearsay.internal.sim.Simulation;
@@ -109,11 +108,11 @@ public final class TestCluster
      */
     public Hearsay join(final String name)
     {
-        return start(name, () -> Hearsay.join(new GossipEngine.Context()));
+        return start(name, () -> Hearsay.builder().build().start());
     }
 
     /**
-     * Starts an application that calls {@code Hearsay.join} itself. The simulation replaces the node's address, key and
+     * Starts an application that builds its node itself. The simulation replaces the node's address, key and
      * discovery. The oldest running node acts as the only seed node, from which the new node learns the other members
      * as it would in production.
      *

@@ -17,16 +17,16 @@ final class LimitService
     LimitService(final Hearsay node)
     {
         this.node = node;
-        node.subscribe("limits", change ->
+        node.topic("limits").subscribe(change ->
         {
-            final String[] pair = change.text().split("=");
+            final String[] pair = change.value().split("=");
             limits.put(pair[0], pair[1]);
         });
     }
 
     void set(final String name, final String limit)
     {
-        node.publish("limits", name + "=" + limit);
+        node.topic("limits").publish(name + "=" + limit);
     }
 
     String get(final String name)

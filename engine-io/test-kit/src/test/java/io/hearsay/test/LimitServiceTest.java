@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 
-import io.hearsay.Hearsay;
+import io.hearsay.Table;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -57,8 +57,8 @@ class LimitServiceTest
         TestCluster.test(100, cluster ->
         {
             cluster.loss(0.1);
-            final Hearsay.Table a = cluster.join("a").table("limits");
-            final Hearsay.Table b = cluster.join("b").table("limits");
+            final Table<String> a = cluster.join("a").table("limits");
+            final Table<String> b = cluster.join("b").table("limits");
             cluster.run(Duration.ofSeconds(10)); // Allow time to join despite the packet loss.
 
             a.put("EURUSD", "1");

@@ -9,11 +9,12 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
 
-import io.hearsay.ClientContext;
-import io.hearsay.GossipClient;
-import io.hearsay.GossipEngine;
 import io.hearsay.Hearsay;
+import io.hearsay.engine.ClientContext;
+import io.hearsay.engine.GossipClient;
+import io.hearsay.engine.GossipEngine;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -34,7 +35,7 @@ class TestClusterTest
 
     private void subscribe(final Hearsay node, final String name)
     {
-        node.subscribe("x", message -> received.add(name + " " + message.text()));
+        node.topic("x").subscribe(message -> received.add(name + " " + message.value()));
     }
 
     @Test
@@ -47,14 +48,14 @@ class TestClusterTest
             final Hearsay b = cluster.join("b");
             assertTrue(a.awaitMembers(2, SECOND));
             subscribe(a, "a");
-            a.onRequest("double", message -> message.text() + message.text());
+            a.endpoint("double").serveSync(message -> message.value() + message.value());
 
-            b.publish("x", "1").toCompletableFuture().join();
+            b.topic("x").publish("1").join();
             cluster.run(SECOND);
 
             assertEquals(List.of("a 1"), received);
-            assertEquals("77", b.request("a", "double", "7", SECOND).toCompletableFuture().join());
-            b.table("limits").put("EURUSD", "2").toCompletableFuture().join();
+            assertEquals("77", b.endpoint("double").request(b.member("a").orElseThrow(), "7", SECOND).join());
+            b.table("limits").put("EURUSD", "2").join();
             assertEquals("2", a.table("limits").get("EURUSD"));
         });
     }
@@ -71,12 +72,12 @@ class TestClusterTest
             nodes.forEach(node -> subscribe(node, node.engine().localAddress() + " " + cluster.clock().instant()));
             for (int i = 0; i < 20; i++)
             {
-                nodes.get(i % 3).publish("x", "" + i);
+                nodes.get(i % 3).topic("x").publish("" + i);
                 cluster.run(Duration.ofMillis(i));
             }
             cluster.kill("b");
             subscribe(cluster.join("b"), "b again");
-            nodes.get(0).publish("x", "last").toCompletableFuture().join();
+            nodes.get(0).topic("x").publish("last").join();
             cluster.run(SECOND);
             trace.add(Long.toHexString(cluster.network.traceHash()));
         });
@@ -104,12 +105,12 @@ class TestClusterTest
             assertTrue(a.awaitMembers(3, SECOND));
 
             cluster.partition("a", "b");
-            a.publish("x", "1");
+            a.topic("x").publish("1");
             cluster.run(SECOND);
             assertEquals(List.of("b 1"), received);
 
             cluster.partition("b");
-            a.publish("x", "2");
+            a.topic("x").publish("2");
             cluster.run(SECOND);
             assertEquals(List.of("b 1"), received);
 
@@ -129,7 +130,7 @@ class TestClusterTest
             assertTrue(a.awaitMembers(2, SECOND));
 
             cluster.pause("b", Duration.ofMillis(1_500));
-            a.publish("x", "1");
+            a.topic("x").publish("1");
             cluster.run(SECOND);
             assertEquals(List.of(), received);
 
@@ -154,11 +155,11 @@ class TestClusterTest
             cluster.kill("b");
             cluster.run(Duration.ofSeconds(10));
             assertEquals(List.of("FAILED b"), received);
-            assertTrue(b.publish("x", "from the grave").toCompletableFuture().isCompletedExceptionally());
+            assertTrue(b.topic("x").publish("from the grave").isCompletedExceptionally());
 
             subscribe(cluster.join("b"), "b");
             cluster.run(SECOND);
-            a.publish("x", "1");
+            a.topic("x").publish("1");
             cluster.run(SECOND);
             assertEquals(List.of("FAILED b", "JOINED b", "b 1"), received);
         });
@@ -175,7 +176,7 @@ class TestClusterTest
             a.onMember((event, member) -> received.add(event + " " + member.name()));
             subscribe(a, "a");
 
-            b.publish("x", "last");
+            b.topic("x").publish("last");
             b.close();
             cluster.run(Duration.ofMillis(100));
 
@@ -187,9 +188,9 @@ class TestClusterTest
     /** Joins as a production service would, with an explicit address, key file and discovery setting. */
     private static Hearsay production()
     {
-        return Hearsay.join(new GossipEngine.Context()
-            .bind("10.0.0.5:7999").nodeName("pricing-3").keyFile(Path.of("/keys/cluster.key"))
-            .discovery("10.0.0.6:7999"));
+        return Hearsay.builder()
+            .bind("10.0.0.5:7999").name("pricing-3").keyFile(Path.of("/keys/cluster.key")).seeds("10.0.0.6:7999")
+            .build().start();
     }
 
     @Test
@@ -233,7 +234,7 @@ class TestClusterTest
             final ScheduledExecutorService executor = cluster.executor("a");
             final long startMs = cluster.clock().millis();
             executor.scheduleAtFixedRate(() -> received.add("tick"), 1, 1, TimeUnit.MINUTES);
-            a.publish("x", "1").exceptionally(ex -> null).thenRunAsync(() -> received.add("async"));
+            a.topic("x").publish("1").exceptionally(ex -> null).thenRunAsync(() -> received.add("async"));
             cluster.run(SECOND);
             assertEquals(List.of("async"), received);
             received.clear();
@@ -250,13 +251,33 @@ class TestClusterTest
     }
 
     @Test
+    void shouldReportASlowListenerOnAnExecutorAsLagging()
+    {
+        TestCluster.testSeed(SEED, cluster ->
+        {
+            final Hearsay a = cluster.join("a");
+            final ScheduledExecutorService executor = cluster.executor("a");
+            a.topic("x").subscribe(message -> a.awaitMembers(2, Duration.ofMillis(100)), executor);
+            a.topic("x").subscribe(message -> a.awaitMembers(2, Duration.ofMillis(100)), executor);
+            IntStream.range(0, 50).forEach(i -> a.topic("x").publish(""));
+
+            cluster.run(Duration.ofSeconds(7));
+            assertEquals(
+                List.of("slow callbacks are delaying delivery by more than five seconds"), a.health().problems());
+
+            cluster.run(Duration.ofSeconds(7));
+            assertEquals(Hearsay.State.RUNNING, a.state());
+        });
+    }
+
+    @Test
     void shouldFailWhenCallbackThrows()
     {
         final AssertionError failure = assertThrows(AssertionError.class, () -> TestCluster.testSeed(SEED, cluster ->
         {
             final Hearsay a = cluster.join("a");
-            a.subscribe("x", message -> Integer.parseInt(message.text()));
-            a.publish("x", "one");
+            a.topic("x").subscribe(message -> Integer.parseInt(message.value()));
+            a.topic("x").publish("one");
             assertThrows(NumberFormatException.class, () -> cluster.run(SECOND));
         }));
 
@@ -270,8 +291,8 @@ class TestClusterTest
         final AssertionError failure = assertThrows(AssertionError.class, () -> TestCluster.testSeed(SEED, cluster ->
         {
             final Hearsay a = cluster.join("a");
-            a.subscribe("x", message -> a.publish("y", "1").toCompletableFuture().newIncompleteFuture().join());
-            a.publish("x", "1");
+            a.topic("x").subscribe(message -> a.topic("y").publish("1").newIncompleteFuture().join());
+            a.topic("x").publish("1");
             cluster.run(SECOND);
         }));
 

@@ -6,10 +6,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
-import io.hearsay.ClientContext;
-import io.hearsay.GossipClient;
-import io.hearsay.GossipEngine;
-import io.hearsay.MessageHandler;
+import io.hearsay.engine.ClientContext;
+import io.hearsay.engine.GossipClient;
+import io.hearsay.engine.GossipEngine;
+import io.hearsay.engine.MessageHandler;
 import io.hearsay.perf.baselines.MemoryDirectory;
 import org.HdrHistogram.Histogram;
 import org.agrona.CloseHelper;

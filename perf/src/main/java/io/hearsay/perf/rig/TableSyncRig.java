@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-import io.hearsay.GossipEngine;
 import io.hearsay.Hearsay;
+import io.hearsay.HearsayBuilder;
+import io.hearsay.Table;
 import io.hearsay.internal.shm.TableFile;
 import io.hearsay.perf.baselines.MemoryDirectory;
 import org.agrona.IoUtil;
@@ -39,12 +40,12 @@ public final class TableSyncRig implements Rig
         for (final int count : options.numbers("entries", "100000,1000000"))
         {
             try (MemoryDirectory directory = MemoryDirectory.create();
-                Hearsay seed = Hearsay.join(context(directory.path().resolve("seed"), count)))
+                Hearsay seed = builder(directory.path().resolve("seed"), count).build().start())
             {
-                final Hearsay.Table table = seed.table(TABLE);
+                final Table<String> table = seed.table(TABLE);
                 for (int first = 0; first < count; first += BATCH)
                 {
-                    table.putAll(entries(first, Math.min(count, first + BATCH), "a")).toCompletableFuture().join();
+                    table.putAll(entries(first, Math.min(count, first + BATCH), "a")).join();
                 }
                 for (int round = 1; round <= options.number("rounds", 5); round++)
                 {
@@ -52,7 +53,7 @@ public final class TableSyncRig implements Rig
                     {
                         final double[] first = join(seed, joiner.path(), count);
                         keepOnlyTable(joiner.path().resolve("journal"));
-                        table.putAll(entries(0, DIFFERENCES, "b")).toCompletableFuture().join();
+                        table.putAll(entries(0, DIFFERENCES, "b")).join();
                         final double[] repair = join(seed, joiner.path(), count);
                         results.add(new Row().of("entries", count)
                             .metric("startup ms", first[0])
@@ -86,11 +87,11 @@ public final class TableSyncRig implements Rig
         return entries;
     }
 
-    private static GossipEngine.Context context(final Path directory, final int count)
+    private static HearsayBuilder builder(final Path directory, final int count)
     {
-        final GossipEngine.Context context = new GossipEngine.Context()
+        final HearsayBuilder builder = Hearsay.builder()
             .bind("127.0.0.1:0").directory(directory).passphrase("shared passphrase for loopback benchmarks");
-        return count <= DEFAULT_CAPACITY ? context : context.option("hearsay.tableLength", "1g");
+        return count <= DEFAULT_CAPACITY ? builder : builder.tableLength(1 << 30);
     }
 
     private static double[] join(final Hearsay seed, final Path directory, final int count) throws IOException
@@ -111,16 +112,16 @@ public final class TableSyncRig implements Rig
     private static String measureJoin(final String seed, final Path directory, final int count)
     {
         final long startNs = System.nanoTime();
-        try (Hearsay node = Hearsay.join(
-            context(directory.resolve("node"), count).journal(directory.resolve("journal")).discovery(seed)))
+        try (Hearsay node = builder(directory.resolve("node"), count)
+            .journal(directory.resolve("journal")).seeds(seed).build().start())
         {
             final long joinedNs = System.nanoTime();
             final boolean isSynced = node.awaitInitialSync(TIMEOUT);
             final long syncedNs = System.nanoTime();
             final long length = node.engine().counter("bytes-received") + node.engine().counter("bytes-sent");
-            if (!isSynced || node.table(TABLE).size() != count)
+            if (!isSynced || node.table(TABLE).asMap().size() != count)
             {
-                throw new IllegalStateException("The node has only " + node.table(TABLE).size() + " entries.");
+                throw new IllegalStateException("The node has not received all " + count + " entries.");
             }
             return (joinedNs - startNs) / 1e6 + " " + (syncedNs - joinedNs) / 1e6 + " " + length;
         }

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Map;
 
-import io.hearsay.GossipEngine;
+import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.core.testing.MemoryFootprint;
 import io.hearsay.perf.rig.Results;
 import io.hearsay.perf.rig.Row;

@@ -109,6 +109,7 @@ public enum EngineProperty
     {
         keys.stream()
             .filter(key -> key.startsWith(EngineOption.PREFIX) && key.indexOf('.', EngineOption.PREFIX.length()) < 0)
+            .filter(key -> !key.equals("hearsay.enabled")) // The Spring Boot starter reads this property.
             .forEach(EngineProperty::requireKnown);
     }
 

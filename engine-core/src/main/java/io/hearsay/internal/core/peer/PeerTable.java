@@ -1,5 +1,9 @@
 package io.hearsay.internal.core.peer;
 
+import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
+import java.util.random.RandomGenerator;
+
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.congestion.SentPackets;
@@ -8,10 +12,6 @@ import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.failuredetection.ExpectedPeers;
 import io.hearsay.internal.core.failuredetection.FailureDetector;
 import io.hearsay.internal.core.spi.PacketTransport;
-
-import java.util.function.LongConsumer;
-import java.util.function.LongPredicate;
-import java.util.random.RandomGenerator;
 
 import static io.hearsay.internal.core.config.EngineOption.MAX_PEERS;
 import static io.hearsay.internal.core.config.EngineOption.PEER_TIMEOUT;
@@ -464,7 +464,7 @@ public final class PeerTable
         return probes.next(nowNs);
     }
 
-    /** Evicts all idle peers at once, to make space for other addresses. */
+    /** Evicts all idle peers immediately, to make space for other addresses. */
     public void evictIdlePeers(final long nowNs)
     {
         idlePeerReaper.evictAll(nowNs);

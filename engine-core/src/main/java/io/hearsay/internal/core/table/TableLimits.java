@@ -2,18 +2,41 @@ package io.hearsay.internal.core.table;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-/** Explains which length limit a table write exceeds. */
+/** Checks table names, and explains which length limit a table write exceeds. */
 public final class TableLimits
 {
+    /** The prefix of the names of the tables that Hearsay uses itself. */
+    public static final String RESERVED_PREFIX = "hearsay.";
+
     private TableLimits()
     {
+    }
+
+    /** Throws an {@link IllegalArgumentException} unless an application may use the table name. */
+    public static void requireValidName(final String name)
+    {
+        final int length = name.getBytes(UTF_8).length;
+        if (length == 0 || length > EntryFlyweight.MAX_NAME_LENGTH)
+        {
+            throw new IllegalArgumentException("A table name must have 1 to " + EntryFlyweight.MAX_NAME_LENGTH +
+                " bytes in UTF-8, but has " + length + ".");
+        }
+        if (name.startsWith(RESERVED_PREFIX))
+        {
+            throw new IllegalArgumentException("The table name " + name + " is reserved. Choose a name that does " +
+                "not start with \"" + RESERVED_PREFIX + "\".");
+        }
     }
 
     /** Returns the error message for a write that was rejected as too long. The value of a removal is empty. */
     public static String explain(final String key, final String value)
     {
-        final int keyLength = key.getBytes(UTF_8).length;
-        final int valueLength = value.getBytes(UTF_8).length;
+        return explain(key.getBytes(UTF_8).length, value.getBytes(UTF_8).length);
+    }
+
+    /** Works like {@link #explain(String, String)}, given the lengths in bytes. */
+    public static String explain(final int keyLength, final int valueLength)
+    {
         if (keyLength > EntryFlyweight.MAX_KEY_LENGTH)
         {
             return "The table key is too long: it has " + keyLength + " bytes, but the limit is " +

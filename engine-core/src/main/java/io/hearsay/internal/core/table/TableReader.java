@@ -35,6 +35,12 @@ public final class TableReader
         layout = new TableLayout(tableLength);
     }
 
+    /** Returns the end of the log, which advances with every change. Any thread may call this method. */
+    public long head()
+    {
+        return memory.getLongVolatile(TableLayout.HEAD_OFFSET);
+    }
+
     /** Returns the number of bytes that the table's values occupy. */
     public long usedLength()
     {

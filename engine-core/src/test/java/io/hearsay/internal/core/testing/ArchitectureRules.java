@@ -1,12 +1,5 @@
 package io.hearsay.internal.core.testing;
 
-import com.tngtech.archunit.ArchConfiguration;
-import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.domain.JavaModifier;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
-
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +7,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
+import com.tngtech.archunit.ArchConfiguration;
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
+
+import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -25,10 +27,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 public final class ArchitectureRules
 {
     private static final int MAX_CYCLE = 4;
-    private static final int MAX_API_TYPES = 33;
+    private static final int MAX_API_TYPES = 56;
     private static final String PERF = "io.hearsay.perf";
     private static final String AERON_API = "io.hearsay.aeron";
-    private static final Set<String> API = Set.of("io.hearsay", AERON_API);
+    private static final Set<String> API = Set.of("io.hearsay", "io.hearsay.engine", "io.hearsay.cache", AERON_API);
+
+    /** These types wire the API to its implementation, and are therefore exempt from the rules against cycles. */
+    private static final Set<String> WIRING =
+        Set.of("io.hearsay.Hearsay", "io.hearsay.HearsayBuilder", "io.hearsay.engine.NodeConnection");
     private static final String CORE = "io.hearsay.internal.core..";
     private static final String CRYPTO = "io.hearsay.internal.crypto..";
     private static final String IO = "io.hearsay..";
@@ -36,6 +42,7 @@ public final class ArchitectureRules
     private static final String PROMETHEUS = "io.prometheus..";
     private static final String HTTP_SERVER = "com.sun.net.httpserver..";
     private static final String NAMING = "javax.naming..";
+    private static final String CAFFEINE = "com.github.benmanes.caffeine.cache";
     private static final String AGRONA = "org.agrona..";
     private static final String USER_ID = "com.sun.security.auth.module..";
 
@@ -63,7 +70,7 @@ public final class ArchitectureRules
         checkModule(
             classes.that(resideOutsideOfPackages(CORE, CRYPTO, CLI, PERF + "..")),
             IO, "java..", AGRONA, CORE, CRYPTO, IO, "io.aeron..", "net.openhft.chronicle..", PROMETHEUS,
-            HTTP_SERVER, NAMING);
+            HTTP_SERVER, NAMING, "org.jspecify..", "com.fasterxml.jackson..", "tools.jackson..", CAFFEINE + "..");
         checkModule(classes, CLI, "java..", AGRONA, IO, "picocli..", "com.fasterxml.jackson..");
     }
 
@@ -114,6 +121,7 @@ public final class ArchitectureRules
         final String used = mentioned.getBaseComponentType().getPackageName();
         assertTrue(
             used.isEmpty() || API.contains(used) || used.startsWith("java.") || used.startsWith("org.agrona") ||
+                used.equals(CAFFEINE) && type.getPackageName().equals("io.hearsay.cache") ||
                 used.startsWith("io.aeron") && type.getPackageName().equals(AERON_API),
             () -> where + " exposes the non-API type " + mentioned.getName());
     }
@@ -121,7 +129,9 @@ public final class ArchitectureRules
     /** Checks that there are no dependency cycles between packages. */
     public static void checkCycles(final JavaClasses classes)
     {
-        slices().matching("io.hearsay.(**)").should().beFreeOfCycles().allowEmptyShould(true).check(classes);
+        slices().matching("io.hearsay.(**)").should().beFreeOfCycles()
+            .ignoreDependency(DescribedPredicate.describe("wiring", ArchitectureRules::isWiring), alwaysTrue())
+            .allowEmptyShould(true).check(classes);
     }
 
     /**
@@ -134,7 +144,7 @@ public final class ArchitectureRules
         {
             type.getDirectDependenciesFromSelf().stream()
                 .map((dependency) -> dependency.getTargetClass().getBaseComponentType())
-                .filter((used) -> classes.contain(used.getName()))
+                .filter((used) -> classes.contain(used.getName()) && !isWiring(type))
                 .forEach((used) ->
                     uses.computeIfAbsent(outermost(type), (name) -> new TreeSet<>()).add(outermost(used)));
         }
@@ -147,6 +157,11 @@ public final class ArchitectureRules
                 .filter((other) -> reached.getOrDefault(other, Set.of()).contains(type)).toList();
             assertTrue(cycle.size() <= MAX_CYCLE, "These classes form a dependency cycle: " + cycle);
         }
+    }
+
+    private static boolean isWiring(final JavaClass type)
+    {
+        return WIRING.contains(outermost(type));
     }
 
     private static Set<String> reachableFrom(final String type, final Map<String, Set<String>> uses)

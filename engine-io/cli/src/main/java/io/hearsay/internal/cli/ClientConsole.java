@@ -5,9 +5,9 @@ import java.io.PrintWriter;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-import io.hearsay.CloseReason;
-import io.hearsay.GossipClient;
-import io.hearsay.MessageHandler;
+import io.hearsay.engine.CloseReason;
+import io.hearsay.engine.GossipClient;
+import io.hearsay.engine.MessageHandler;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 

@@ -7,7 +7,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.function.Function;
 
-import io.hearsay.History;
+import io.hearsay.engine.History;
 import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.shm.FileFailure;
 import picocli.CommandLine;

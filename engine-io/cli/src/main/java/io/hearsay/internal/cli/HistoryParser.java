@@ -6,7 +6,7 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 
-import io.hearsay.History;
+import io.hearsay.engine.History;
 
 /**
  * Parses the starting point of a replay: <code>memory</code>, <code>beginning</code>, a journal position or a time.

@@ -5,12 +5,14 @@ import java.time.Instant;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
+import io.hearsay.engine.TopicName;
 import io.hearsay.internal.core.rings.MessageAssembler;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.journal.JournalHandler;
 import io.hearsay.internal.journal.SkipCause;
 import io.hearsay.internal.status.Amounts;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Prints one journal message per line, as JSON or as text with control characters escaped. Fragmented messages are
@@ -65,13 +67,12 @@ final class JournalPrinter implements JournalHandler
             final int payloadLength = BatchFlyweight.entryLength(buffer, entry);
             if (!BatchFlyweight.isFragment(buffer, entry))
             {
-                final String text = buffer.getStringWithoutLengthUtf8(payload, payloadLength);
-                print(position, isLocal, origin, sequence, topic, text);
+                print(position, isLocal, origin, sequence, topic, new UnsafeBuffer(buffer, payload, payloadLength));
             }
             else if (assembler.add(origin, sequence, buffer, payload, payloadLength))
             {
-                final String text = assembler.message().getStringWithoutLengthUtf8(0, assembler.length());
-                print(assembler.messageMark(), isLocal, origin, assembler.sequence(), topic, text);
+                final DirectBuffer message = new UnsafeBuffer(assembler.message(), 0, assembler.length());
+                print(assembler.messageMark(), isLocal, origin, assembler.sequence(), topic, message);
                 assembler.release();
             }
             entry = payload + payloadLength;
@@ -89,16 +90,20 @@ final class JournalPrinter implements JournalHandler
         final boolean isLocal,
         final long origin,
         final long sequence,
-        final int topic,
-        final String text)
+        final int number,
+        final DirectBuffer payload)
     {
+        final TopicName name = TopicName.read(number, payload, 0, payload.capacity());
+        final Object topic = name == null ? (Object)number : name.toString();
+        final int valueOffset = name == null ? 0 : name.prefixLength();
+        final String text = payload.getStringWithoutLengthUtf8(valueOffset, payload.capacity() - valueOffset);
         final String node = Amounts.nodeId(origin);
         out.println(isJson ?
             JsonLines.object(
                 "position", position, "timeMs", recordTimeMs, "local", isLocal, "origin", node, "sequence", sequence,
                 "topic", topic, "text", text) :
             position + " " + time(recordTimeMs) + " " + node + "/" + sequence + (isLocal ? " local" : "") +
-            " topic " + topic + ": " + SafeText.printable(text));
+            " topic " + SafeText.line(topic.toString()) + ": " + SafeText.printable(text));
         messageCount++;
     }
 

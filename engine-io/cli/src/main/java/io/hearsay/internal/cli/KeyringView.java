@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-import io.hearsay.EngineControl;
-import io.hearsay.KeyStatus;
+import io.hearsay.engine.EngineControl;
+import io.hearsay.engine.KeyStatus;
 import io.hearsay.internal.status.Amounts;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;

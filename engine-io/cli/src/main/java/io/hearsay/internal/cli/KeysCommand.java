@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 
-import io.hearsay.EngineControl;
-import io.hearsay.KeyStatus;
+import io.hearsay.engine.EngineControl;
+import io.hearsay.engine.KeyStatus;
 import io.hearsay.internal.core.config.EngineProperty;
 import io.hearsay.internal.crypto.keys.ClusterKey;
 import io.hearsay.internal.keys.KeySource;

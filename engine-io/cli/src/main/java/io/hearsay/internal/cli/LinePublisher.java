@@ -7,7 +7,8 @@ import java.io.PrintWriter;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
-import io.hearsay.GossipClient;
+import io.hearsay.engine.GossipClient;
+import io.hearsay.engine.TopicName;
 import io.hearsay.internal.host.ServiceTask;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
@@ -23,6 +24,7 @@ final class LinePublisher implements Runnable
     private final GossipClient client;
     private final Options options;
     private final PrintWriter err;
+    private final int valueOffset;
     private final int maxLength;
     private byte[] bytes = new byte[1_024];
     private final UnsafeBuffer line = new UnsafeBuffer(bytes);
@@ -49,9 +51,9 @@ final class LinePublisher implements Runnable
      * @param isSingleMessage whether the entire input is one message.
      * @param destination the destination node ID, or null to broadcast.
      */
-    record Options(int topic, int flags, boolean waitsForEngine, boolean isSingleMessage, Long destination)
+    record Options(TopicArgument topic, int flags, boolean waitsForEngine, boolean isSingleMessage, Long destination)
     {
-        Options(final int topic, final int flags, final boolean waitsForEngine, final boolean isSingleMessage)
+        Options(final TopicArgument topic, final int flags, final boolean waitsForEngine, final boolean isSingleMessage)
         {
             this(topic, flags, waitsForEngine, isSingleMessage, null);
         }
@@ -63,7 +65,9 @@ final class LinePublisher implements Runnable
         this.client = client;
         this.options = options;
         this.err = err;
-        maxLength = client.maxMessageLength();
+        final TopicName name = options.topic().name();
+        valueOffset = name == null ? 0 : name.putPrefix(line, 0);
+        maxLength = client.maxMessageLength() - valueOffset;
     }
 
     void start()
@@ -148,8 +152,8 @@ final class LinePublisher implements Runnable
     private long offer(final int length)
     {
         return options.destination() == null ?
-            client.offer(line, 0, length, options.topic(), options.flags()) :
-            client.offerTo(options.destination(), line, 0, length, options.topic());
+            client.offer(line, 0, valueOffset + length, options.topic().number(), options.flags()) :
+            client.offerTo(options.destination(), line, 0, valueOffset + length, options.topic().number());
     }
 
     private long readLine()
@@ -169,14 +173,14 @@ final class LinePublisher implements Runnable
                 // later.
                 if (length <= maxLength)
                 {
-                    put((int)length, (byte)next);
+                    put(valueOffset + (int)length, (byte)next);
                 }
                 length++;
                 next = in.read();
             }
 
-            final boolean endsWithCarriageReturn =
-                !options.isSingleMessage() && length > 0 && length <= maxLength + 1 && bytes[(int)length - 1] == '\r';
+            final boolean endsWithCarriageReturn = !options.isSingleMessage() && length > 0 &&
+                length <= maxLength + 1 && bytes[valueOffset + (int)length - 1] == '\r';
             return endsWithCarriageReturn ? length - 1 : length;
         }
         catch (final IOException ex)

@@ -5,11 +5,12 @@ import java.io.PrintWriter;
 import java.util.Locale;
 
 import io.hearsay.GapCause;
-import io.hearsay.GapHandler;
 import io.hearsay.Member;
 import io.hearsay.MemberHandler;
-import io.hearsay.MessageHandler;
-import io.hearsay.MessageHeader;
+import io.hearsay.engine.GapHandler;
+import io.hearsay.engine.MessageHandler;
+import io.hearsay.engine.MessageHeader;
+import io.hearsay.engine.TopicName;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.status.Amounts;
 import org.agrona.DirectBuffer;
@@ -57,6 +58,15 @@ final class MessagePrinter implements MessageHandler, GapHandler, MemberHandler
     @Override
     public void onMessage(final DirectBuffer payload, final int offset, final int length, final MessageHeader header)
     {
+        final TopicName name = TopicName.read(header.topic(), payload, offset, length);
+        final int prefixLength = name == null ? 0 : name.prefixLength();
+        final Object topic = name == null ? (Object)header.topic() : name.toString();
+        print(topic, payload, offset + prefixLength, length - prefixLength, header);
+    }
+
+    private void print(
+        final Object topic, final DirectBuffer payload, final int offset, final int length, final MessageHeader header)
+    {
         if (bytes.length < length)
         {
             bytes = new byte[length];
@@ -65,25 +75,24 @@ final class MessagePrinter implements MessageHandler, GapHandler, MemberHandler
         payload.getBytes(offset, bytes, 0, length);
         if (isJson)
         {
-            final String node = Amounts.nodeId(header.origin());
+            final String node = Amounts.nodeId(header.nodeId());
             final String text = new String(bytes, 0, length, UTF_8);
             if (header.isPointToPoint())
             {
                 printJson(
-                    "origin", node, "pointToPointSequence", displaySequence(header.sequence()), "topic", header.topic(),
-                    "text",
-                    text);
+                    "origin", node, "pointToPointSequence", displaySequence(header.sequence()), "topic", topic,
+                    "text", text);
             }
             else
             {
-                printJson("origin", node, "sequence", header.sequence(), "topic", header.topic(), "text", text);
+                printJson("origin", node, "sequence", header.sequence(), "topic", topic, "text", text);
             }
             return;
         }
         if (isTerminal)
         {
-            final Member member = header.member();
-            final String name = member == null ? Amounts.nodeId(header.origin()) : member.name();
+            final Member member = header.sender();
+            final String name = member == null ? Amounts.nodeId(header.nodeId()) : member.name();
             out.print(SafeText.line(name) + ": " + SafeText.printable(new String(bytes, 0, length, UTF_8)));
         }
         else

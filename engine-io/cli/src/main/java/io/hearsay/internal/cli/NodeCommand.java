@@ -11,12 +11,12 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-import io.hearsay.ClientContext;
-import io.hearsay.GapHandler;
-import io.hearsay.GossipClient;
-import io.hearsay.GossipEngine;
-import io.hearsay.History;
 import io.hearsay.MemberHandler;
+import io.hearsay.engine.ClientContext;
+import io.hearsay.engine.GapHandler;
+import io.hearsay.engine.GossipClient;
+import io.hearsay.engine.GossipEngine;
+import io.hearsay.engine.History;
 import io.hearsay.internal.core.config.EngineProperty;
 import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.metrics.MetricsServer;
@@ -82,9 +82,9 @@ final class NodeCommand implements Callable<Integer>
     private Algorithm[] accepted;
 
     @Option(
-        names = "--topic", paramLabel = "TOPIC", converter = TopicConverter.class,
+        names = "--topic", paramLabel = "TOPIC", converter = TopicArgument.Converter.class,
         description = "Topic name or number. Default: 0.")
-    private int topic;
+    private TopicArgument topic = TopicArgument.DEFAULT;
 
     @Option(
         names = "--identity", paramLabel = "FILE",

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 
-import io.hearsay.ClientContext;
-import io.hearsay.GossipClient;
+import io.hearsay.engine.ClientContext;
+import io.hearsay.engine.GossipClient;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -34,9 +34,9 @@ final class PublishCommand implements Callable<Integer>
     private EngineTarget target;
 
     @Option(
-        names = "--topic", paramLabel = "TOPIC", converter = TopicConverter.class,
+        names = "--topic", paramLabel = "TOPIC", converter = TopicArgument.Converter.class,
         description = "Topic name or number. Default: 0.")
-    private int topic;
+    private TopicArgument topic = TopicArgument.DEFAULT;
 
     @Option(names = "--best-effort", description = "Drop lines under back pressure instead of waiting.")
     private boolean isBestEffort;

@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 
-import io.hearsay.ClientContext;
 import io.hearsay.GapCause;
-import io.hearsay.GossipClient;
-import io.hearsay.Member;
+import io.hearsay.engine.ClientContext;
+import io.hearsay.engine.GossipClient;
+import io.hearsay.internal.member.MemberSnapshot;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -45,9 +45,9 @@ final class SendCommand implements Callable<Integer>
     private String destination;
 
     @Option(
-        names = "--topic", paramLabel = "TOPIC", converter = TopicConverter.class,
+        names = "--topic", paramLabel = "TOPIC", converter = TopicArgument.Converter.class,
         description = "Topic name or number. Default: 0.")
-    private int topic;
+    private TopicArgument topic = TopicArgument.DEFAULT;
 
     @Override
     public Integer call() throws IOException
@@ -61,7 +61,7 @@ final class SendCommand implements Callable<Integer>
                 lostCount[0] += cause == GapCause.UNDELIVERABLE ? last : 0);
         try (GossipClient client = GossipClient.connect(target.running(), context))
         {
-            final long node = Member.find(destination, client.members()).nodeId();
+            final long node = MemberSnapshot.require(destination, client.members()).nodeId();
             final LinePublisher publisher = new LinePublisher(
                 StandardInput.open(),
                 client,

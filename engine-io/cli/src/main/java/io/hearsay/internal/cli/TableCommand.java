@@ -9,11 +9,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
-import io.hearsay.ChangeHandler;
-import io.hearsay.ClientContext;
-import io.hearsay.GossipClient;
-import io.hearsay.OfferResult;
-import io.hearsay.SharedTable;
+import io.hearsay.engine.ChangeHandler;
+import io.hearsay.engine.ClientContext;
+import io.hearsay.engine.GossipClient;
+import io.hearsay.engine.OfferResult;
+import io.hearsay.engine.SharedTable;
 import io.hearsay.internal.core.table.EntryFlyweight;
 import io.hearsay.internal.core.table.TableIterator;
 import io.hearsay.internal.core.table.TableLimits;

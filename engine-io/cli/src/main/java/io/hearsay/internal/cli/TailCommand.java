@@ -3,11 +3,13 @@ package io.hearsay.internal.cli;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.concurrent.Callable;
 
-import io.hearsay.ClientContext;
-import io.hearsay.GossipClient;
-import io.hearsay.History;
+import io.hearsay.engine.ClientContext;
+import io.hearsay.engine.GossipClient;
+import io.hearsay.engine.History;
+import io.hearsay.engine.MessageHandler;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -39,9 +41,9 @@ final class TailCommand implements Callable<Integer>
     private EngineTarget target;
 
     @Option(
-        names = "--topic", paramLabel = "TOPIC", split = ",", converter = TopicConverter.class,
+        names = "--topic", paramLabel = "TOPIC", split = ",", converter = TopicArgument.Converter.class,
         description = "Comma-separated topic names or numbers. Default: all topics.")
-    private int[] topics;
+    private List<TopicArgument> topics;
 
     @Option(
         names = "--unordered", description = "Print messages on arrival instead of in each publisher's order.")
@@ -94,7 +96,7 @@ final class TailCommand implements Callable<Integer>
         }
         if (topics != null)
         {
-            context.topics(topics);
+            context.topics(topics.stream().mapToInt(TopicArgument::number).toArray());
         }
 
         final PrintStream out = StandardOutput.INSTANCE.buffered();
@@ -105,11 +107,23 @@ final class TailCommand implements Callable<Integer>
         final StopSignal signal = new StopSignal(console::stop);
         try (GossipClient client = GossipClient.connect(target.running(), context.gapHandler(printer)))
         {
-            return console.print(client, printer, count == null ? ClientConsole.UNLIMITED : count);
+            return console.print(client, filter(printer), count == null ? ClientConsole.UNLIMITED : count);
         }
         finally
         {
             signal.onCompleted();
         }
+    }
+
+    /** Skips the messages of other names that have the same topic number as a requested name. */
+    private MessageHandler filter(final MessageHandler printer)
+    {
+        return topics == null ? printer : (buffer, offset, length, header) ->
+        {
+            if (topics.stream().anyMatch(topic -> topic.matches(header.topic(), buffer, offset, length)))
+            {
+                printer.onMessage(buffer, offset, length, header);
+            }
+        };
     }
 }

@@ -13,14 +13,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-import io.hearsay.ClientContext;
 import io.hearsay.GapCause;
-import io.hearsay.GossipClient;
-import io.hearsay.GossipEngine;
 import io.hearsay.Member;
-import io.hearsay.TestEngines;
+import io.hearsay.engine.ClientContext;
+import io.hearsay.engine.GossipClient;
+import io.hearsay.engine.GossipEngine;
+import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.member.MemberSnapshot;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -38,6 +39,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 @Timeout(60)
 class ClientConsoleTest
 {
+    private static final TopicArgument TOPIC = new TopicArgument(5, null);
+
     @TempDir
     Path directory;
 
@@ -56,7 +59,7 @@ class ClientConsoleTest
             new ByteArrayInputStream(text.getBytes(UTF_8)),
             client,
             new LinePublisher.Options(
-                5, isBestEffort ? GossipClient.BEST_EFFORT : GossipClient.RELIABLE, false, false),
+                TOPIC, isBestEffort ? GossipClient.BEST_EFFORT : GossipClient.RELIABLE, false, false),
             err);
     }
 
@@ -65,7 +68,7 @@ class ClientConsoleTest
         return new LinePublisher(
             new ByteArrayInputStream(text.getBytes(UTF_8)),
             client,
-            new LinePublisher.Options(0, GossipClient.RELIABLE, false, true),
+            new LinePublisher.Options(TopicArgument.DEFAULT, GossipClient.RELIABLE, false, true),
             err);
     }
 
@@ -291,7 +294,7 @@ class ClientConsoleTest
                 }
             };
             final LinePublisher publisher = new LinePublisher(
-                in, client, new LinePublisher.Options(5, GossipClient.RELIABLE, false, false), err);
+                in, client, new LinePublisher.Options(TOPIC, GossipClient.RELIABLE, false, false), err);
             publisher.start();
 
             assertEquals(1, new ClientConsole(new PrintStream(out), err).publish(client, publisher));
@@ -390,7 +393,8 @@ class ClientConsoleTest
     void shouldReportMembershipChanges()
     {
         final MessagePrinter printer = new MessagePrinter(new PrintStream(out), err, false, false);
-        final Member member = new Member(0xAB, "b\u001b", "10.0.0.6:7400", "", "", Map.of(), 0, Member.State.ALIVE, 0);
+        final Member member =
+            new MemberSnapshot(0xAB, "b\u001b", "10.0.0.6:7400", "", "", Map.of(), 0, Member.State.ALIVE, 0);
         for (final Member.Event event : Member.Event.values())
         {
             printer.onMember(event, member);

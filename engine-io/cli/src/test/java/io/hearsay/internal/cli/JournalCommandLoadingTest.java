@@ -3,7 +3,7 @@ package io.hearsay.internal.cli;
 import java.nio.file.Path;
 import java.util.List;
 
-import io.hearsay.ChildJvm;
+import io.hearsay.engine.ChildJvm;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;

@@ -2,7 +2,7 @@ package io.hearsay.internal.cli;
 
 import java.util.List;
 
-import io.hearsay.KeyStatus;
+import io.hearsay.engine.KeyStatus;
 import io.hearsay.internal.crypto.cipher.Algorithm;
 import org.junit.jupiter.api.Test;
 

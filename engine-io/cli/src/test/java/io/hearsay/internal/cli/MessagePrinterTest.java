@@ -5,7 +5,7 @@ import java.io.PrintStream;
 import java.io.PrintWriter;
 
 import io.hearsay.GapCause;
-import io.hearsay.MessageHeader;
+import io.hearsay.engine.MessageHeader;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;

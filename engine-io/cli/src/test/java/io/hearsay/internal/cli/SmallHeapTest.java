@@ -8,9 +8,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.hearsay.ChildJvm;
-import io.hearsay.EngineControl;
-import io.hearsay.GossipEngine;
+import io.hearsay.engine.ChildJvm;
+import io.hearsay.engine.EngineControl;
+import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.crypto.keys.KeyFile;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

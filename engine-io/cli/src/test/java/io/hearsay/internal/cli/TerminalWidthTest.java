@@ -1,21 +1,21 @@
 package io.hearsay.internal.cli;
 
-import static io.hearsay.internal.cli.HearsayProcesses.call;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-import io.hearsay.GossipClient;
-import io.hearsay.GossipEngine;
-import io.hearsay.TestEngines;
+import io.hearsay.engine.GossipClient;
+import io.hearsay.engine.GossipEngine;
+import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.testing.Await;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
+
+import static io.hearsay.internal.cli.HearsayProcesses.call;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Checks that typical status reports and help fit in 80 columns. Commands that print user-defined text are exempt.

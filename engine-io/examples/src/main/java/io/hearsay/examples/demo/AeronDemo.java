@@ -17,10 +17,10 @@ import io.aeron.Subscription;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.logbuffer.Header;
-import io.hearsay.ClientContext;
-import io.hearsay.GossipClient;
-import io.hearsay.GossipEngine;
 import io.hearsay.aeron.AeronBridge;
+import io.hearsay.engine.ClientContext;
+import io.hearsay.engine.GossipClient;
+import io.hearsay.engine.GossipEngine;
 import org.agrona.DirectBuffer;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.AgentRunner;
@@ -132,7 +132,7 @@ public final class AeronDemo
         {
             final DeliveryCheck check = fromAeron.get(i);
             workCount += clients.get(i).poll((payload, offset, length, header) -> check.onMessage(
-                payload.getInt(offset + Integer.BYTES), header.origin() == engines.get(0).nodeId()), READ_LIMIT);
+                payload.getInt(offset + Integer.BYTES), header.nodeId() == engines.get(0).nodeId()), READ_LIMIT);
             for (int j = 0; j < OFFER_LIMIT && offered[i] < messages && offer(i); j++)
             {
                 workCount++;

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicInteger;
 
-import io.hearsay.GossipEngine;
 import io.hearsay.Hearsay;
-import io.hearsay.Member;
+import io.hearsay.HearsayBuilder;
+import io.hearsay.engine.GossipEngine;
 
 /**
  * Demonstrates reliable, encrypted broadcast over a lossy network. Several nodes join a cluster through one seed node
@@ -78,20 +78,20 @@ public final class Demo
     {
         for (int i = 0; i < count; i++)
         {
-            final GossipEngine.Context context = cluster.newContext(i)
-                .option("hearsay.algorithm", ALGORITHM)
-                .option("hearsay.injectedLossPercent", loss);
+            final HearsayBuilder builder = cluster.newBuilder(i)
+                .algorithm(ALGORITHM)
+                .option("hearsay.injectedLossPercent", Long.toString(loss));
             if (i > 0)
             {
-                context.discovery(seedAddress());
+                builder.seeds(seedAddress());
             }
 
             final String name = "node-" + i;
             final ReceivedFile file = new ReceivedFile();
-            final Hearsay hearsay = cluster.closeLater(Hearsay.join(context));
-            hearsay.subscribe(TOPIC, message -> file.add(message.text()));
+            final Hearsay hearsay = cluster.closeLater(builder.build());
+            hearsay.topic(TOPIC).subscribe(message -> file.add(message.value()));
             hearsay.onGap(gap -> cluster.onError(new DemoFailure(name + " lost messages: " + gap)));
-            nodes.add(new Node(name, hearsay, file));
+            nodes.add(new Node(name, hearsay.start(), file));
         }
 
         awaitMembers();
@@ -108,7 +108,7 @@ public final class Demo
         for (final Node node : nodes)
         {
             cluster.await(
-                () -> node.hearsay.members().stream().filter(Member::isPresent).count() == nodes.size(),
+                () -> node.hearsay.members().size() == nodes.size(),
                 node.name + " does not list " + nodes.size() + " members");
         }
     }
@@ -128,7 +128,7 @@ public final class Demo
         }
 
         final int number = publishedCount++;
-        nodes.get(number % nodes.size()).hearsay.publish(TOPIC, number + ":" + input.line(number))
+        nodes.get(number % nodes.size()).hearsay.topic(TOPIC).publish(number + ":" + input.line(number))
             .thenRun(confirmedCount::incrementAndGet)
             .exceptionally(error ->
             {

@@ -12,7 +12,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
-import io.hearsay.GossipEngine;
+import io.hearsay.Hearsay;
+import io.hearsay.HearsayBuilder;
+import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.crypto.keys.KeyFile;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
@@ -43,7 +45,13 @@ final class DemoCluster implements AutoCloseable
     }
 
     /** Returns the options that all nodes share: a free loopback port, the key and the error handler. */
-    GossipEngine.Context newContext(final int number) throws IOException
+    HearsayBuilder newBuilder(final int number) throws IOException
+    {
+        final Path keyFile = key();
+        return Hearsay.builder().engine(context -> configure(context, number, keyFile));
+    }
+
+    private Path key() throws IOException
     {
         if (key == null)
         {
@@ -53,10 +61,15 @@ final class DemoCluster implements AutoCloseable
             KeyFile.generate(key);
         }
 
-        return new GossipEngine.Context()
+        return key;
+    }
+
+    private GossipEngine.Context configure(final GossipEngine.Context context, final int number, final Path keyFile)
+    {
+        return context
             .bind("127.0.0.1:0")
             .nodeName("demo-" + ProcessHandle.current().pid() + "-" + number)
-            .keyFile(key)
+            .keyFile(keyFile)
             .errorHandler(errors::add);
     }
 
@@ -64,8 +77,8 @@ final class DemoCluster implements AutoCloseable
     {
         for (int i = 0; i < count; i++)
         {
-            final GossipEngine.Context context =
-                newContext(i).discovery(() -> engines.stream().map(GossipEngine::localAddress).toList());
+            final GossipEngine.Context context = configure(new GossipEngine.Context(), i, key())
+                .discovery(() -> engines.stream().map(GossipEngine::localAddress).toList());
             engines.add(closeLater(GossipEngine.launch(context)));
         }
 

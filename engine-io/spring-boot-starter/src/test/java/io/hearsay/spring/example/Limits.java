@@ -15,12 +15,12 @@ public class Limits
     public static void main(final String[] args)
     {
         SpringApplication.run(Limits.class, args)
-            .getBean(Hearsay.class).publish("limits.changed", "EURUSD=1000000");
+            .getBean(Hearsay.class).topic("limits.changed").publish("EURUSD=1000000");
     }
 
     @HearsayListener("limits.changed")
-    void onChange(final Message change)
+    void onChange(final Message<String> change)
     {
-        System.out.println(change.sender().name() + ": " + change.text());
+        System.out.println(change.sender().name() + ": " + change.value());
     }
 }

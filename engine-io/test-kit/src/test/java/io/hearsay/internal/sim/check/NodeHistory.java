@@ -39,6 +39,9 @@ public final class NodeHistory
     public final List<ClockError> clockErrors = new ArrayList<>();
     public final List<Interval> pauses = new ArrayList<>();
     public final List<Interval> blockedListeners = new ArrayList<>();
+
+    /** The periods in which a listener waited for a response. Like any blocked listener, it delays the others. */
+    public final List<Interval> waitingListeners = new ArrayList<>();
     public final List<HealthSample> health = new ArrayList<>();
     public final List<ErrorReport> errors = new ArrayList<>();
     public final List<OwnRead> ownReads = new ArrayList<>();

@@ -1,5 +1,7 @@
 package io.hearsay.internal.sim.check;
 
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -63,7 +65,10 @@ record ReceiptChecker(History history, Consumer<Violation> report)
     private static long latestEventNs(final NodeHistory node, final long occurredNs)
     {
         long delayNs = EVENT_DELAY_NS;
-        for (final Interval block : node.blockedListeners)
+        final List<Interval> blocks = new ArrayList<>(node.blockedListeners);
+        blocks.addAll(node.waitingListeners);
+        blocks.sort(Comparator.comparingLong(Interval::startNs));
+        for (final Interval block : blocks)
         {
             if (block.overlaps(occurredNs, node.afterRunning(occurredNs, delayNs)))
             {

@@ -11,16 +11,17 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.hearsay.GossipEngine;
+import io.hearsay.Endpoint;
 import io.hearsay.Hearsay;
 import io.hearsay.Member;
+import io.hearsay.MemberUnreachableException;
+import io.hearsay.Table;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.sim.SimulatedHost;
 import io.hearsay.internal.sim.check.History;
@@ -55,7 +56,7 @@ final class Application
     private final Map<String, String> watchedTable = new TreeMap<>();
     private final Set<Long> addressedIds = new HashSet<>();
     private final Hearsay hearsay;
-    private final Hearsay.Table table;
+    private final Table<String> table;
     private long sampleNs;
     private Application awaitedByResponder;
     private long blockedUntilNs;
@@ -67,11 +68,12 @@ final class Application
         this.node = node;
         this.host = host;
         this.clock = clock;
-        hearsay = Hearsay.join(new GossipEngine.Context().errorHandler(this::onError));
+        hearsay = Hearsay.builder().onError(this::onError).build();
         table = hearsay.table(TABLE);
-        node.addNodeId(hearsay.engine().nodeId());
         registerListeners(node.subscribe("the listener", true, nowNs()));
         registerResponders();
+        hearsay.start();
+        node.addNodeId(hearsay.engine().nodeId());
         host.tryRun(this::doWork, tasks::clear);
     }
 
@@ -86,33 +88,33 @@ final class Application
             }
         });
         hearsay.onGap(gap -> subscriber.add(new Subscriber.GapNotice(nowNs(), gap.nodeId(), gap.count(), gap.cause())));
-        hearsay.subscribe(TOPIC, message ->
+        hearsay.topic(TOPIC).subscribe(message ->
         {
             if (!host.isDead())
             {
                 subscriber.add(new Subscriber.Delivery(
-                    nowNs(), history.find(message.text()), message.nodeId(), message.sender() != null));
+                    nowNs(), history.find(message.value()), message.sender().nodeId(), message.sender() != null));
                 enter(Callback.LISTENER);
             }
         });
-        table.onChange((key, value) ->
+        table.watch(change ->
         {
-            watchedTable.compute(key, (ignore, previous) -> value);
+            watchedTable.compute(change.key(), (ignore, previous) -> change.newValue());
             enter(Callback.WATCHER);
         });
-        hearsay.subscribe(TOPIC, message -> enter(Callback.SECOND_LISTENER));
+        hearsay.topic(TOPIC).subscribe(message -> enter(Callback.SECOND_LISTENER));
         hearsay.onMember((event, member) -> enter(Callback.MEMBER_LISTENER));
     }
 
     private void registerResponders()
     {
-        hearsay.onRequest(Responder.ECHO.name(), request ->
+        hearsay.endpoint(Responder.ECHO.name()).serveSync(request ->
         {
             enter(Callback.RESPONDER);
-            return request.text();
+            return request.value();
         });
-        hearsay.onRequest(Responder.RETURNING_NOTHING.name(), request -> null);
-        hearsay.onRequest(Responder.THROWING.name(), request ->
+        hearsay.endpoint(Responder.RETURNING_NOTHING.name()).serveSync(request -> null);
+        hearsay.endpoint(Responder.THROWING.name()).serveSync(request ->
         {
             throw new IllegalStateException(Responder.THROWING.reason());
         });
@@ -147,13 +149,13 @@ final class Application
     boolean hasAddressOf(final Application other)
     {
         return addressedIds.stream().anyMatch(other.node::hasNodeId) || node.isRunning() &&
-            hearsay.members().stream().filter(Application::isAddressKnown).map(Member::nodeId)
+            hearsay.engine().members().stream().filter(Application::isAddressKnown).map(Member::nodeId)
             .anyMatch(other.node::hasNodeId);
     }
 
     private static boolean isAddressKnown(final Member member)
     {
-        return !member.address().isEmpty() || member.lastSeenMs() != 0;
+        return !member.address().isEmpty() || member.lastSeenAt().isPresent();
     }
 
     boolean isIdle()
@@ -168,7 +170,7 @@ final class Application
             submit(() ->
             {
                 final Operation operation = begin(Operation.Type.PUBLISH, TOPIC, length);
-                track(operation, hearsay.publish(TOPIC, operation.payload()));
+                track(operation, hearsay.topic(TOPIC).publish(operation.payload()));
             });
         }
     }
@@ -211,7 +213,7 @@ final class Application
     Map<String, String> values()
     {
         final Map<String, String> values = new TreeMap<>();
-        table.forEach(values::put);
+        table.asMap().forEach(values::put);
         return values;
     }
 
@@ -222,7 +224,7 @@ final class Application
 
     private void write(
         final Operation.Type type, final String key, final int length,
-        final Function<String, CompletionStage<?>> action)
+        final Function<String, CompletableFuture<?>> action)
     {
         submit(() ->
         {
@@ -282,7 +284,12 @@ final class Application
             {
                 history.onDisruption(nowNs());
             }
+            final long startNs = nowNs();
             sendRequest(target, Responder.ECHO, 16).handle((result, error) -> result).join();
+            if (callback != Callback.DEPENDENT_STAGE && callback != Callback.ERROR_HANDLER)
+            {
+                node.waitingListeners.add(new Interval(startNs, nowNs()));
+            }
             awaitedByResponder = isResponder ? null : awaitedByResponder;
         });
     }
@@ -331,7 +338,7 @@ final class Application
         if (node.isRunning())
         {
             node.onFinished(new NodeHistory.Snapshot(
-                hearsay.members().stream().filter(Member::isPresent).map(Member::nodeId).collect(Collectors.toSet()),
+                hearsay.members().stream().map(Member::nodeId).collect(Collectors.toSet()),
                 values(),
                 watchedTable,
                 hearsay.health().problems()));
@@ -346,17 +353,12 @@ final class Application
     {
         final Operation operation = begin(Operation.Type.REQUEST, responder.name(), length);
         final String id = HexFormat.of().toHexDigits(target.hearsay.engine().nodeId());
-        CompletionStage<String> response;
-        try
-        {
-            response = hearsay.request(id, responder.name(), operation.payload(), History.REQUEST_TIMEOUT);
-        }
-        catch (final IllegalArgumentException unknownMember)
-        {
-            response = CompletableFuture.failedFuture(unknownMember);
-        }
+        final Endpoint<String, String> endpoint = hearsay.endpoint(responder.name());
+        final CompletableFuture<String> response = hearsay.member(id)
+            .map(member -> endpoint.request(member, operation.payload(), History.REQUEST_TIMEOUT))
+            .orElseGet(() -> CompletableFuture.failedFuture(new MemberUnreachableException("No member matches " + id)));
         track(operation, response);
-        return response.toCompletableFuture();
+        return response;
     }
 
     private Operation begin(final Operation.Type type, final String key, final int length)
@@ -364,7 +366,7 @@ final class Application
         return history.begin(node, type, key, length, nowNs());
     }
 
-    private void track(final Operation operation, final CompletionStage<?> future)
+    private void track(final Operation operation, final CompletableFuture<?> future)
     {
         future.whenComplete((result, error) ->
         {

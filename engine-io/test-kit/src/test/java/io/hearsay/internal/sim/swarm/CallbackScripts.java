@@ -5,6 +5,8 @@ import java.util.EnumSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
+import io.hearsay.Hearsay;
+import io.hearsay.Member;
 import io.hearsay.internal.sim.check.Responder;
 import io.hearsay.internal.sim.swarm.Application.Callback;
 
@@ -41,7 +43,7 @@ final class CallbackScripts
         final Application publisher = cluster.node(0);
         final AtomicInteger received = new AtomicInteger();
         final AtomicInteger confirmed = new AtomicInteger();
-        node.hearsay().subscribe("slow", message ->
+        node.hearsay().topic("slow").subscribe(message ->
         {
             received.incrementAndGet();
             node.host().pause(ofMillis(10).toNanos());
@@ -49,10 +51,10 @@ final class CallbackScripts
         final String payload = "x".repeat(10_000);
         for (int i = 0; i < count; i++)
         {
-            publisher.hearsay().publish("slow", payload).thenRun(confirmed::incrementAndGet);
+            publisher.hearsay().topic("slow").publish(payload).thenRun(confirmed::incrementAndGet);
             if (keepsPublishing ? i % 10 == 0 : i == 2_000)
             {
-                node.hearsay().publish("other", "");
+                node.hearsay().topic("other").publish("");
             }
             cluster.run(ofMillis(keepsPublishing || i < 2_500 ? 1 : 10));
         }
@@ -68,8 +70,8 @@ final class CallbackScripts
     static void listenerFallsBehind(final Cluster cluster)
     {
         final Application node = cluster.start(2).node(1);
-        node.hearsay().subscribe("slow", message -> node.host().pause(ofMillis(500).toNanos()));
-        IntStream.range(0, 40).forEach(i -> cluster.node(0).hearsay().publish("slow", ""));
+        node.hearsay().topic("slow").subscribe(message -> node.host().pause(ofMillis(500).toNanos()));
+        IntStream.range(0, 40).forEach(i -> cluster.node(0).hearsay().topic("slow").publish(""));
         cluster.run(ofSeconds(10));
         assertFalse(node.hearsay().health().isHealthy());
         assertFalse(node.node().errors.isEmpty());
@@ -82,7 +84,7 @@ final class CallbackScripts
     static void watcherFallsBehind(final Cluster cluster)
     {
         final Application node = cluster.start(2).node(1);
-        node.hearsay().table(Application.TABLE).onChange((key, value) -> node.host().pause(ofMillis(50).toNanos()));
+        node.hearsay().table(Application.TABLE).watch(change -> node.host().pause(ofMillis(50).toNanos()));
         for (int i = 0; i < 1_000; i++)
         {
             cluster.node(0).put("key-" + i % 10, 100);
@@ -98,12 +100,14 @@ final class CallbackScripts
     static void requestsExpireInQueue(final Cluster cluster)
     {
         final Application node = cluster.start(2).node(1);
-        node.hearsay().onRequest("slow", request ->
+        node.hearsay().endpoint("slow").serveSync(request ->
         {
             node.host().pause(ofMillis(100).toNanos());
             return "";
         });
-        IntStream.range(0, 1_000).forEach(i -> cluster.node(0).hearsay().request("n1", "slow", "", ofSeconds(1)));
+        final Hearsay requester = cluster.node(0).hearsay();
+        final Member target = requester.member("n1").orElseThrow();
+        IntStream.range(0, 1_000).forEach(i -> requester.endpoint("slow").request(target, "", ofSeconds(1)));
         cluster.node(0).request(node, Responder.ECHO, 100);
     }
 

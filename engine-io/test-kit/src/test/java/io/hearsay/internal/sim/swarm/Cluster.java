@@ -357,12 +357,6 @@ final class Cluster implements AutoCloseable
         final NodeHistory node =
             history.addNode(name, nowNs(), journals.get(slot) && slot < size() ? node(slot).node() : null);
         network.attach(address, node);
-        if (node.journalPredecessor() != null)
-        {
-            // Briefly isolate the restarted node. Listeners can be added only after join returns, and would miss any
-            // messages that the node fetched from its peers before then.
-            network.partitionAtStart(node, STEP);
-        }
         final SimulatedHost host = simulation.newHost(name, address, seed, properties);
         final Application process = host.call(() -> new Application(history, node, host, this::nowNs));
         seedByProcess.put(process, seed);

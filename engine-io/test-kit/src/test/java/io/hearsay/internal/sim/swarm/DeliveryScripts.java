@@ -71,7 +71,7 @@ final class DeliveryScripts
             // Keep the peer publishing. A silent peer would be probed, which would reset the state under test.
             final Application peer = cluster.node(slot);
             peer.host().newScheduler("traffic")
-                .scheduleAtFixedRate(() -> peer.hearsay().publish("other", ""), 1, 1, TimeUnit.SECONDS);
+                .scheduleAtFixedRate(() -> peer.hearsay().topic("other").publish(""), 1, 1, TimeUnit.SECONDS);
             cluster.network().delayOutbound(slot, ofMillis(5));
             cluster.network().limitMtu(slot, 600, ofSeconds(3));
         }

@@ -98,12 +98,6 @@ final class NetworkFaults
         drop(duration, (from, to, length) -> island.contains(from) != island.contains(to));
     }
 
-    /** Delays the first contact of a node that is about to start. */
-    void partitionAtStart(final NodeHistory node, final Duration duration)
-    {
-        drop(duration, (from, to, length) -> to == node);
-    }
-
     /** Drops the datagrams from some nodes to all other nodes, but not the datagrams in the opposite direction. */
     void partitionOutbound(final Duration duration, final int... slots)
     {

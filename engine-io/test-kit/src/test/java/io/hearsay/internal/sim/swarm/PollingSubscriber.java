@@ -2,12 +2,12 @@ package io.hearsay.internal.sim.swarm;
 
 import java.time.Duration;
 
-import io.hearsay.ClientContext;
 import io.hearsay.GapCause;
-import io.hearsay.GossipClient;
 import io.hearsay.Member;
-import io.hearsay.MessageHeader;
-import io.hearsay.internal.core.ids.TopicNumber;
+import io.hearsay.engine.ClientContext;
+import io.hearsay.engine.GossipClient;
+import io.hearsay.engine.MessageHeader;
+import io.hearsay.engine.TopicName;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.sim.check.NodeHistory;
 import io.hearsay.internal.sim.check.Operation;
@@ -22,6 +22,7 @@ final class PollingSubscriber
         ORDERED, UNORDERED, OBSERVER
     }
 
+    private static final TopicName TOPIC = TopicName.of(Application.TOPIC);
     private static final int POLL_LIMIT = 64;
 
     private final Cluster cluster;
@@ -35,7 +36,7 @@ final class PollingSubscriber
         this.cluster = cluster;
         node = application.node();
         final ClientContext context = new ClientContext()
-            .topics(TopicNumber.of(Application.TOPIC))
+            .topics(TOPIC.number())
             .deliverLocal(true)
             .reattach(true)
             .observer(mode == Mode.OBSERVER)
@@ -66,8 +67,9 @@ final class PollingSubscriber
 
     private void onMessage(final DirectBuffer buffer, final int offset, final int length, final MessageHeader header)
     {
-        final Operation message = cluster.history().find(buffer.getStringWithoutLengthUtf8(offset, length));
-        subscriber.add(new Subscriber.Delivery(cluster.nowNs(), message, header.origin(), header.member() != null));
+        final Operation message = cluster.history().find(
+            buffer.getStringWithoutLengthUtf8(offset + TOPIC.prefixLength(), length - TOPIC.prefixLength()));
+        subscriber.add(new Subscriber.Delivery(cluster.nowNs(), message, header.nodeId(), header.sender() != null));
     }
 
     private void onGap(final long origin, final long first, final long last, final GapCause cause)

@@ -1,0 +1,19 @@
+/** The protocol engine, which has no public API. */
+// The targets of the qualified exports are built later, and some dependencies are automatic modules.
+@SuppressWarnings({"module", "requires-automatic", "requires-transitive-automatic"})
+module io.hearsay.core
+{
+    requires transitive org.agrona;
+
+    exports io.hearsay.internal.core.agent to io.hearsay;
+    exports io.hearsay.internal.core.config to
+        io.hearsay, io.hearsay.cli, io.hearsay.crypto, io.hearsay.spring, io.hearsay.test;
+    exports io.hearsay.internal.core.counters to io.hearsay, io.hearsay.cli, io.hearsay.spring;
+    exports io.hearsay.internal.core.ids to io.hearsay, io.hearsay.crypto;
+    exports io.hearsay.internal.core.node to io.hearsay;
+    exports io.hearsay.internal.core.peer to io.hearsay.simnet;
+    exports io.hearsay.internal.core.rings to io.hearsay, io.hearsay.cli;
+    exports io.hearsay.internal.core.spi to io.hearsay, io.hearsay.crypto, io.hearsay.simnet;
+    exports io.hearsay.internal.core.table to io.hearsay, io.hearsay.cli;
+    exports io.hearsay.internal.core.wire to io.hearsay, io.hearsay.cli, io.hearsay.crypto, io.hearsay.simnet;
+}

@@ -1,0 +1,48 @@
+package io.hearsay.examples.spring;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+import io.hearsay.Hearsay;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.springframework.boot.SpringBootVersion;
+import org.springframework.boot.actuate.health.HealthEndpoint;
+import org.springframework.context.ConfigurableApplicationContext;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** Runs the example and checks the health indicator on Spring Boot 3.5. */
+@Timeout(120)
+class CatalogTest
+{
+    @Test
+    void shouldEvictOnTheOtherInstance()
+    {
+        final List<String> output = new ArrayList<>();
+
+        Catalog.run(output::add);
+
+        assertEquals(List.of("Prices 100 and 100 took 1 query", "The other instance sees 90 after 2 queries"), output);
+    }
+
+    @Test
+    void shouldContributeToTheReadinessGroup()
+    {
+        assertTrue(SpringBootVersion.getVersion().startsWith("3.5."));
+        try (ConfigurableApplicationContext application = Catalog.start(
+            "", "management.endpoint.health.group.readiness.include=hearsay", "spring.jmx.enabled=true"))
+        {
+            final HealthEndpoint endpoint = application.getBean(HealthEndpoint.class);
+            final Hearsay node = application.getBean(Hearsay.class);
+            assertTrue(node.awaitInitialSync(Duration.ofSeconds(30)));
+            assertEquals("UP", endpoint.healthForPath("readiness").getStatus().getCode());
+
+            node.close();
+
+            assertEquals("DOWN", endpoint.healthForPath("readiness").getStatus().getCode());
+        }
+    }
+}

@@ -1,0 +1,287 @@
+package io.hearsay.spring;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.IntStream;
+
+import io.hearsay.Codec;
+import io.hearsay.Hearsay;
+import io.hearsay.Message;
+import io.hearsay.Subscription;
+import io.hearsay.engine.EngineControl;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.cache.Cache;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.CacheEvict;
+import org.springframework.cache.annotation.CachePut;
+import org.springframework.cache.annotation.Cacheable;
+import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.cache.support.NoOpCacheManager;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
+
+/** Runs two applications whose caches are backed by the same data source. */
+@Timeout(120)
+class CachingTest
+{
+    private static final Map<Object, String> DATABASE = new ConcurrentHashMap<>();
+
+    @TempDir
+    Path directory;
+
+    private final List<ConfigurableApplicationContext> applications = new ArrayList<>();
+
+    enum Size
+    {
+        LARGE
+    }
+
+    record Product(long id, Size size)
+    {
+    }
+
+    @AfterEach
+    void close()
+    {
+        applications.forEach(ConfigurableApplicationContext::close);
+        DATABASE.clear();
+    }
+
+    private ConfigurableApplicationContext start(final String... properties)
+    {
+        final String seed = applications.isEmpty() ? "" : node(0).engine().localAddress();
+        final ConfigurableApplicationContext application = new SpringApplicationBuilder(Shop.class)
+            .web(WebApplicationType.NONE).properties(
+                "spring.main.banner-mode=off", "logging.level.root=off", "hearsay.bind=127.0.0.1:0",
+                "hearsay.insecure=true", "hearsay.discovery=" + seed,
+                "hearsay.directory=" + directory.resolve("node" + applications.size()))
+            .properties(properties).run();
+        applications.add(application);
+        return application;
+    }
+
+    private Hearsay node(final int index)
+    {
+        return applications.get(index).getBean(Hearsay.class);
+    }
+
+    private Prices startPrices(final String... properties)
+    {
+        final Prices prices = start(properties).getBean(Prices.class);
+        IntStream.range(0, applications.size())
+            .forEach(i -> assertTrue(node(i).awaitMembers(applications.size(), Duration.ofSeconds(30))));
+        return prices;
+    }
+
+    /** Waits until the second application has processed everything that the first has published. */
+    private void drain()
+    {
+        final CompletableFuture<Message<String>> marker = new CompletableFuture<>();
+        final Subscription subscription = node(1).topic("marker").subscribe(marker::complete);
+        node(0).topic("marker").publish("");
+        marker.join();
+        subscription.close();
+    }
+
+    @Test
+    void shouldInvalidateOtherMembersOnPutAndEvictButNotOnLoad()
+    {
+        final Prices a = startPrices();
+        final Prices b = startPrices("spring.main.lazy-initialization=true");
+        DATABASE.put(1L, "1");
+        assertEquals("1", b.price(1, Size.LARGE, () -> {}));
+        assertEquals("1", a.price(1, Size.LARGE, () -> {}));
+        drain();
+        DATABASE.put(1L, "changed without the cache");
+        assertEquals("1", b.price(1, Size.LARGE, () -> {}));
+
+        a.update(1, Size.LARGE, "2");
+        drain();
+        assertEquals("2", b.price(1, Size.LARGE, () -> {}));
+        assertEquals("2", a.price(1, Size.LARGE, () -> fail("The written value should be cached.")));
+
+        DATABASE.put(1L, "3");
+        a.evict(1, Size.LARGE);
+        drain();
+        assertEquals("3", b.price(1, Size.LARGE, () -> {}));
+    }
+
+    @Test
+    void shouldNotStoreALoadThatRacedWithAnEviction()
+    {
+        final Prices a = startPrices();
+        final Prices b = startPrices();
+        DATABASE.put(1L, "old");
+
+        assertEquals("old", b.price(1, Size.LARGE, () ->
+        {
+            a.update(1, Size.LARGE, "new");
+            drain();
+        }));
+
+        assertEquals("new", b.price(1, Size.LARGE, () -> {}));
+    }
+
+    @Test
+    void shouldCacheNullsAndFuturesUnderRecordKeys()
+    {
+        final Prices a = startPrices();
+        final Prices b = startPrices();
+        final Product product = new Product(1, Size.LARGE);
+        assertNull(b.name(product));
+        assertNull(b.nameAsync(product).join());
+        DATABASE.put(product, "hat");
+        assertNull(b.name(product));
+        assertNull(b.nameAsync(product).join());
+
+        a.clear();
+        drain();
+
+        assertEquals("hat", b.name(product));
+        assertEquals("hat", b.nameAsync(product).join());
+    }
+
+    @Test
+    void shouldInvalidateAgainWhenATransactionCompletes()
+    {
+        final Prices a = startPrices();
+        final Prices b = startPrices();
+        DATABASE.put(1L, "uncommitted");
+        TransactionSynchronizationManager.initSynchronization();
+        a.evict(1, Size.LARGE);
+        final List<TransactionSynchronization> callbacks = TransactionSynchronizationManager.getSynchronizations();
+        TransactionSynchronizationManager.clearSynchronization();
+        drain();
+        b.price(1, Size.LARGE, () -> {});
+
+        DATABASE.put(1L, "committed");
+        callbacks.forEach(callback -> callback.afterCompletion(TransactionSynchronization.STATUS_COMMITTED));
+        drain();
+
+        assertEquals("committed", b.price(1, Size.LARGE, () -> {}));
+    }
+
+    @Test
+    void shouldCallALazyListenerWithARecordOnAConfiguredTopic() throws InterruptedException
+    {
+        final ConfigurableApplicationContext shop = start("spring.main.lazy-initialization=true", "shop.topic=new");
+
+        node(0).topic("new", Codec.json(Product.class)).publish(new Product(7, Size.LARGE));
+
+        assertEquals(new Product(7, Size.LARGE), shop.getBean(Catalog.class).products.take());
+    }
+
+    @Test
+    void shouldNotStoreARacingValueThatAnotherThreadPutsDirectly()
+    {
+        final Cache cache = start().getBean(CacheManager.class).getCache("manual");
+        cache.put("warm", "1");
+        assertEquals("1", cache.get("warm", String.class));
+        assertNull(cache.get("key"));
+
+        cache.evict("key");
+        CompletableFuture.runAsync(() -> cache.put("key", "old")).join();
+
+        assertNull(cache.get("key"));
+    }
+
+    @Test
+    void shouldAcceptAPassphrase()
+    {
+        start("hearsay.insecure=false", "hearsay.passphrase=a long secret of many words");
+
+        try (EngineControl control = node(0).engine().control())
+        {
+            assertEquals("AES-256-OCB", control.keys().get(0).algorithm());
+        }
+    }
+
+    @Test
+    void shouldCreateNoBeansWhenDisabled()
+    {
+        final ConfigurableApplicationContext shop = start("hearsay.enabled=false");
+
+        assertEquals(Map.of(), shop.getBeansOfType(Hearsay.class));
+        assertEquals(NoOpCacheManager.class, shop.getBean(CacheManager.class).getClass());
+    }
+
+    @Configuration
+    @EnableAutoConfiguration
+    @EnableCaching
+    @Import({Prices.class, Catalog.class})
+    static class Shop
+    {
+    }
+
+    static class Catalog
+    {
+        private final BlockingQueue<Product> products = new LinkedBlockingQueue<>();
+
+        @HearsayListener("${shop.topic:products}")
+        void onProduct(final Product product)
+        {
+            products.add(product);
+        }
+    }
+
+    static class Prices
+    {
+        @Cacheable(cacheNames = "prices", key = "new org.springframework.cache.interceptor.SimpleKey(#id, #size)")
+        public String price(final long id, final Size size, final Runnable afterRead)
+        {
+            final String price = DATABASE.get(id);
+            afterRead.run();
+            return price;
+        }
+
+        @CachePut(cacheNames = "prices", key = "new org.springframework.cache.interceptor.SimpleKey(#id, #size)")
+        public String update(final long id, final Size size, final String price)
+        {
+            DATABASE.put(id, price);
+            return price;
+        }
+
+        @CacheEvict("prices")
+        public void evict(final long id, final Size size)
+        {
+        }
+
+        @Cacheable(cacheNames = "names", sync = true)
+        public String name(final Product product)
+        {
+            return DATABASE.get(product);
+        }
+
+        @Cacheable("futures")
+        public CompletableFuture<String> nameAsync(final Product product)
+        {
+            return CompletableFuture.completedFuture(DATABASE.get(product));
+        }
+
+        @CacheEvict(cacheNames = {"names", "futures"}, allEntries = true)
+        public void clear()
+        {
+        }
+    }
+}

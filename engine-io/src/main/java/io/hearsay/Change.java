@@ -1,0 +1,55 @@
+package io.hearsay;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A change of one key, as seen by a {@linkplain Table#watch table listener}.
+ *
+ * @param <V> the type of the values.
+ */
+public interface Change<V>
+{
+    /** The reason for a change. */
+    enum Cause
+    {
+        /** The entry was added or replaced, existed when the listener was added, or its owner has returned. */
+        PUT,
+
+        /** The entry was removed. A listener that has fallen far behind sees this cause for every kind of removal. */
+        REMOVED,
+
+        /** The entry's time to live has ended. */
+        EXPIRED,
+
+        /** The entry is ephemeral, and its owner has left or failed. */
+        OWNER_ABSENT
+    }
+
+    /**
+     * Returns the key that has changed.
+     *
+     * @return the key.
+     */
+    String key();
+
+    /**
+     * Returns the value that the listener's previous event for this key contained.
+     *
+     * @return the previous value, or null if the key was absent or its value could not be decoded.
+     */
+    @Nullable V oldValue();
+
+    /**
+     * Returns the value after the change.
+     *
+     * @return the value if the cause is {@link Cause#PUT}, and otherwise null.
+     */
+    @Nullable V newValue();
+
+    /**
+     * Returns the reason for the change.
+     *
+     * @return the cause.
+     */
+    Cause cause();
+}

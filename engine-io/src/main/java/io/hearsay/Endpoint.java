@@ -1,0 +1,127 @@
+package io.hearsay;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+
+/**
+ * A named service that members can provide and call. Thread-safe.
+ * <pre>{@code
+ * Endpoint<String, Price> quote = node.endpoint("quote", Codec.text(), Codec.json(Price.class));
+ * quote.serve(request -> pricer.quoteAsync(request.value()));
+ * Price price = quote.requestAny("EURUSD", Duration.ofSeconds(1)).join();
+ * }</pre>
+ * A request is executed at most once. Sending it blocks like {@link Topic#publish}, but not beyond its timeout. Its
+ * future completes within the timeout, and can fail with these exceptions:
+ * <ul>
+ * <li>{@link NoResponderException} or {@link BackPressureException}: the request was not executed.</li>
+ * <li>{@link RemoteFailureException}: the member received the request, but could not produce a response.</li>
+ * <li>{@link CodecException}: the response could not be decoded.</li>
+ * <li>{@link TimeoutException}, {@link MemberUnreachableException} or {@link NodeClosedException}: the request may have
+ * been executed.</li>
+ * </ul>
+ *
+ * @param <Q> the type of the requests.
+ * @param <R> the type of the responses.
+ */
+public interface Endpoint<Q, R>
+{
+    /**
+     * Returns the name that identifies this endpoint on all nodes.
+     *
+     * @return the name.
+     */
+    String name();
+
+    /**
+     * Serves this endpoint with an asynchronous handler. The handler is called for one request at a time, but any
+     * number of its stages may be incomplete. If the handler throws or its stage fails, both the requester and this
+     * node's error handler receive the failure.
+     *
+     * @param handler starts to process a request on the node's {@linkplain Hearsay callback thread}.
+     * @return the subscription, which is {@linkplain Subscription#ready() ready} once every live member knows of it.
+     * @throws IllegalStateException if this node already serves the endpoint.
+     * @throws NodeClosedException if the node is closed.
+     */
+    Subscription serve(Function<? super Message<Q>, ? extends CompletionStage<? extends R>> handler);
+
+    /**
+     * Works like {@link #serve(Function)}, but calls the handler on an executor.
+     *
+     * @param handler  starts to process a request.
+     * @param executor runs the handler for one request at a time. The node does not shut it down.
+     * @return the subscription, which is {@linkplain Subscription#ready() ready} once every live member knows of it.
+     * @throws IllegalStateException if this node already serves the endpoint.
+     * @throws NodeClosedException if the node is closed.
+     */
+    Subscription serve(
+        Function<? super Message<Q>, ? extends CompletionStage<? extends R>> handler, Executor executor);
+
+    /**
+     * Serves this endpoint with a handler that returns its response directly, and should therefore not block.
+     *
+     * @param handler returns the response, which must not be null.
+     * @return the subscription, which is {@linkplain Subscription#ready() ready} once every live member knows of it.
+     * @throws IllegalStateException if this node already serves the endpoint.
+     * @throws NodeClosedException if the node is closed.
+     */
+    default Subscription serveSync(final Function<? super Message<Q>, ? extends R> handler)
+    {
+        Objects.requireNonNull(handler, "handler");
+        return serve(request -> CompletableFuture.completedFuture(handler.apply(request)));
+    }
+
+    /**
+     * Lists the live members that advertise this endpoint. Advertisements are ephemeral entries in the replicated
+     * tables, so a member cannot add one while its table storage is full.
+     *
+     * @return a snapshot, which may include this member.
+     * @throws IllegalStateException if the node has not been started.
+     */
+    List<Member> servers();
+
+    /**
+     * Sends a request to one member.
+     *
+     * @param member  the destination, which may be this member.
+     * @param request the request.
+     * @param timeout the maximum time from this call to the response.
+     * @return the response.
+     * @throws CodecException if the request cannot be encoded.
+     * @throws IllegalArgumentException if the encoded request is too long.
+     * @throws IllegalStateException if the node has not been started.
+     */
+    CompletableFuture<R> request(Member member, Q request, Duration timeout);
+
+    /**
+     * Sends a request to a random member among the {@linkplain #servers() servers}. Another server is tried only if the
+     * chosen one has stopped serving the endpoint, because a request must not be executed twice. If no server is known,
+     * the request fails as soon as this node has finished its initial sync.
+     *
+     * @param request the request.
+     * @param timeout the maximum time from this call to the response.
+     * @return the response.
+     * @throws CodecException if the request cannot be encoded.
+     * @throws IllegalArgumentException if the encoded request is too long.
+     * @throws IllegalStateException if the node has not been started.
+     */
+    CompletableFuture<R> requestAny(Q request, Duration timeout);
+
+    /**
+     * Sends a request to all current {@linkplain #servers() servers}.
+     *
+     * @param request the request.
+     * @param timeout the maximum time from this call to each response.
+     * @return the response of each server. The map is empty if no server is known.
+     * @throws CodecException if the request cannot be encoded.
+     * @throws IllegalArgumentException if the encoded request is too long.
+     * @throws IllegalStateException if the node has not been started.
+     */
+    Map<Member, CompletableFuture<R>> requestAll(Q request, Duration timeout);
+}

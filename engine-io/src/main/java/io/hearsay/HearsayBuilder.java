@@ -1,0 +1,378 @@
+package io.hearsay;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+import io.hearsay.engine.GossipEngine;
+
+/**
+ * Configures a {@link Hearsay} node. Each setter overrides the corresponding <code>hearsay.*</code> system property. A
+ * node needs a {@linkplain #keyFile key} or a {@linkplain #passphrase passphrase}, and all but the first node of a
+ * cluster need {@linkplain #seeds seeds}. An invalid value causes an {@link IllegalArgumentException} in its setter or
+ * in {@link #build()}. A builder creates one node and is not thread-safe.
+ */
+public interface HearsayBuilder
+{
+    /** The policy for flushing the journal to disk. */
+    enum JournalSync
+    {
+        /** Leaves flushing to the operating system. */
+        NONE,
+
+        /** Flushes periodically in the background. */
+        INTERVAL,
+
+        /** Flushes after each batch of messages. */
+        BATCH
+    }
+
+    /**
+     * Sets the name that identifies this node in member lists and tools. The default is its address.
+     *
+     * @param name 1 to 100 letters, digits, underscores, hyphens or dots, not starting with a dot.
+     * @return this builder.
+     */
+    default HearsayBuilder name(final String name)
+    {
+        return engine(context -> context.nodeName(name));
+    }
+
+    /**
+     * Sets the local UDP address, which is <code>0.0.0.0:7400</code> by default.
+     *
+     * @param address the address as <code>host:port</code>. Port 0 selects a free port.
+     * @return this builder.
+     */
+    default HearsayBuilder bind(final String address)
+    {
+        return engine(context -> context.bind(address));
+    }
+
+    /**
+     * Sets the address at which other nodes reach this node, if NAT or port mapping changes it.
+     *
+     * @param address the address as <code>host:port</code>.
+     * @return this builder.
+     */
+    default HearsayBuilder advertise(final String address)
+    {
+        return engine(context -> context.advertise(address));
+    }
+
+    /**
+     * Sets the nodes through which this node joins the cluster. One reachable seed is enough.
+     *
+     * @param seeds entries in the form <code>host:port</code>, <code>file:PATH</code>, <code>dns:NAME:PORT</code>
+     *     or <code>dns:SERVICE</code>.
+     * @return this builder.
+     */
+    default HearsayBuilder seeds(final String... seeds)
+    {
+        return engine(context -> context.discovery(seeds));
+    }
+
+    /**
+     * Sets a custom source of addresses, which is used in addition to the {@linkplain #seeds seeds}.
+     *
+     * @param discovery the source.
+     * @return this builder.
+     */
+    default HearsayBuilder discovery(final Discovery discovery)
+    {
+        return engine(context -> context.discovery(discovery));
+    }
+
+    /**
+     * Sends broadcasts to an IP multicast group. Members that it does not reach receive unicast copies.
+     *
+     * @param group the group as <code>address:port</code>.
+     * @return this builder.
+     */
+    default HearsayBuilder multicast(final String group)
+    {
+        return engine(context -> context.option("hearsay.multicast", group));
+    }
+
+    /**
+     * Sets the initial {@linkplain Member#tags() tags} of this node, such as its role or zone.
+     *
+     * @param tags the tags, as described for {@link Hearsay#updateTags}.
+     * @return this builder.
+     */
+    default HearsayBuilder tags(final Map<String, String> tags)
+    {
+        return engine(context -> context.tags(tags));
+    }
+
+    /**
+     * Sets the cluster name. Nodes with different cluster names reject each other even if they share a key.
+     *
+     * @param name the name, which is empty by default.
+     * @return this builder.
+     */
+    default HearsayBuilder cluster(final String name)
+    {
+        return engine(context -> context.cluster(name));
+    }
+
+    /**
+     * Sets the cluster key. During a key rotation, all given keys are accepted and the first is used for sending.
+     *
+     * @param files files created by <code>hearsay keygen</code>, which only their owner may read.
+     * @return this builder.
+     */
+    default HearsayBuilder keyFile(final Path... files)
+    {
+        return engine(context -> context.keyFile(files));
+    }
+
+    /**
+     * Sets the passphrase from which the cluster key is derived. Requires Bouncy Castle.
+     *
+     * @param passphrase the passphrase, which must be the same on all nodes.
+     * @return this builder.
+     */
+    default HearsayBuilder passphrase(final String passphrase)
+    {
+        return engine(context -> context.passphrase(passphrase));
+    }
+
+    /**
+     * Sets the file from which the {@linkplain #passphrase passphrase} is read.
+     *
+     * @param file a file whose first line is the passphrase, and which only its owner may read.
+     * @return this builder.
+     */
+    default HearsayBuilder passphraseFile(final Path file)
+    {
+        return engine(context -> context.passphraseFile(file));
+    }
+
+    /**
+     * Disables encryption and authentication. Any host on the network can then read and forge messages.
+     *
+     * @return this builder.
+     */
+    default HearsayBuilder insecure()
+    {
+        return engine(context -> context.insecure());
+    }
+
+    /**
+     * Sets the cipher suite for outgoing packets, which is <code>AES-256-OCB</code> by default.
+     *
+     * @param name the name of the suite, as listed in the security guide.
+     * @return this builder.
+     */
+    default HearsayBuilder algorithm(final String name)
+    {
+        return engine(context -> context.option("hearsay.algorithm", name));
+    }
+
+    /**
+     * Sets further cipher suites to accept, for changing the suite with rolling restarts.
+     *
+     * @param names the names of the suites.
+     * @return this builder.
+     */
+    default HearsayBuilder acceptedAlgorithms(final String... names)
+    {
+        return engine(context -> context.option("hearsay.acceptedAlgorithms", String.join(",", names)));
+    }
+
+    /**
+     * Enables node identities, so that only the nodes on a trust list can join. Requires Bouncy Castle.
+     *
+     * @param identity the file created by <code>hearsay keygen --identity</code>.
+     * @param trustList the file with the signed list of trusted nodes.
+     * @return this builder.
+     */
+    default HearsayBuilder identity(final Path identity, final Path trustList)
+    {
+        return engine(context -> context.identity(identity, trustList));
+    }
+
+    /**
+     * Sets the directory for the engine's shared-memory files. The default is named after the node.
+     *
+     * @param directory the directory, which should be on a memory file system.
+     * @return this builder.
+     */
+    default HearsayBuilder directory(final Path directory)
+    {
+        return engine(context -> context.directory(directory));
+    }
+
+    /**
+     * Stores messages and tables on disk, so that a restarted node resumes where it stopped. Requires Chronicle
+     * Bytes.
+     *
+     * @param directory a directory that is used only for this journal.
+     * @return this builder.
+     */
+    default HearsayBuilder journal(final Path directory)
+    {
+        return engine(context -> context.journal(directory));
+    }
+
+    /**
+     * Sets when the journal is flushed to disk. The default is {@link JournalSync#INTERVAL}.
+     *
+     * @param policy the policy.
+     * @return this builder.
+     */
+    default HearsayBuilder journalSync(final JournalSync policy)
+    {
+        return engine(context -> context.option("hearsay.journalSync", policy.name().toLowerCase(Locale.ROOT)));
+    }
+
+    /**
+     * Sets the journal size above which the oldest segments are deleted, which is 8 GiB by default.
+     *
+     * @param bytes the size in bytes.
+     * @return this builder.
+     */
+    default HearsayBuilder journalLength(final long bytes)
+    {
+        return engine(context -> context.option("hearsay.journalLength", bytes));
+    }
+
+    /**
+     * Sets the age after which journal segments are deleted. There is no limit by default.
+     *
+     * @param age the age, or zero for no limit.
+     * @return this builder.
+     */
+    default HearsayBuilder journalAge(final Duration age)
+    {
+        return engine(context -> context.option("hearsay.journalAge", TimeUnit.NANOSECONDS.convert(age)));
+    }
+
+    /**
+     * Sets the time without packets after which a member is considered failed, which is 5 s by default.
+     *
+     * @param timeout the time, from 10 ms to 1 h.
+     * @return this builder.
+     */
+    default HearsayBuilder peerTimeout(final Duration timeout)
+    {
+        return engine(context -> context.option("hearsay.peerTimeout", TimeUnit.NANOSECONDS.convert(timeout)));
+    }
+
+    /**
+     * Sets how long a live member may acknowledge nothing before receipts fail, which is 10 s by default.
+     *
+     * @param timeout the time, from 10 ms to 1 h.
+     * @return this builder.
+     */
+    default HearsayBuilder deliveryTimeout(final Duration timeout)
+    {
+        return engine(context -> context.option("hearsay.deliveryTimeout", TimeUnit.NANOSECONDS.convert(timeout)));
+    }
+
+    /**
+     * Sets how long a closing node waits for its messages to be acknowledged, which is 5 s by default.
+     *
+     * @param timeout the time, at most 1 h.
+     * @return this builder.
+     */
+    default HearsayBuilder closeTimeout(final Duration timeout)
+    {
+        return engine(context -> context.option("hearsay.closeTimeout", TimeUnit.NANOSECONDS.convert(timeout)));
+    }
+
+    /**
+     * Sets how many members must have a message or table write for its receipt to succeed.
+     *
+     * @param count the number of members, including this node, which is 1 by default.
+     * @return this builder.
+     */
+    default HearsayBuilder minMembers(final int count)
+    {
+        return engine(context -> context.minMembers(count));
+    }
+
+    /**
+     * Sets the size of the log that retains messages for delivery and repair, which is 16 MiB by default.
+     *
+     * @param bytes a power of two from 64 KiB to 1 GiB.
+     * @return this builder.
+     */
+    default HearsayBuilder logLength(final long bytes)
+    {
+        return engine(context -> context.logLength(bytes));
+    }
+
+    /**
+     * Sets the size to which the storage of all tables can grow, which is 64 MiB by default. Entries can use half
+     * of it.
+     *
+     * @param bytes a power of two from 64 KiB to 1 GiB.
+     * @return this builder.
+     */
+    default HearsayBuilder tableLength(final long bytes)
+    {
+        return engine(context -> context.option("hearsay.tableLength", bytes));
+    }
+
+    /**
+     * Sets any option from the reference, including the diagnostic options.
+     *
+     * @param key the name of the system property, such as <code>hearsay.fanout</code>.
+     * @param text the value, in the format of the system property.
+     * @return this builder.
+     */
+    default HearsayBuilder option(final String key, final String text)
+    {
+        return engine(context -> context.option(key, text));
+    }
+
+    /**
+     * Changes the options of the engine directly, for example to set its idle strategy or thread factory.
+     *
+     * @param customizer receives the options immediately. It must not enable <code>externalAgent</code>.
+     * @return this builder.
+     */
+    HearsayBuilder engine(Consumer<GossipEngine.Context> customizer);
+
+    /**
+     * Uses an engine that is already running, usually in another process on the same machine, instead of starting
+     * one. The node shares that engine's membership, tables and ephemeral entries, and reattaches if the engine
+     * restarts. Only {@link #onError} and {@link #maxBlockTime} can be combined with this option.
+     *
+     * @param directory the engine's directory.
+     * @return this builder.
+     */
+    HearsayBuilder attach(Path directory);
+
+    /**
+     * Sets how long publishing, table writes and requests may block during back pressure. The default of 10 s
+     * outlasts the detection of a crashed member.
+     *
+     * @param time the time, or zero to fail instead of blocking.
+     * @return this builder.
+     */
+    HearsayBuilder maxBlockTime(Duration time);
+
+    /**
+     * Sets the handler for failed callbacks, gaps, rejected operations and problems of the engine. By default, they
+     * are logged to the {@link System.Logger} named "io.hearsay".
+     *
+     * @param handler runs on a dedicated thread, and may block or throw.
+     * @return this builder.
+     */
+    HearsayBuilder onError(Consumer<? super Throwable> handler);
+
+    /**
+     * Creates the node without starting it. The node opens no sockets or files until {@link Hearsay#start()}.
+     *
+     * @return the new node.
+     * @throws IllegalArgumentException if an option is invalid, or options conflict with each other.
+     * @throws IllegalStateException if this builder has already created a node.
+     */
+    Hearsay build();
+}

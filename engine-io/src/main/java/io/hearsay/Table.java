@@ -1,0 +1,137 @@
+package io.hearsay;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A key-value table that is replicated to every member, including members that join later. Reads are local and reflect
+ * every earlier write through this node. Thread-safe.
+ * <p>
+ * Concurrent writes to a key are resolved by last-writer-wins, so a table is unsuitable for counters and locks. Keys
+ * have at most 256 bytes in UTF-8, and encoded values at most 64 KiB. Writes block and fail as described for
+ * {@link Topic#publish}, and also fail with a {@link TableFullException} if this node has no space for the entry.
+ * <p>
+ * Each instance caches the values that it has decoded, so keep the instance and do not modify the returned values. Only
+ * byte arrays are copied for each caller.
+ *
+ * @param <V> the type of the values.
+ */
+public interface Table<V>
+{
+    /**
+     * Returns the name that identifies this table on all nodes.
+     *
+     * @return the name.
+     */
+    String name();
+
+    /**
+     * Reads a value. Existing keys may be missing until the {@linkplain Hearsay#awaitInitialSync initial sync} has
+     * finished.
+     *
+     * @param key the key.
+     * @return the value, or null if there is none.
+     * @throws CodecException if the stored value cannot be decoded.
+     * @throws IllegalStateException if the node has not been started.
+     * @throws NodeClosedException if the node is closed.
+     */
+    @Nullable V get(String key);
+
+    /**
+     * Sets the value of a key.
+     *
+     * @param key   the key.
+     * @param value the value.
+     * @return a future that completes when every live member has stored the write.
+     * @throws CodecException if the value cannot be encoded.
+     * @throws IllegalArgumentException if the key or the value is too long.
+     * @throws IllegalStateException if the node has not been started.
+     */
+    CompletableFuture<Receipt> put(String key, V value);
+
+    /**
+     * Sets a value that expires, unless a later write replaces it.
+     *
+     * @param key   the key.
+     * @param value the value.
+     * @param ttl   the time to live. Each node removes the entry within about 50 ms after this time.
+     * @return a future that completes when every live member has stored the write.
+     * @throws CodecException if the value cannot be encoded.
+     * @throws IllegalArgumentException if the key or the value is too long, or the time to live is not positive.
+     * @throws IllegalStateException if the node has not been started.
+     */
+    CompletableFuture<Receipt> put(String key, V value, Duration ttl);
+
+    /**
+     * Sets a value that this member owns, for presence and service discovery. The entry disappears on the other members
+     * when this member leaves or fails, and returns if this member was only unreachable.
+     *
+     * @param key   the key.
+     * @param value the value.
+     * @return a future that completes when every live member has stored the write.
+     * @throws CodecException if the value cannot be encoded.
+     * @throws IllegalArgumentException if the key or the value is too long.
+     * @throws IllegalStateException if the node has not been started.
+     */
+    CompletableFuture<Receipt> putEphemeral(String key, V value);
+
+    /**
+     * Sets many values. The operation is not atomic: readers can see some entries before the others, and a failure does
+     * not undo earlier entries. The remaining entries are skipped once a write has failed.
+     *
+     * @param entries the keys and values, which are written in iteration order.
+     * @return a future that completes when every live member has all entries, or fails with the first failure.
+     * @throws CodecException if a value cannot be encoded.
+     * @throws IllegalArgumentException if a key or a value is too long.
+     * @throws IllegalStateException if the node has not been started.
+     */
+    CompletableFuture<Void> putAll(Map<String, ? extends V> entries);
+
+    /**
+     * Removes a key. A removal needs no free space in the table.
+     *
+     * @param key the key.
+     * @return a future that completes when every live member has applied the removal.
+     * @throws IllegalArgumentException if the key is too long.
+     * @throws IllegalStateException if the node has not been started.
+     */
+    CompletableFuture<Receipt> remove(String key);
+
+    /**
+     * Returns a live view of this table that permits no null keys or values.
+     * <p>
+     * Writes through the view throw if the node rejects them, and do not wait for confirmation. A later failure goes to
+     * the error handler. No operation is atomic, not even <code>putIfAbsent</code>. An iterator works on a copy of the
+     * entries, in the order of their keys. Iteration and <code>size</code> scan the storage of all tables.
+     *
+     * @return the view.
+     */
+    Map<String, V> asMap();
+
+    /**
+     * Adds a listener that receives every existing entry as a {@link Change.Cause#PUT}, and then each change. A slow
+     * listener may skip intermediate values of a key, but always reaches the latest state and never applies back
+     * pressure. A value that cannot be decoded is skipped, and the error handler receives a {@link CodecException}. The
+     * node keeps a copy of the table on the heap for each listener.
+     *
+     * @param listener receives the changes on the node's {@linkplain Hearsay callback thread}.
+     * @return the subscription, which is {@linkplain Subscription#ready() ready} after the existing entries.
+     * @throws NodeClosedException if the node is closed.
+     */
+    Subscription watch(Consumer<? super Change<V>> listener);
+
+    /**
+     * Works like {@link #watch(Consumer)}, but runs the listener on an executor.
+     *
+     * @param listener receives the changes in order and one at a time.
+     * @param executor runs the codec and the listener. The node does not shut it down.
+     * @return the subscription, which is {@linkplain Subscription#ready() ready} after the existing entries.
+     * @throws NodeClosedException if the node is closed.
+     */
+    Subscription watch(Consumer<? super Change<V>> listener, Executor executor);
+}

@@ -1,0 +1,99 @@
+package io.hearsay;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/**
+ * A named channel whose messages reach every member. A topic needs no setup and holds no resources unless it has
+ * subscriptions, so an application can use any number of names. Thread-safe.
+ * <pre>{@code
+ * Topic<Order> orders = node.topic("orders", Codec.json(Order.class));
+ * orders.subscribe(message -> book.add(message.value()));
+ * node.start();
+ * orders.publish(order).join();
+ * }</pre>
+ *
+ * @param <T> the type of the values.
+ */
+public interface Topic<T>
+{
+    /**
+     * Returns the name that identifies this topic on all nodes.
+     *
+     * @return the name.
+     */
+    String name();
+
+    /**
+     * Publishes a message to the subscribers on all members, including this one. If members cannot keep up, this method
+     * applies back pressure by blocking for at most {@link HearsayBuilder#maxBlockTime}.
+     * <p>
+     * The future completes at the latest after <code>deliveryTimeout</code> + <code>hearsay.gapTimeout</code> + 10 s,
+     * which is 30 s by default. It can fail with these exceptions:
+     * <ul>
+     * <li>{@link BackPressureException}: the message was not sent.</li>
+     * <li>{@link NotConfirmedException}: the message was sent, but may not reach every member.</li>
+     * <li>{@link NodeClosedException}: the node was already closed, and the message was not sent.</li>
+     * </ul>
+     *
+     * @param value the value, whose encoding must fit into 1 MiB together with the name, unless
+     *     <code>hearsay.publicationRingLength</code> is changed.
+     * @return a future that completes when every live member has the message. Subscribers may not have run yet.
+     * @throws CodecException if the value cannot be encoded.
+     * @throws IllegalArgumentException if the encoded value is too long.
+     * @throws IllegalStateException if the node has not been started.
+     */
+    CompletableFuture<Receipt> publish(T value);
+
+    /**
+     * Publishes a message unless that would block. The message is as reliable as any other, but has no receipt.
+     *
+     * @param value the value, as described for {@link #publish}.
+     * @return true if the message was accepted, or false during back pressure.
+     * @throws CodecException if the value cannot be encoded.
+     * @throws IllegalArgumentException if the encoded value is too long.
+     * @throws IllegalStateException if the node has not been started.
+     * @throws NodeClosedException if the node is closed.
+     */
+    boolean tryPublish(T value);
+
+    /**
+     * Sends a one-way message to the subscribers on one member. Blocks like {@link #publish}. Messages to one member
+     * arrive once and in order, but are not ordered relative to published messages. If the member leaves or stays
+     * unreachable, the error handler receives a {@link MemberUnreachableException}.
+     *
+     * @param member the destination, which may be this member.
+     * @param value  the value, as described for {@link #publish}.
+     * @throws BackPressureException if the message was not accepted in time.
+     * @throws CodecException if the value cannot be encoded.
+     * @throws IllegalArgumentException if the encoded value is too long.
+     * @throws IllegalStateException if the node has not been started.
+     * @throws NodeClosedException if the node is closed.
+     */
+    void send(Member member, T value);
+
+    /**
+     * Adds a listener that runs on the node's {@linkplain Hearsay callback thread}. The listener receives each later
+     * message once and in its publisher's order, unless a {@linkplain Hearsay#onGap gap} is reported. A message that
+     * cannot be decoded is skipped, and the error handler receives a {@link CodecException}.
+     *
+     * @param listener receives the messages.
+     * @return the subscription.
+     * @throws NodeClosedException if the node is closed.
+     */
+    Subscription subscribe(Consumer<? super Message<T>> listener);
+
+    /**
+     * Adds a listener that runs on an executor, so that it does not occupy the callback thread. The calls are made in
+     * order and one at a time, even if the executor has several threads. The queue of waiting messages is bounded. A
+     * slow listener applies back pressure to publishers. A listener that makes no progress for a second stops doing so,
+     * and loses messages once its backlog is full, which is reported as a gap.
+     *
+     * @param listener receives the messages.
+     * @param executor runs the codec and the listener. The node does not shut it down.
+     * @return the subscription.
+     * @throws NodeClosedException if the node is closed.
+     */
+    Subscription subscribe(Consumer<? super Message<T>> listener, Executor executor);
+}

@@ -1,0 +1,130 @@
+package io.hearsay.cache;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.hearsay.Hearsay;
+import io.hearsay.NodeClosedException;
+import io.hearsay.Topic;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A local Caffeine cache in front of a shared data source, such as a database. Values are never sent to other members.
+ * A member that changes the source invalidates the key on all members, which load the new value when they need it.
+ * Thread-safe.
+ * <pre>{@code
+ * NearCache<Long, Product> products = NearCache.create(node, "products", Caffeine.newBuilder().maximumSize(10_000));
+ * Product product = products.get(id, repository::find);
+ * repository.save(changed);
+ * products.invalidate(id);
+ * }</pre>
+ * Other members can return the old value until the invalidation arrives, but no stale value survives a fault:
+ * <ul>
+ * <li>A value is not stored if its key was invalidated while the value was being loaded.</li>
+ * <li>The cache is cleared after a gap, and when a member joins, leaves or fails.</li>
+ * <li>A member that seems to have failed may still be writing on the other side of a partition. The cache is therefore
+ * cleared again 5 s after a failure, and then at intervals that double each time.</li>
+ * <li>The cache is bypassed while the node is not running, or cannot deliver messages promptly.</li>
+ * </ul>
+ * Configure an expiry as well, for changes by processes that are not members or that never made contact with one.
+ * <p>
+ * Equal keys must have the same text on all members. Strings, numbers, enums, and any records, collections, maps and
+ * arrays of supported types meet this requirement. Any other key class must override <code>toString</code> so that it
+ * depends only on the fields that <code>equals</code> compares.
+ *
+ * @param <K> the type of the keys.
+ * @param <V> the type of the values.
+ */
+public interface NearCache<K, V> extends AutoCloseable
+{
+    /**
+     * Creates a cache, before or after the node has started.
+     *
+     * @param <K>     the type of the keys.
+     * @param <V>     the type of the values.
+     * @param node    a node from {@link Hearsay#builder()}.
+     * @param name    the name that identifies the cache on all members, at most 186 bytes in UTF-8.
+     * @param builder the size limit and expiry. It must not use weak keys, a weigher, a custom expiry or listeners that
+     *     inspect entries, because the cache stores its keys and values in wrappers.
+     * @return the cache.
+     * @throws IllegalArgumentException if the name is too long.
+     * @throws NodeClosedException if the node is closed.
+     */
+    static <K, V> NearCache<K, V> create(final Hearsay node, final String name, final Caffeine<Object, Object> builder)
+    {
+        return new InvalidatedCache<>(node, name, builder);
+    }
+
+    /**
+     * Returns a cached value.
+     *
+     * @param key the key.
+     * @return the value, or null if it is not cached.
+     * @throws IllegalArgumentException if the key's class is not supported.
+     */
+    @Nullable V getIfPresent(K key);
+
+    /**
+     * Returns a cached value, or loads and caches it. Concurrent calls for one key share a load, unless the key is
+     * invalidated in between.
+     *
+     * @param key    the key.
+     * @param loader reads the value from the source. Its exceptions are propagated, and a null result is not cached.
+     * @return the value, or null if the loader returned null.
+     * @throws IllegalArgumentException if the key's class is not supported.
+     */
+    @Nullable V get(K key, Function<? super K, ? extends @Nullable V> loader);
+
+    /**
+     * Returns a stamp for {@link #putLoaded} or {@link #putWritten}. Obtain it before accessing the source.
+     *
+     * @return a number that identifies the present moment in this cache's sequence of invalidations.
+     */
+    long stamp();
+
+    /**
+     * Caches a value that was read from the source, unless the key may have been invalidated since.
+     *
+     * @param key   the key.
+     * @param value the value.
+     * @param stamp the result of {@link #stamp()} from before the read.
+     * @throws IllegalArgumentException if the key's class is not supported.
+     */
+    void putLoaded(K key, V value, long stamp);
+
+    /**
+     * Invalidates a key on all members after a write to the source, and caches the written value locally unless another
+     * write may have raced with it.
+     *
+     * @param key   the key.
+     * @param value the value.
+     * @param stamp the result of {@link #stamp()} from before the write.
+     * @return a future as described for {@link #invalidate}.
+     * @throws IllegalArgumentException if the key's class is not supported.
+     */
+    CompletableFuture<Void> putWritten(K key, V value, long stamp);
+
+    /**
+     * Removes a key from this cache immediately, and from the caches of all other members asynchronously. Call this
+     * method after the change to the source has been committed. It never blocks. If the node cannot accept the
+     * invalidation, the cache clears all members as soon as it can.
+     *
+     * @param key the key.
+     * @return a future that completes when every live member has received the invalidation, or fails as described for
+     *     {@link Topic#publish}. The caller need not retry.
+     * @throws IllegalArgumentException if the key's class is not supported.
+     */
+    CompletableFuture<Void> invalidate(K key);
+
+    /**
+     * Clears the cache on all members.
+     *
+     * @return a future as described for {@link #invalidate}.
+     */
+    CompletableFuture<Void> invalidateAll();
+
+    /** Stops listening for invalidations and stops caching. Repeated calls have no effect. */
+    @Override
+    void close();
+}

@@ -1,0 +1,60 @@
+package io.hearsay.engine;
+
+import org.agrona.DirectBuffer;
+
+/**
+ * Receives the current values of a replicated table and later changes, on the thread that calls
+ * {@link SharedTable#poll}.
+ */
+@FunctionalInterface
+public interface ChangeHandler
+{
+    /** The special value that {@link #onChange} receives as <code>valueLength</code> when a key has been removed. */
+    int REMOVED = -1;
+
+    /**
+     * Handles the latest value or the removal of a key.
+     *
+     * @param buffer the buffer that contains the key and the value, valid only during this call.
+     * @param keyOffset the offset of the key in the buffer, in bytes.
+     * @param keyLength the key length in bytes.
+     * @param valueOffset the offset of the value in the buffer, in bytes.
+     * @param valueLength the value length in bytes, or {@link #REMOVED} if the key was removed.
+     */
+    void onChange(DirectBuffer buffer, int keyOffset, int keyLength, int valueOffset, int valueLength);
+
+    /**
+     * Handles the removal of a key. The default implementation calls {@link #onChange} with {@link #REMOVED}.
+     *
+     * @param buffer the buffer that contains the key, valid only during this call.
+     * @param keyOffset the offset of the key in the buffer, in bytes.
+     * @param keyLength the key length in bytes.
+     * @param cause the reason for the removal.
+     */
+    default void onRemove(final DirectBuffer buffer, final int keyOffset, final int keyLength, final RemovalCause cause)
+    {
+        onChange(buffer, keyOffset, keyLength, keyOffset + keyLength, REMOVED);
+    }
+
+    /**
+     * Called before all current entries are delivered. This happens in the first poll, and again if the handler has
+     * fallen too far behind or the engine has restarted. Removals may have been missed, so a handler that keeps state
+     * must discard every key that is not delivered again before {@link #onSnapshotEnd()}.
+     */
+    default void onSnapshotStart()
+    {
+    }
+
+    /** Called after the last entry of a snapshot. */
+    default void onSnapshotEnd()
+    {
+    }
+
+    /**
+     * Called once, when the node has finished its {@linkplain SharedTable#awaitInitialSync initial sync} and all
+     * existing entries have been delivered.
+     */
+    default void onInitialSync()
+    {
+    }
+}

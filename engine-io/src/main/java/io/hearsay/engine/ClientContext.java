@@ -1,0 +1,427 @@
+package io.hearsay.engine;
+
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+
+import io.hearsay.GapCause;
+import io.hearsay.MemberHandler;
+import io.hearsay.internal.host.ErrorLogger;
+import io.hearsay.internal.shm.ClientFileDescriptor;
+import org.agrona.ErrorHandler;
+import org.agrona.concurrent.AgentInvoker;
+
+/**
+ * Options for a {@link GossipClient}. A context may be used for several clients, and must not be modified once a client
+ * uses it. This class is not thread-safe.
+ */
+public final class ClientContext
+{
+    /**
+     * The number of entries in a client's topic filter that are reserved for the internal request and response topics.
+     */
+    private static final int RESERVED_TOPICS = 2;
+
+    /** The maximum number of topics that can be passed to {@link #topics(int...)}. */
+    public static final int MAX_TOPICS = ClientFileDescriptor.MAX_TOPICS - RESERVED_TOPICS;
+
+    private static final long DEFAULT_CONNECT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final int[] NO_TOPICS = {};
+
+    private boolean isUnordered;
+    boolean deliversLocal;
+    private boolean isObserver;
+    private boolean isManualKeepAlive;
+    boolean reattaches;
+    /**
+     * Whether the client also reattaches after an engine restart. If false, the client reattaches only when an engine
+     * that is still running has disconnected it.
+     */
+    boolean followsEngineRestarts = true;
+    /**
+     * The selection of past messages that the client receives before new messages, or null if it receives only new
+     * messages.
+     */
+    History history;
+    int[] topics;
+    private int publicationRingLength;
+    private int deliveryRingLength;
+    long connectTimeoutNs = DEFAULT_CONNECT_TIMEOUT_NS;
+    AgentInvoker engineInvoker;
+    MemberHandler memberHandler;
+    GapHandler gapHandler;
+    MessageHandler requestHandler;
+    ErrorHandler errorHandler = ErrorLogger.INSTANCE;
+
+    /**
+     * Creates a context with the default options. The client receives new messages from other nodes on all topics, in
+     * the order in which each node published them.
+     */
+    public ClientContext()
+    {
+    }
+
+    /**
+     * Delivers messages in arrival order. By default, each publisher's messages are delivered in publication order, so
+     * a lost message delays later messages until it has been retransmitted.
+     *
+     * @return this context.
+     */
+    public ClientContext unordered()
+    {
+        isUnordered = true;
+        return this;
+    }
+
+    /**
+     * Sets whether the client also receives locally published messages.
+     *
+     * @param deliversLocal true to receive messages from all clients of the same engine, including this client. The
+     *     default is false.
+     * @return this context.
+     */
+    public ClientContext deliverLocal(final boolean deliversLocal)
+    {
+        this.deliversLocal = deliversLocal;
+        return this;
+    }
+
+    /**
+     * Makes the client receive history first: messages that the engine accepted before this client attached. These
+     * messages are marked by {@link MessageHeader#isHistory()}.
+     * <p>
+     * If the history comes from the on-disk journal, <code>poll</code> reads the journal files directly. It then
+     * switches to live messages without skipping or repeating a message. All messages arrive in the order in which the
+     * engine accepted them, which can differ from publication order. Messages that the engine published before a
+     * restart still count as locally published.
+     * <p>
+     * If journal history is combined with {@link #reattach}, the client keeps reading the journal instead of switching
+     * to live messages:
+     * <ul>
+     * <li>The client receives each message once, even across engine restarts. A restarted engine asks its peers for the
+     * messages that it missed.</li>
+     * <li>The engine deletes old journal files without waiting for the client. If unread messages are deleted, the
+     * client is notified of the loss.</li>
+     * <li>Reattachment fails if the restarted engine has a different journal or no journal.</li>
+     * </ul>
+     *
+     * @param source the source and starting point of the history.
+     * @return this context.
+     */
+    public ClientContext history(final History source)
+    {
+        history = Objects.requireNonNull(source, "source");
+        return this;
+    }
+
+    /**
+     * Sets whether the client is an observer, which never applies back pressure. This mode suits monitoring tools.
+     * Messages that the engine evicts before an observer has read them are reported as a {@link GapCause#SLOW_CONSUMER}
+     * gap. In contrast, a slow regular client slows down the publishers until the engine disconnects that client.
+     *
+     * @param isObserver true to make the client an observer. The default is false.
+     * @return this context.
+     */
+    public ClientContext observer(final boolean isObserver)
+    {
+        this.isObserver = isObserver;
+        return this;
+    }
+
+    /**
+     * Restricts delivery to the given topics. The client is still notified of all lost messages, because the topic of a
+     * lost message is unknown.
+     *
+     * @param topicsToDeliver the topic numbers. Duplicates are ignored.
+     * @return this context.
+     * @throws IllegalArgumentException if there are no topics or more than {@link #MAX_TOPICS}.
+     */
+    public ClientContext topics(final int... topicsToDeliver)
+    {
+        final int[] distinct = Arrays.stream(topicsToDeliver).sorted().distinct().toArray();
+        if (distinct.length == 0 || distinct.length > MAX_TOPICS)
+        {
+            throw new IllegalArgumentException(
+                "A client requires 1 to " + MAX_TOPICS + " topics, but " + distinct.length +
+                " were given. Use publishOnly() to receive no messages.");
+        }
+
+        topics = distinct;
+        return this;
+    }
+
+    /**
+     * Makes the client publish-only: it receives neither messages nor loss notifications. The client can broadcast, but
+     * cannot send point-to-point messages or requests. The application does not need to call <code>poll</code>, which
+     * always returns 0. The client's ring buffer for incoming messages has the minimum size.
+     *
+     * @return this context.
+     */
+    public ClientContext publishOnly()
+    {
+        topics = NO_TOPICS;
+        return this;
+    }
+
+    /**
+     * Sets whether the client automatically reattaches to an engine after losing its connection. Until the client has
+     * reattached, attempts to publish return {@link GossipClient#NOT_CONNECTED}.
+     * <p>
+     * If the engine crashes or closes, the client attaches to the next engine that starts in the same directory.
+     * Outgoing messages that the old engine had not sent are lost. Incoming messages that the old engine had queued for
+     * the client are delivered first. Until the application has polled those messages, a second reattachment may be
+     * delayed.
+     * <p>
+     * The {@link #history} option determines which past messages the client receives from a new engine:
+     * <ul>
+     * <li>With no history, the client misses messages that arrived while it was detached.</li>
+     * <li>With in-memory history, the client may receive messages from other nodes twice.</li>
+     * <li>With journal history, messages are neither missed nor repeated.</li>
+     * </ul>
+     * <p>
+     * A running engine can also disconnect the client, because of slow polling, a heartbeat timeout or corrupt memory.
+     * The client then reattaches to the same engine, and the initial history is not delivered again.
+     * <p>
+     * After any reattachment, pending requests fail. Unless the client reads the journal, it is also notified of
+     * possible message loss with {@link GapCause#DISCONNECTED}.
+     *
+     * @param reattaches true to reattach. The default is false.
+     * @return this context.
+     */
+    public ClientContext reattach(final boolean reattaches)
+    {
+        this.reattaches = reattaches;
+        return this;
+    }
+
+    /**
+     * Sets whether the application sends the client's heartbeats. By default, one daemon thread sends heartbeats and
+     * performs reattachment for all clients in the process.
+     *
+     * @param isManual true if the application calls {@link GossipClient#keepAlive()} regularly.
+     * @return this context.
+     */
+    public ClientContext manualKeepAlive(final boolean isManual)
+    {
+        isManualKeepAlive = isManual;
+        return this;
+    }
+
+    /**
+     * Sets the handler for errors related to reattaching to the engine. Each failed attempt to reattach is reported on
+     * the thread that sends heartbeats. Consecutive identical failures are reported only once.
+     * <p>
+     * If the client has no {@link GapHandler}, this error handler also receives warnings of possible message loss. A
+     * client may miss messages when the engine disconnects it, so <code>poll</code> reports the disconnection once the
+     * client has reattached.
+     *
+     * @param handler the error handler. By default, errors go to the {@link System.Logger} named "io.hearsay".
+     * @return this context.
+     */
+    public ClientContext errorHandler(final ErrorHandler handler)
+    {
+        errorHandler = Objects.requireNonNull(handler, "handler");
+        return this;
+    }
+
+    /**
+     * Sets the capacity of the ring buffer that carries messages from the client to the engine. The default is the
+     * engine's <code>hearsay.publicationRingLength</code>.
+     *
+     * @param length the capacity in bytes.
+     * @return this context.
+     * @throws IllegalArgumentException if the length is not a power of two from 64 KiB to 1 GiB.
+     */
+    public ClientContext publicationRingLength(final int length)
+    {
+        publicationRingLength = requireRingLength("publicationRingLength", length);
+        return this;
+    }
+
+    /**
+     * Sets the capacity of the ring buffer that carries messages from the engine to the client. The default is the
+     * engine's <code>hearsay.deliveryRingLength</code>.
+     *
+     * @param length the capacity in bytes.
+     * @return this context.
+     * @throws IllegalArgumentException if the length is not a power of two from 64 KiB to 1 GiB.
+     */
+    public ClientContext deliveryRingLength(final int length)
+    {
+        deliveryRingLength = requireRingLength("deliveryRingLength", length);
+        return this;
+    }
+
+    /**
+     * Sets how long <code>connect</code> waits for the engine to accept the client. The default is 5 seconds.
+     *
+     * @param timeoutNs the timeout in nanoseconds. With 0, <code>connect</code> does not wait, and offers return
+     *     {@link GossipClient#NOT_CONNECTED} until the engine has responded.
+     * @return this context.
+     * @throws IllegalArgumentException if the timeout is negative.
+     */
+    public ClientContext connectTimeoutNs(final long timeoutNs)
+    {
+        if (timeoutNs < 0)
+        {
+            throw new IllegalArgumentException("Invalid connectTimeoutNs=" + timeoutNs + ": must not be negative.");
+        }
+
+        connectTimeoutNs = timeoutNs;
+        return this;
+    }
+
+    /**
+     * Lets the client's blocking methods, including <code>connect</code>, run the engine while they wait. This is
+     * required if the same thread uses the client and runs the engine.
+     *
+     * @param invoker the invoker of {@link GossipEngine#agent()}, or null if another thread runs the engine.
+     * @return this context.
+     */
+    public ClientContext engineInvoker(final AgentInvoker invoker)
+    {
+        engineInvoker = invoker;
+        return this;
+    }
+
+    /**
+     * Sets the handler that is notified of lost messages.
+     *
+     * @param handler the handler, which is called from <code>poll</code>.
+     * @return this context.
+     */
+    public ClientContext gapHandler(final GapHandler handler)
+    {
+        gapHandler = Objects.requireNonNull(handler, "handler");
+        return this;
+    }
+
+    /**
+     * Sets the handler for membership events. The handler first receives the current members and then each change.
+     * Events about a member are delivered in order with that member's messages. If the client loses its engine
+     * connection and reattaches, the handler receives only the changes that it missed while disconnected.
+     *
+     * @param handler the handler, which is called from <code>poll</code>.
+     * @return this context.
+     */
+    public ClientContext memberHandler(final MemberHandler handler)
+    {
+        memberHandler = Objects.requireNonNull(handler, "handler");
+        return this;
+    }
+
+    /**
+     * Sets the handler for incoming {@linkplain GossipClient#request requests} on all topics. The handler should
+     * {@linkplain GossipClient#respond respond} to each request, or {@linkplain GossipClient#declineRequest decline} a
+     * request on a topic that the application does not serve. If the handler throws, the request fails.
+     *
+     * @param handler the handler, which is called from <code>poll</code>.
+     * @return this context.
+     */
+    public ClientContext requestHandler(final MessageHandler handler)
+    {
+        requestHandler = Objects.requireNonNull(handler, "handler");
+        return this;
+    }
+
+    /** Returns the topic filter including the reserved request and response topics, or null to deliver all topics. */
+    int[] topicsToDeliver()
+    {
+        if (topics == null || isPublishOnly())
+        {
+            return topics;
+        }
+
+        final IntStream reserved = requestHandler == null ?
+            IntStream.of(Requests.RESPONSE_TOPIC) : IntStream.of(Requests.REQUEST_TOPIC, Requests.RESPONSE_TOPIC);
+        return IntStream.concat(reserved, Arrays.stream(topics)).toArray();
+    }
+
+    private static int requireRingLength(final String name, final int length)
+    {
+        if (!ClientFileDescriptor.isRingLength(length))
+        {
+            throw new IllegalArgumentException(
+                "Invalid " + name + "=" + length + ": expected a power of two from " +
+                ClientFileDescriptor.MIN_RING_LENGTH + " to " + ClientFileDescriptor.MAX_RING_LENGTH + " bytes.");
+        }
+
+        return length;
+    }
+
+    int flags()
+    {
+        return (isUnordered || replays() || isPublishOnly() ? 0 : ClientFileDescriptor.FLAG_ORDERED) |
+            (deliversLocal ? ClientFileDescriptor.FLAG_LOCAL : 0) |
+            (history != null && !replays() ? ClientFileDescriptor.FLAG_RETAINED : 0) |
+            (replays() ? ClientFileDescriptor.FLAG_REPLAYS : 0) |
+            (tailsJournal() ? ClientFileDescriptor.FLAG_FOLLOWS : 0) |
+            (requestHandler != null && !tailsJournal() ? ClientFileDescriptor.FLAG_RESPONDS : 0) |
+            (isObserver ? ClientFileDescriptor.FLAG_OBSERVES : 0);
+    }
+
+    void conclude()
+    {
+        final String ignored =
+            isUnordered ? "unordered" : deliversLocal ? "deliverLocal" : history != null ? "history" :
+            isObserver ? "observer" : gapHandler != null ? "gapHandler" : memberHandler != null ? "memberHandler" :
+            deliveryRingLength != 0 ? "deliveryRingLength" : requestHandler != null ? "requestHandler" : null;
+        if (memberHandler != null && tailsJournal())
+        {
+            throw new IllegalArgumentException(
+                "Option memberHandler cannot be combined with both journal history and reattach. Use a separate " +
+                "client for membership events.");
+        }
+        if (isPublishOnly() && ignored != null)
+        {
+            throw new IllegalArgumentException(
+                "Option " + ignored + " cannot be combined with publishOnly, which disables delivery.");
+        }
+    }
+
+    /**
+     * Returns true if the client always reads messages from the on-disk journal and never switches to live delivery.
+     * Such a client keeps its read position across engine restarts.
+     */
+    boolean tailsJournal()
+    {
+        return replays() && reattaches;
+    }
+
+    /** Returns true if the client starts by replaying the engine's journal. */
+    boolean replays()
+    {
+        return history != null && history.isInJournal();
+    }
+
+    boolean isPublishOnly()
+    {
+        return topics != null && topics.length == 0;
+    }
+
+    /**
+     * Returns the value of the {@link #manualKeepAlive} option.
+     *
+     * @return true if the application must call {@link GossipClient#keepAlive()}.
+     */
+    public boolean isManualKeepAlive()
+    {
+        return isManualKeepAlive;
+    }
+
+    int publicationRingLengthOr(final int defaultLength)
+    {
+        return publicationRingLength == 0 ? defaultLength : publicationRingLength;
+    }
+
+    int deliveryRingLengthOr(final int defaultLength)
+    {
+        if (isPublishOnly())
+        {
+            return ClientFileDescriptor.MIN_RING_LENGTH;
+        }
+
+        return deliveryRingLength == 0 ? defaultLength : deliveryRingLength;
+    }
+}

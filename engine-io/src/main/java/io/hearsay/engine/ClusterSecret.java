@@ -1,0 +1,177 @@
+package io.hearsay.engine;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+import io.hearsay.internal.core.config.EngineProperty;
+import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.crypto.cipher.Algorithm;
+import io.hearsay.internal.crypto.keys.ClusterKey;
+import io.hearsay.internal.crypto.keys.Passphrase;
+import io.hearsay.internal.crypto.protection.ClusterProtection;
+import io.hearsay.internal.crypto.protection.Keyring;
+import io.hearsay.internal.keys.InitialKeys;
+import io.hearsay.internal.keys.KeySource;
+import io.hearsay.internal.keys.NodeCredentials;
+
+/**
+ * Holds the configured source of the cluster key: key files, a passphrase, a passphrase file or insecure mode. A
+ * passphrase is overwritten as soon as the key has been derived.
+ */
+final class ClusterSecret
+{
+    /**
+     * The files that contain the cluster keys. This node encrypts outgoing packets with the first key, and accepts
+     * incoming packets encrypted with any of the keys.
+     */
+    List<Path> keyFiles = List.of();
+    Path passphraseFile;
+    char[] passphrase;
+    boolean isInsecure;
+    /** The node's identity and trust list, or null if every node with the cluster key is trusted. */
+    NodeCredentials credentials;
+    private final Map<KeySource, Integer> sources = new LinkedHashMap<>();
+
+    /** Replaces all configured key sources with the given key file. */
+    void replaceWith(final Path keyFile)
+    {
+        keyFiles = List.of(keyFile);
+        passphraseFile = null;
+        passphrase = null;
+        isInsecure = false;
+    }
+
+    /** Returns the number of configured key sources. A valid configuration has exactly one source. */
+    int count()
+    {
+        return (keyFiles.isEmpty() ? 0 : 1) + (passphraseFile == null ? 0 : 1) + (passphrase == null ? 0 : 1) +
+            (isInsecure ? 1 : 0);
+    }
+
+    /** Throws an {@link IllegalArgumentException} if the key source is missing or conflicts with other options. */
+    void validate(final Algorithm algorithm, final Set<Algorithm> accepted)
+    {
+        if (count() == 0)
+        {
+            throw new IllegalArgumentException(
+                "No cluster key is configured. Provide a key file (--key-file, " + EngineProperty.KEY_FILE.key() +
+                "; create it with 'keygen FILE') or a passphrase (--passphrase-file, " +
+                EngineProperty.PASSPHRASE_FILE.key() + "), or disable encryption (--insecure, " +
+                EngineProperty.INSECURE.key() + "=true).");
+        }
+        if (count() > 1)
+        {
+            throw new IllegalArgumentException(
+                "Several key sources are configured. Set exactly one of keyFile, passphrase, passphraseFile and " +
+                "insecure.");
+        }
+        if (!algorithm.isKeyed() && !isInsecure)
+        {
+            throw new IllegalArgumentException("Option " + EngineProperty.ALGORITHM.key() + "=" + algorithm.label() +
+                " uses no key, but a key is configured. Replace the key with insecure, or choose another algorithm.");
+        }
+        if (algorithm.isKeyed() && isInsecure)
+        {
+            throw new IllegalArgumentException("Option " + EngineProperty.ALGORITHM.key() + "=" + algorithm.label() +
+                " requires a key, but insecure is set. Remove one of the two options.");
+        }
+        if (keyFiles.size() > Keyring.MAX_KEYS)
+        {
+            throw new IllegalArgumentException("Option " + EngineProperty.KEY_FILE.key() + " lists " + keyFiles.size() +
+                " files, but at most " + Keyring.MAX_KEYS + " are allowed. Remove the unused keys.");
+        }
+        if (accepted.contains(Algorithm.NONE) || isInsecure && !accepted.isEmpty())
+        {
+            throw new IllegalArgumentException(
+                "Option " + EngineProperty.ACCEPTED_ALGORITHMS.key() + "=" + labels(accepted) +
+                " mixes plaintext with another algorithm, which would allow forged packets. " +
+                (isInsecure ? "Remove this option, or replace insecure with a cluster key." :
+                "Allowed values: " + labels(EnumSet.complementOf(EnumSet.of(Algorithm.NONE)))));
+        }
+    }
+
+    private static String labels(final Set<Algorithm> algorithms)
+    {
+        return algorithms.stream().map(Algorithm::label).collect(Collectors.joining(","));
+    }
+
+    /** Loads the keys and builds the keyring that encrypts and authenticates packets. */
+    Keyring protection(
+        final Algorithm algorithm, final Set<Algorithm> accepted, final String clusterName, final Settings settings)
+    {
+        final ClusterProtection protection =
+            new ClusterProtection().algorithm(algorithm).clusterName(clusterName).settings(settings);
+        if (credentials != null)
+        {
+            protection.senderKeys(new SecureRandom(), credentials::senderKeys);
+        }
+        if (isInsecure)
+        {
+            return protection.build();
+        }
+
+        final List<ClusterKey> keys = new ArrayList<>();
+        try
+        {
+            readKeys(keys, clusterName);
+            return protection.accept(accepted.toArray(new Algorithm[0]))
+                .key(keys.get(0))
+                .acceptKeys(keys.subList(1, keys.size()).toArray(new ClusterKey[0]))
+                .build();
+        }
+        catch (final IOException ex)
+        {
+            throw new IllegalArgumentException(KeySource.describe(ex), ex);
+        }
+        finally
+        {
+            keys.forEach(ClusterKey::close);
+        }
+    }
+
+    /** Returns the file and ID of each key that {@link #protection} has loaded. */
+    InitialKeys origin(final String clusterName)
+    {
+        return new InitialKeys(clusterName, sources);
+    }
+
+    private void readKeys(final List<ClusterKey> keys, final String clusterName) throws IOException
+    {
+        if (passphrase != null)
+        {
+            try
+            {
+                keys.add(Passphrase.deriveKey(passphrase, clusterName));
+            }
+            finally
+            {
+                Arrays.fill(passphrase, '\0');
+            }
+        }
+        if (passphraseFile != null)
+        {
+            read(KeySource.passphraseFile(passphraseFile), keys, clusterName);
+        }
+        for (final Path file : keyFiles)
+        {
+            read(KeySource.keyFile(file), keys, clusterName);
+        }
+    }
+
+    private void read(final KeySource source, final List<ClusterKey> keys, final String clusterName)
+        throws IOException
+    {
+        final ClusterKey key = source.read(clusterName);
+        keys.add(key);
+        sources.put(source, key.id());
+    }
+}

@@ -1,0 +1,363 @@
+package io.hearsay.engine;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+
+import io.hearsay.Discovery;
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.EngineProperty;
+import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.spi.PacketTransport;
+import io.hearsay.internal.crypto.cipher.Algorithm;
+import io.hearsay.internal.discovery.AddressSource;
+import io.hearsay.internal.discovery.Discoveries;
+import io.hearsay.internal.host.Host;
+import io.hearsay.internal.journal.JournalContext;
+import io.hearsay.internal.journal.SyncPolicy;
+import io.hearsay.internal.keys.KeySource;
+import io.hearsay.internal.keys.NodeCredentials;
+import io.hearsay.internal.shm.EngineDirectory;
+import org.agrona.ErrorHandler;
+import org.agrona.concurrent.BackoffIdleStrategy;
+import org.agrona.concurrent.BusySpinIdleStrategy;
+import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.SleepingIdleStrategy;
+import org.agrona.concurrent.YieldingIdleStrategy;
+
+/**
+ * Holds and validates the options and dependencies of an engine. Each option is initialized from its system property
+ * and can be overridden by a setter.
+ */
+final class EngineInputs
+{
+    private static final Pattern NODE_NAME = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9._-]{0,99}");
+    private static final long MIN_PARK_NS = TimeUnit.MICROSECONDS.toNanos(1);
+    private static final long MAX_PARK_NS = TimeUnit.MICROSECONDS.toNanos(100);
+    private static final long SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final int SPINS = 10;
+    private static final int YIELDS = 5;
+    /**
+     * The maximum number of publishers that the journal tracks. Tracking more publishers could take hundreds of
+     * megabytes.
+     */
+    private static final int MAX_JOURNAL_ORIGINS = 1 << 18;
+
+    final Host host = Host.CURRENT.get();
+    final Settings settings = new Settings();
+    final ClusterSecret secret = new ClusterSecret();
+    Algorithm algorithm;
+    Set<Algorithm> accepted;
+    String nodeName;
+    Path directory;
+    /** The journal options, or null if the journal is disabled. */
+    JournalContext journal;
+    NanoClock journalClock = host;
+    /** The discovery source that the application supplied, or null. */
+    Discovery customDiscovery;
+    List<AddressSource> discovery;
+    AddressSource advertised;
+    IdleStrategy idleStrategy;
+    ThreadFactory threadFactory;
+    ErrorHandler errorHandler;
+    /**
+     * The queue that passes errors to the error handler or logger on a separate thread. If this field is null, each
+     * error is reported on the thread that detects it.
+     */
+    ErrorHandler errorQueue;
+    UnaryOperator<PacketTransport> transportDecorator = UnaryOperator.identity();
+    Long seed;
+    boolean isExternalAgent;
+    /**
+     * The option that makes each publisher attach MACs to its messages, so that receivers can verify who published
+     * them. This option requires a node identity (a per-node key pair).
+     */
+    boolean hasOriginAuthentication;
+
+    private final Map<EngineProperty, String> texts = new EnumMap<>(EngineProperty.class);
+    private boolean isConcluded;
+    private boolean isUsed;
+
+    EngineInputs(final Function<String, String> properties)
+    {
+        settings.load(properties);
+        for (final EngineProperty option : EngineProperty.values())
+        {
+            final String text = properties.apply(option.key());
+            if (text != null)
+            {
+                texts.put(option, text.trim());
+            }
+        }
+    }
+
+    /** Sets an option from a string in the same format as its system property. */
+    void set(final String key, final String text)
+    {
+        EngineProperty.requireKnown(key);
+        Objects.requireNonNull(text, key);
+        settings.load(other -> other.equals(key) ? text : null);
+        Arrays.stream(EngineProperty.values())
+            .filter(option -> option.key().equals(key)).forEach(option -> texts.put(option, text));
+    }
+
+    /** Sets a numeric option. Lengths are in bytes and durations are in nanoseconds. */
+    void set(final String key, final long value)
+    {
+        EngineProperty.requireKnown(key);
+        settings.set(
+            Arrays.stream(EngineOption.values()).filter(option -> option.key().equals(key)).findFirst()
+                .orElseThrow(
+                    () -> new IllegalArgumentException("Invalid " + key + "=" + value + ": expected a string value.")),
+            value);
+    }
+
+    String get(final EngineProperty option)
+    {
+        return texts.getOrDefault(option, option.defaultValue());
+    }
+
+    /** Applies defaults and validates all options. Repeated calls have no effect. */
+    void conclude()
+    {
+        if (isConcluded)
+        {
+            return;
+        }
+
+        applyHostOverrides();
+        settings.conclude();
+        algorithm = parse(EngineProperty.ALGORITHM, get(EngineProperty.ALGORITHM), Algorithm::named);
+        concludeAccepted();
+        concludeSecret();
+        if (isExternalAgent && (idleStrategy != null || threadFactory != null))
+        {
+            throw new IllegalArgumentException("Option " + (idleStrategy != null ? "idleStrategy" : "threadFactory") +
+                " has no effect with externalAgent, which starts no engine thread. Remove one of the two options.");
+        }
+        threadFactory = threadFactory == null ? Thread::new : threadFactory;
+        if (idleStrategy == null)
+        {
+            idleStrategy = idleStrategy(get(EngineProperty.IDLE_STRATEGY));
+        }
+        discovery = new ArrayList<>(parse(EngineProperty.DISCOVERY, get(EngineProperty.DISCOVERY), Discoveries::parse));
+        if (customDiscovery != null)
+        {
+            discovery.add(new CustomAddressSource(customDiscovery));
+        }
+        advertised = parse(EngineProperty.ADVERTISE, get(EngineProperty.ADVERTISE), Discoveries::parseAdvertised);
+        hasOriginAuthentication = flag(EngineProperty.ORIGIN_AUTHENTICATION);
+        concludeDirectory();
+        concludeJournal();
+        isConcluded = true;
+    }
+
+    /**
+     * Validates the options, and throws if they have already been used to launch an engine. The options are single-use
+     * because they include a directory, a passphrase buffer and an idle strategy, which two engines cannot share.
+     */
+    void use()
+    {
+        conclude();
+        if (isUsed)
+        {
+            throw new IllegalStateException("This context has already launched an engine. Create a new context.");
+        }
+
+        isUsed = true;
+    }
+
+    private static <T> T parse(final EngineProperty property, final String text, final Function<String, T> parser)
+    {
+        try
+        {
+            return parser.apply(text);
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            throw new IllegalArgumentException("Invalid " + property.key() + "=" + text + ": " + ex.getMessage(), ex);
+        }
+    }
+
+    private static IdleStrategy idleStrategy(final String name)
+    {
+        return switch (name)
+        {
+            case "backoff" -> new BackoffIdleStrategy(SPINS, YIELDS, MIN_PARK_NS, MAX_PARK_NS);
+            case "sleeping" -> new SleepingIdleStrategy(SLEEP_NS);
+            case "yielding" -> YieldingIdleStrategy.INSTANCE;
+            case "spinning" -> BusySpinIdleStrategy.INSTANCE;
+            default -> throw new IllegalArgumentException(
+                "Invalid " + EngineProperty.IDLE_STRATEGY.key() + "=" + name +
+                ": expected backoff, sleeping, yielding or spinning.");
+        };
+    }
+
+    private void concludeAccepted()
+    {
+        accepted = EnumSet.noneOf(Algorithm.class);
+        for (final String name : list(get(EngineProperty.ACCEPTED_ALGORITHMS)))
+        {
+            accepted.add(parse(EngineProperty.ACCEPTED_ALGORITHMS, name, Algorithm::named));
+        }
+    }
+
+    private static List<String> list(final String text)
+    {
+        return Arrays.stream(text.split(",")).map(String::trim).filter(part -> !part.isEmpty()).toList();
+    }
+
+    private void concludeSecret()
+    {
+        if (secret.count() == 0)
+        {
+            secret.keyFiles = list(get(EngineProperty.KEY_FILE)).stream().map(Path::of).toList();
+            final String passphraseFile = get(EngineProperty.PASSPHRASE_FILE);
+            if (!passphraseFile.isEmpty())
+            {
+                secret.passphraseFile = Path.of(passphraseFile);
+            }
+            secret.isInsecure = flag(EngineProperty.INSECURE);
+        }
+        if (secret.isInsecure && !texts.containsKey(EngineProperty.ALGORITHM))
+        {
+            algorithm = Algorithm.NONE;
+        }
+        secret.validate(algorithm, accepted);
+    }
+
+    private void applyHostOverrides()
+    {
+        final Map<EngineProperty, String> overrides = host.overrides();
+        texts.putAll(overrides);
+        if (overrides.containsKey(EngineProperty.KEY_FILE))
+        {
+            secret.replaceWith(Path.of(get(EngineProperty.KEY_FILE)));
+        }
+        if (overrides.containsKey(EngineProperty.DISCOVERY))
+        {
+            customDiscovery = null;
+        }
+    }
+
+    /** Loads this node's identity and trust list, or returns null if no identity is configured. */
+    NodeCredentials openCredentials()
+    {
+        final String identity = get(EngineProperty.IDENTITY);
+        final String trustList = get(EngineProperty.TRUST);
+        if (identity.isEmpty() != trustList.isEmpty())
+        {
+            throw new IllegalArgumentException(
+                "Options " + EngineProperty.IDENTITY.key() + " and " + EngineProperty.TRUST.key() +
+                " require each other. Set both or neither.");
+        }
+        if (identity.isEmpty())
+        {
+            return null;
+        }
+
+        try
+        {
+            return NodeCredentials.open(Path.of(identity), Path.of(trustList), host);
+        }
+        catch (final IOException ex)
+        {
+            throw new IllegalArgumentException(KeySource.describe(ex), ex);
+        }
+    }
+
+    private boolean flag(final EngineProperty property)
+    {
+        final String value = get(property);
+        if (!"true".equals(value) && !"false".equals(value))
+        {
+            throw new IllegalArgumentException("Invalid " + property.key() + "=" + value + ": expected true or false.");
+        }
+
+        return Boolean.parseBoolean(value);
+    }
+
+    private void concludeDirectory()
+    {
+        final String name = get(EngineProperty.NODE_NAME);
+        nodeName = name.isEmpty() ? nameFromPort() : name;
+        if (!NODE_NAME.matcher(nodeName).matches())
+        {
+            throw new IllegalArgumentException("Invalid " + EngineProperty.NODE_NAME.key() + "=" + nodeName +
+                ": expected 1 to 100 letters, digits, underscores, hyphens or dots, not starting with a dot.");
+        }
+
+        final String path = get(EngineProperty.DIRECTORY);
+        directory = path.isEmpty() ? EngineDirectory.defaultPath(nodeName) : Path.of(path);
+    }
+
+    private void concludeJournal()
+    {
+        final String journalSync = get(EngineProperty.JOURNAL_SYNC);
+        final SyncPolicy policy = switch (journalSync)
+        {
+            case "none" -> SyncPolicy.NONE;
+            case "interval" -> SyncPolicy.INTERVAL;
+            case "batch" -> SyncPolicy.EACH_BATCH;
+            default -> throw new IllegalArgumentException(
+                "Invalid " + EngineProperty.JOURNAL_SYNC.key() + "=" + journalSync +
+                ": expected none, interval or batch.");
+        };
+        final String path = get(EngineProperty.JOURNAL);
+        if (path.isEmpty())
+        {
+            requireNoJournalOption();
+            return;
+        }
+
+        final long ageNs = settings.get(EngineOption.JOURNAL_AGE);
+        journal = new JournalContext(Path.of(path))
+            .syncPolicy(policy)
+            .syncIntervalNs(settings.get(EngineOption.JOURNAL_SYNC_INTERVAL))
+            .retainedLength(settings.get(EngineOption.JOURNAL_LENGTH))
+            .retainedMs(ageNs == 0 ? Long.MAX_VALUE : Math.max(1, TimeUnit.NANOSECONDS.toMillis(ageNs)))
+            .maxOrigins(Math.min(MAX_JOURNAL_ORIGINS, settings.getInt(EngineOption.ORIGIN_TOMBSTONES)))
+            .host(host)
+            .epochClock(host)
+            .nanoClock(journalClock);
+    }
+
+    private void requireNoJournalOption()
+    {
+        String ignored = get(EngineProperty.JOURNAL_SYNC).equals(EngineProperty.JOURNAL_SYNC.defaultValue()) ?
+            null : EngineProperty.JOURNAL_SYNC.key();
+        for (final EngineOption option : List.of(
+            EngineOption.JOURNAL_LENGTH, EngineOption.JOURNAL_AGE, EngineOption.JOURNAL_SYNC_INTERVAL))
+        {
+            ignored = settings.get(option) == option.defaultValue() ? ignored : option.key();
+        }
+        if (ignored != null)
+        {
+            throw new IllegalArgumentException(
+                "Option " + ignored + " is set, but there is no journal. Set " + EngineProperty.JOURNAL.key() +
+                " (--journal) to a directory, or remove " + ignored + ".");
+        }
+    }
+
+    private String nameFromPort()
+    {
+        final String bind = get(EngineProperty.BIND);
+        final String port = bind.substring(bind.lastIndexOf(':') + 1);
+        final boolean isFixed = port.matches("[1-9][0-9]{0,4}");
+        return "node-" + (isFixed ? port : Long.toHexString(ThreadLocalRandom.current().nextLong()));
+    }
+}

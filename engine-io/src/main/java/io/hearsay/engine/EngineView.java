@@ -1,0 +1,109 @@
+package io.hearsay.engine;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+
+import io.hearsay.Member;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.table.TableReader;
+import io.hearsay.internal.member.MemberSnapshot;
+import io.hearsay.internal.shm.EngineFile;
+import io.hearsay.internal.shm.FileFailure;
+import io.hearsay.internal.shm.TableFile;
+import io.hearsay.internal.status.EngineStatus;
+import org.agrona.CloseHelper;
+
+/**
+ * Gives a client read access to the counters, members and replicated table in the engine's shared memory. Thread-safe.
+ */
+final class EngineView implements AutoCloseable
+{
+    private final Path directory;
+    private final EngineFile engine;
+    private final UseCount uses;
+    private final BooleanSupplier isConnected;
+    /** The reader of the engine's counters, which is created on first use and guarded by this object. */
+    private EngineStatus status;
+    /** The engine's table file, which is mapped on first use and guarded by this object. */
+    private TableFile table;
+    private volatile TableReader headReader;
+
+    EngineView(final Path directory, final EngineFile engine, final UseCount uses, final BooleanSupplier isConnected)
+    {
+        this.directory = directory;
+        this.engine = engine;
+        this.uses = uses;
+        this.isConnected = isConnected;
+    }
+
+    /** Creates a reader for the engine's replicated table. The caller must keep the shared memory mapped. */
+    synchronized TableReader newTableReader()
+    {
+        try
+        {
+            if (table == null)
+            {
+                table = TableFile.ofEngine(directory);
+            }
+            return table.newReader();
+        }
+        catch (final IOException ex)
+        {
+            throw new IllegalStateException(
+                "Cannot read the table of the engine in " + directory + ": " + FileFailure.describe(ex), ex);
+        }
+    }
+
+    /** Returns the end of the table's log. The caller must keep the shared memory mapped. */
+    long tableHead()
+    {
+        if (headReader == null)
+        {
+            headReader = newTableReader();
+        }
+        return headReader.head();
+    }
+
+    /** Returns an engine counter, or 0 if the engine is not connected. */
+    synchronized long counter(final CounterDescriptor descriptor)
+    {
+        return readStatus(EngineStatus::get, descriptor, 0L);
+    }
+
+    /**
+     * Returns the member with the given node ID, or all members for {@link MemberDirectory#ALL}. The list is empty if
+     * the engine is not connected.
+     */
+    synchronized List<Member> members(final long nodeId)
+    {
+        return readStatus((current, id) -> MemberSnapshot.listOf(current.members(id)), nodeId, List.of());
+    }
+
+    private <A, T> T readStatus(final BiFunction<EngineStatus, A, T> query, final A argument, final T ifDisconnected)
+    {
+        if (!isConnected.getAsBoolean() || !uses.enter())
+        {
+            return ifDisconnected;
+        }
+
+        try
+        {
+            status = status == null ? EngineStatus.of(engine) : status;
+            return query.apply(status, argument);
+        }
+        finally
+        {
+            uses.exit();
+        }
+    }
+
+    /** Unmaps the table file. The connection calls this method once no thread is using its shared memory. */
+    @Override
+    public void close()
+    {
+        CloseHelper.close(table);
+    }
+}

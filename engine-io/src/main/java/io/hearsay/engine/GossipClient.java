@@ -1,0 +1,740 @@
+package io.hearsay.engine;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.LongSupplier;
+
+import io.hearsay.GapCause;
+import io.hearsay.Member;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.rings.PublicationDescriptor;
+import io.hearsay.internal.core.table.TableLimits;
+import io.hearsay.internal.host.Host;
+import io.hearsay.internal.host.Wait;
+import io.hearsay.internal.shm.JvmFlags;
+import io.hearsay.internal.shm.ReceiptOutcome;
+import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client that publishes and receives messages through a Hearsay engine, with which it communicates over shared
+ * memory. The engine can run in the same process or in another process on the same machine.
+ * <p>
+ * To publish a message, either offer a payload, or claim buffer space and write the payload into it. A successful offer
+ * returns the end position of the message in this client's stream, which is always positive. A failed offer returns a
+ * negative code that {@link OfferResult} describes. An offer that races with the engine's shutdown may report a failure
+ * although the message was published.
+ * <p>
+ * Any number of threads may publish concurrently, and any thread may close the client. Only one thread at a time may
+ * poll for messages.
+ * <p>
+ * Publishing and polling do not block, allocate or read a clock, with two exceptions:
+ * <ul>
+ * <li>Methods with a timeout may wait. An interrupt ends a wait for buffer space, delivery confirmation or cluster
+ * members, and the interrupt flag stays set.</li>
+ * <li>Reassembling fragmented messages reads the clock, and allocates until enough buffers are pooled.</li>
+ * </ul>
+ * <p>
+ * By default, one daemon thread sends heartbeats to the engine for all clients in the process. With
+ * {@link ClientContext#manualKeepAlive}, the application sends them by calling {@link #keepAlive()}. Blocking methods
+ * then also send heartbeats while they wait, so they must run on the thread that calls {@link #keepAlive()}.
+ * <p>
+ * A client uses two shared-memory ring buffers, and a bounded share of the heap for reassembly. After reconnecting to
+ * the engine, it also keeps the two old ring buffers until their messages have been polled.
+ */
+public final class GossipClient implements AutoCloseable
+{
+    /**
+     * The result code for a message that could not be published because the client is not connected to an engine. Aeron
+     * uses the same code for a disconnected publication.
+     */
+    public static final long NOT_CONNECTED = ResultCodes.NOT_CONNECTED;
+
+    /**
+     * Result code: the message was not accepted because of back pressure, and may be offered again. The value equals
+     * Aeron's {@code Publication.BACK_PRESSURED}.
+     */
+    public static final long BACK_PRESSURED = ResultCodes.BACK_PRESSURED;
+
+    /** The offer failed because the client is closed. This result code equals Aeron's {@code Publication.CLOSED}. */
+    public static final long CLOSED = ResultCodes.CLOSED;
+
+    /**
+     * The result code for a best-effort message that was dropped because the client's outgoing ring buffer was full.
+     */
+    public static final long DROPPED = ResultCodes.DROPPED;
+
+    /**
+     * The result code for a message, table key or table value that was rejected because it exceeds its maximum length.
+     */
+    public static final long TOO_LONG = ResultCodes.TOO_LONG;
+
+    /** The result code that {@link SharedTable#put} returns when the table is full. */
+    public static final long TABLE_FULL = ResultCodes.TABLE_FULL;
+
+    /** The maximum payload length for {@link #tryClaim}, in bytes. Use {@link #offer} for larger payloads. */
+    public static final int MAX_CLAIM_LENGTH = ClientConnection.MAX_CLAIM_LENGTH;
+
+    /**
+     * The default delivery mode. The message is subject to back pressure, and is retained for retransmission until
+     * every responding member has acknowledged it or its delivery confirmation times out.
+     */
+    public static final int RELIABLE = PublicationDescriptor.RELIABLE;
+
+    /**
+     * The delivery mode that never applies back pressure to the publisher. If there is no capacity for a message, the
+     * message is dropped and a drop counter is incremented. A message that is published is repaired like a reliable
+     * message, but has no delivery confirmation.
+     */
+    public static final int BEST_EFFORT = PublicationDescriptor.BEST_EFFORT;
+
+    final Attachment attachment;
+    final Requests requests;
+    private final Wait wait;
+    private final LongSupplier settledPosition = this::settledPosition;
+    /**
+     * The handler most recently passed to {@link #poll}. Its {@link ControlledMessageHandler} wrapper is reused until a
+     * different handler is passed.
+     */
+    private MessageHandler uncontrolled;
+    private ControlledMessageHandler controlled;
+
+    /** Attaches a client to its engine. The caller must ensure that a thread sends the client's heartbeats. */
+    GossipClient(final Connector connector)
+    {
+        attachment = new Attachment(connector);
+        requests = connector.requests;
+        requests.bind(attachment::offerTo, () -> attachment.current().view.counter(CounterDescriptor.REQUEST_HANDLERS));
+        wait = new Wait(connector.host, connector.context.engineInvoker);
+    }
+
+    /**
+     * Attaches a client with the default options to a running engine.
+     *
+     * @param directory the engine directory, as returned by {@link GossipEngine#directory()}.
+     * @return a new client, which the caller must close.
+     * @throws IllegalStateException if the engine is not running, does not respond or rejects the client, or a required
+     *     JVM flag is missing.
+     */
+    public static GossipClient connect(final Path directory)
+    {
+        return connect(directory, new ClientContext());
+    }
+
+    /**
+     * Attaches a client to a running engine.
+     *
+     * @param directory the engine directory, as returned by {@link GossipEngine#directory()}.
+     * @param context the client options.
+     * @return a new client, which the caller must close.
+     * @throws IllegalArgumentException if the options conflict with each other.
+     * @throws IllegalStateException if the engine is not running, does not respond or rejects the client, or a required
+     *     JVM flag is missing.
+     */
+    public static GossipClient connect(final Path directory, final ClientContext context)
+    {
+        return connect(directory, context, Host.CURRENT.get());
+    }
+
+    static GossipClient connect(final Path directory, final ClientContext context, final Host host)
+    {
+        JvmFlags.require();
+        context.conclude();
+        final GossipClient client = new GossipClient(new Connector(directory, context, host));
+        if (!context.isManualKeepAlive() && !host.tryRun(client.attachment::doWork, client.attachment::close))
+        {
+            ClientHeartbeat.add(client.attachment);
+        }
+
+        return client;
+    }
+
+    /**
+     * Publishes a reliable message on topic 0 without blocking.
+     *
+     * @param buffer the buffer that contains the payload.
+     * @param offset the offset of the payload in the buffer, in bytes.
+     * @param length the payload length in bytes, at most {@link #maxMessageLength()}.
+     * @return the end position of the message in this client's outgoing stream, or a negative {@linkplain OfferResult
+     *     result code} on failure.
+     * @throws IndexOutOfBoundsException if the payload extends outside the buffer.
+     */
+    public long offer(final DirectBuffer buffer, final int offset, final int length)
+    {
+        return offer(buffer, offset, length, 0, RELIABLE);
+    }
+
+    /**
+     * Publishes a reliable message without blocking.
+     *
+     * @param buffer the buffer that contains the payload.
+     * @param offset the offset of the payload in the buffer, in bytes.
+     * @param length the payload length in bytes, at most {@link #maxMessageLength()}.
+     * @param topic the topic number.
+     * @return the position after the message, or a negative {@linkplain OfferResult result code}.
+     * @throws IndexOutOfBoundsException if the payload extends outside the buffer.
+     */
+    public long offer(final DirectBuffer buffer, final int offset, final int length, final int topic)
+    {
+        return offer(buffer, offset, length, topic, RELIABLE);
+    }
+
+    /**
+     * Publishes a message in the given delivery mode without blocking.
+     *
+     * @param buffer the buffer that contains the payload.
+     * @param offset the offset of the payload in the buffer, in bytes.
+     * @param length the payload length in bytes, at most {@link #maxMessageLength()}.
+     * @param topic the topic number.
+     * @param flags the delivery mode: {@link #RELIABLE} or {@link #BEST_EFFORT}.
+     * @return the end position of the message in this client's outgoing stream, or a negative {@linkplain OfferResult
+     *     result code} on failure.
+     * @throws IndexOutOfBoundsException if the payload extends outside the buffer.
+     */
+    public long offer(final DirectBuffer buffer, final int offset, final int length, final int topic, final int flags)
+    {
+        return attachment.offer(buffer, offset, length, topic, flags);
+    }
+
+    /**
+     * Publishes a message. If there is back pressure or the client is not connected, retries until the timeout expires.
+     *
+     * @param buffer the buffer that contains the payload.
+     * @param offset the offset of the payload in the buffer, in bytes.
+     * @param length the payload length in bytes, at most {@link #maxMessageLength()}.
+     * @param topic the topic number.
+     * @param flags {@link #RELIABLE} or {@link #BEST_EFFORT}.
+     * @param timeoutNs the maximum time to wait, in nanoseconds.
+     * @return the position at which the message ends in this client's outgoing stream, or a negative
+     *     {@linkplain OfferResult result code}. After a timeout or interrupt, the code is {@link #BACK_PRESSURED} or
+     *     {@link #NOT_CONNECTED}.
+     * @throws IndexOutOfBoundsException if the payload extends outside the buffer.
+     */
+    public long offer(
+        final DirectBuffer buffer,
+        final int offset,
+        final int length,
+        final int topic,
+        final int flags,
+        final long timeoutNs)
+    {
+        final long startNs = wait.host().nanoTime();
+        long result = offer(buffer, offset, length, topic, flags);
+        while ((result == BACK_PRESSURED || result == NOT_CONNECTED) && wait.pause(startNs, timeoutNs))
+        {
+            attachment.keepAlive();
+            result = offer(buffer, offset, length, topic, flags);
+        }
+
+        return result;
+    }
+
+    /**
+     * Returns the maximum payload length, which is half of the {@linkplain ClientContext#publicationRingLength
+     * publication ring} and at most 16 MiB.
+     *
+     * @return the length in bytes, which is 1 MiB by default.
+     */
+    public int maxMessageLength()
+    {
+        return attachment.current().maxMessageLength();
+    }
+
+    /**
+     * Claims space for a reliable message on topic 0, so that the payload can be written without a copy.
+     *
+     * @param length the payload length in bytes, at most {@link #MAX_CLAIM_LENGTH}.
+     * @param claim receives the claimed space. On success, the caller must commit or abort the claim.
+     * @return the position after the message, or a negative {@linkplain OfferResult result code}.
+     * @throws IllegalArgumentException if the length is negative.
+     */
+    public long tryClaim(final int length, final MessageClaim claim)
+    {
+        return tryClaim(length, 0, RELIABLE, claim);
+    }
+
+    /**
+     * Claims space for a message, so that the payload can be written without a copy.
+     *
+     * @param length the payload length in bytes, at most {@link #MAX_CLAIM_LENGTH}.
+     * @param topic the topic number.
+     * @param flags {@link #RELIABLE} or {@link #BEST_EFFORT}.
+     * @param claim receives the claimed space. On success, the caller must commit or abort the claim.
+     * @return the position after the message, or a negative {@linkplain OfferResult result code}.
+     * @throws IllegalArgumentException if the length is negative.
+     */
+    public long tryClaim(final int length, final int topic, final int flags, final MessageClaim claim)
+    {
+        if (length < 0)
+        {
+            throw new IllegalArgumentException("The claim length must not be negative: " + length + ".");
+        }
+
+        return attachment.tryClaim(length, topic, flags, claim);
+    }
+
+    /**
+     * Waits until every live node has acknowledged a reliable message of this client. The live nodes are the peers that
+     * this node's failure detector considers alive, so a crash delays confirmation by <code>hearsay.peerTimeout</code>.
+     * <p>
+     * Messages are settled in order, so all earlier messages have also been confirmed or have failed when this method
+     * returns true. None of them has failed if {@link #unconfirmedPosition()} is below the position of the first.
+     *
+     * @param position a position returned by an offer, claim or table write of this client.
+     * @param timeoutNs the maximum time to wait, in nanoseconds.
+     * @return true if the message {@linkplain #isConfirmed is confirmed}. The result is false if confirmation has
+     *     failed, on timeout or interrupt, or if the client is closed or permanently disconnected.
+     */
+    public boolean awaitConfirmed(final long position, final long timeoutNs)
+    {
+        wait.await(position, timeoutNs, settledPosition);
+        return isConfirmed(position);
+    }
+
+    /**
+     * Checks whether the delivery of a message is confirmed. Any thread may call this method, which does not block or
+     * allocate.
+     * <p>
+     * The client retains the last 127 changes of outcome or member count. An older message counts as confirmed only if
+     * it is above {@link #unconfirmedPosition()}. Messages offered before the client reattached count as unconfirmed.
+     *
+     * @param position a position returned by an offer, claim or table write of this client.
+     * @return true if every live node, and at least {@link #minMembers()} members, have the message. The result is
+     *     false if confirmation is pending or has failed, or if the client is closed.
+     */
+    public boolean isConfirmed(final long position)
+    {
+        return ReceiptOutcome.isConfirmed(outcome(position));
+    }
+
+    /**
+     * Returns the number of members that were known to have a message when its confirmation succeeded or failed. Any
+     * thread may call this method, which does not block or allocate. For a message that is older than the
+     * {@linkplain #isConfirmed retained outcomes}, the result may be too low, but is never too high.
+     *
+     * @param position a position returned by an offer, claim or table write of this client.
+     * @return the number of members, including this node, or 0 if confirmation is pending or the count is unavailable.
+     */
+    public int memberCount(final long position)
+    {
+        return ReceiptOutcome.memberCount(outcome(position));
+    }
+
+    /**
+     * Returns the lowest {@linkplain #memberCount(long) member count} of the messages in a range of positions.
+     *
+     * @param firstPosition the start of the range, inclusive. Use 1 to start at this client's first message.
+     * @param lastPosition the position of the last message.
+     * @return the lowest count, or 0 if the count of any message is pending or unavailable.
+     * @throws IllegalArgumentException if the first position is above the last position.
+     */
+    public int memberCount(final long firstPosition, final long lastPosition)
+    {
+        if (firstPosition > lastPosition)
+        {
+            throw new IllegalArgumentException(
+                "The first position " + firstPosition + " must not be above the last position " + lastPosition + ".");
+        }
+
+        return ReceiptOutcome.memberCount(attachment.current().outcome(firstPosition, lastPosition));
+    }
+
+    /**
+     * Returns the engine's <code>hearsay.minMembers</code> option. Confirmation of a broadcast message or table write
+     * fails if its {@linkplain #memberCount(long) member count} is below this number.
+     *
+     * @return the required number of members, including this node, or 0 if the client is closed.
+     */
+    public int minMembers()
+    {
+        return attachment.current().minMembers();
+    }
+
+    /** Returns the {@link ReceiptOutcome} of a message. */
+    int outcome(final long position)
+    {
+        return attachment.current().outcome(position, position);
+    }
+
+    private long settledPosition()
+    {
+        attachment.keepAlive();
+        return attachment.isTerminated() ? Wait.CLOSED : Math.max(confirmedPosition(), unconfirmedPosition());
+    }
+
+    /**
+     * Returns the stream position up to which delivery of this client's reliable messages has finished. A message up to
+     * this position has been acknowledged, provided that its position is above {@link #unconfirmedPosition()}. Use
+     * {@link #isConfirmed} to check a message at or below the unconfirmed position.
+     *
+     * @return the confirmed position, which is meaningful only while the client is open.
+     * @see #awaitConfirmed
+     */
+    public long confirmedPosition()
+    {
+        return attachment.current().confirmedPosition();
+    }
+
+    /**
+     * Returns the stream position after this client's latest message whose delivery could not be confirmed. Any message
+     * up to this position may have failed to reach some nodes.
+     * <p>
+     * Confirmation fails if this node has peers but could reach none of them, if a live member skipped the message or
+     * made no progress for <code>hearsay.deliveryTimeout</code>, or if fewer than {@link #minMembers()} members have
+     * the message. After the client reattaches to the engine, all messages offered earlier count as unconfirmed.
+     *
+     * @return the unconfirmed position, or 0 if no confirmation has failed.
+     */
+    public long unconfirmedPosition()
+    {
+        return attachment.current().unconfirmedPosition();
+    }
+
+    /**
+     * Opens a key-value table that is replicated to every node.
+     *
+     * @param name the table name, which identifies the table on all nodes.
+     * @return a new view of the table, for use by one thread at a time. Each view separately tracks which table changes
+     *     it has read.
+     * @throws IllegalArgumentException if the name is not 1 to 255 bytes long in UTF-8, or starts with the reserved
+     *     prefix <code>hearsay.</code>.
+     */
+    public SharedTable table(final String name)
+    {
+        TableLimits.requireValidName(name);
+        return reservedTable(name);
+    }
+
+    SharedTable reservedTable(final String name)
+    {
+        return new SharedTable(attachment, name, wait);
+    }
+
+    /**
+     * Sends a reliable point-to-point message on topic 0.
+     *
+     * @param nodeId the ID of the destination node, from {@link Member#nodeId()} or {@link MessageHeader#nodeId()}.
+     * @param buffer the buffer that contains the payload.
+     * @param offset the offset of the payload in the buffer, in bytes.
+     * @param length the payload length in bytes, at most {@link #maxMessageLength()}.
+     * @return a positive value if the message was accepted, or a negative {@linkplain OfferResult result code}. The
+     *     value cannot be used with {@link #awaitConfirmed}.
+     * @throws IllegalStateException if this client is {@linkplain ClientContext#publishOnly() publish-only}.
+     * @throws IndexOutOfBoundsException if the payload extends outside the buffer.
+     * @see #offerTo(long, DirectBuffer, int, int, int)
+     */
+    public long offerTo(final long nodeId, final DirectBuffer buffer, final int offset, final int length)
+    {
+        return offerTo(nodeId, buffer, offset, length, 0);
+    }
+
+    /**
+     * Sends a reliable point-to-point message to the clients of one node. Messages between two nodes are delivered once
+     * and in order, and are not relayed. Any party with the cluster key can still decrypt a captured packet.
+     * <p>
+     * Delivery failures are reported to this client's gap handler as {@link GapCause#UNDELIVERABLE}. The report is
+     * immediate if the destination has left or is unknown. If the destination has failed or is unresponsive, the report
+     * follows after <code>hearsay.deliveryTimeout</code> without progress.
+     *
+     * @param nodeId the ID of the destination node, from {@link Member#nodeId()} or {@link MessageHeader#nodeId()}.
+     * @param buffer the buffer that contains the payload.
+     * @param offset the offset of the payload in the buffer, in bytes.
+     * @param length the payload length in bytes, at most {@link #maxMessageLength()}.
+     * @param topic the topic number.
+     * @return a positive value if the message was accepted, or a negative {@linkplain OfferResult result code}. The
+     *     value cannot be used with {@link #awaitConfirmed}.
+     * @throws IllegalStateException if this client is {@linkplain ClientContext#publishOnly() publish-only}.
+     * @throws IndexOutOfBoundsException if the payload extends outside the buffer.
+     */
+    public long offerTo(
+        final long nodeId, final DirectBuffer buffer, final int offset, final int length, final int topic)
+    {
+        return attachment.offerTo(nodeId, Requests.EMPTY, buffer, offset, length, topic);
+    }
+
+    /**
+     * Sends a request to the {@linkplain ClientContext#requestHandler request handlers} of one node without blocking. A
+     * later {@link #poll} delivers the response or the failure.
+     *
+     * @param nodeId the ID of the destination node, from {@link Member#nodeId()} or {@link MessageHeader#nodeId()}.
+     * @param buffer the buffer that contains the payload.
+     * @param offset the offset of the payload in the buffer, in bytes.
+     * @param length the payload length in bytes, at most {@link #maxMessageLength()} minus the 16-byte request header.
+     * @param topic the topic number.
+     * @param timeoutNs the time allowed for the response, in nanoseconds.
+     * @param handler the response handler, which is called once if the request is accepted, and otherwise never.
+     * @return a positive value if the message was accepted, or a negative {@linkplain OfferResult result code}. The
+     *     value cannot be used with {@link #awaitConfirmed}.
+     * @throws IllegalStateException if this client is {@linkplain ClientContext#publishOnly() publish-only}.
+     * @throws IndexOutOfBoundsException if the payload extends outside the buffer.
+     */
+    public long request(
+        final long nodeId,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length,
+        final int topic,
+        final long timeoutNs,
+        final ResponseHandler handler)
+    {
+        final long id = requests.register(nodeId, timeoutNs, handler);
+        long result = CLOSED;
+        try
+        {
+            result = attachment.offerTo(
+                nodeId, Requests.requestHeader(id, topic, timeoutNs), buffer, offset, length, Requests.REQUEST_TOPIC);
+            return result;
+        }
+        finally
+        {
+            if (result < 0)
+            {
+                requests.cancel(id);
+            }
+        }
+    }
+
+    /**
+     * Sends the response to a request. Every request handler on this engine receives the request, and the requester
+     * uses the first response. To respond later or from another thread, copy the header first.
+     *
+     * @param request the header that the request handler received, or a {@linkplain MessageHeader#copy() copy} of that
+     *     header.
+     * @param buffer the buffer that contains the payload.
+     * @param offset the offset of the payload in the buffer, in bytes.
+     * @param length the payload length in bytes, at most {@link #maxMessageLength()} minus the 9-byte response header.
+     * @return a positive value if the message was accepted, or a negative {@linkplain OfferResult result code}. The
+     *     value cannot be used with {@link #awaitConfirmed}.
+     * @throws IllegalArgumentException if the header does not belong to a request.
+     * @throws IndexOutOfBoundsException if the payload extends outside the buffer.
+     */
+    public long respond(final MessageHeader request, final DirectBuffer buffer, final int offset, final int length)
+    {
+        return requests.respond(request, Requests.STATUS_OK, buffer, offset, length);
+    }
+
+    /**
+     * Responds to a request with a failure, so that the requester receives {@link ResponseHandler.Outcome#FAILED}.
+     *
+     * @param request the header that the request handler received, or a {@linkplain MessageHeader#copy() copy} of that
+     *     header.
+     * @param reason the explanation for the requester, which is truncated to 300 characters.
+     * @return a positive value if the response was queued for sending, or a negative {@linkplain OfferResult result
+     *     code}. The value cannot be used with {@link #awaitConfirmed}.
+     * @throws IllegalArgumentException if the header does not belong to a request.
+     */
+    public long failRequest(final MessageHeader request, final String reason)
+    {
+        return requests.fail(request, reason);
+    }
+
+    /**
+     * Reports that this client does not serve a request's topic. The requester receives
+     * {@link ResponseHandler.Outcome#NO_RESPONDER} once every request handler on this engine has declined the request.
+     *
+     * @param request the header that the request handler received, or a {@linkplain MessageHeader#copy() copy} of that
+     *     header.
+     * @return a positive value if the message was accepted, or a negative {@linkplain OfferResult result code}. The
+     *     value cannot be used with {@link #awaitConfirmed}.
+     * @throws IllegalArgumentException if the header does not belong to a request.
+     */
+    public long declineRequest(final MessageHeader request)
+    {
+        return requests.decline(request);
+    }
+
+    /**
+     * Delivers available messages without blocking. Also runs the client's handlers for message loss, membership
+     * changes, requests and responses.
+     * <p>
+     * If the client has reattached to the engine, messages left over from the previous connection are delivered first.
+     * An exception from a handler propagates to the caller, and the next poll continues with the next message.
+     *
+     * @param handler the message handler.
+     * @param limit the maximum number of messages to deliver.
+     * @return the number of messages delivered. Always 0 after {@link #close()} or if the client is publish-only.
+     * @throws IllegalStateException if another poll is in progress or the ring buffer for incoming messages is corrupt.
+     * @throws java.io.UncheckedIOException if a journal that is being replayed cannot be read.
+     */
+    public int poll(final MessageHandler handler, final int limit)
+    {
+        if (handler != uncontrolled)
+        {
+            // Cache the handler's wrapper object, so that repeated polls with the same handler do not allocate.
+            uncontrolled = handler;
+            controlled = acceptAll(handler);
+        }
+
+        return controlledPoll(controlled, limit);
+    }
+
+    static ControlledMessageHandler acceptAll(final MessageHandler handler)
+    {
+        return (buffer, offset, length, header) ->
+        {
+            handler.onMessage(buffer, offset, length, header);
+            return ControlledMessageHandler.Action.CONTINUE;
+        };
+    }
+
+    /**
+     * Delivers available messages like {@link #poll}, but lets the handler stop the poll. If the handler returns
+     * {@link ControlledMessageHandler.Action#ABORT}, the next poll delivers the same message again. If the handler
+     * throws, the exception propagates and the message counts as consumed.
+     *
+     * @param handler the message handler.
+     * @param limit the maximum number of messages to deliver.
+     * @return the number of messages consumed, which is 0 after {@link #close()} and for a publish-only client.
+     * @throws IllegalStateException if another poll is in progress or the delivery ring is corrupt.
+     * @throws java.io.UncheckedIOException if a journal that is being replayed cannot be read.
+     */
+    public int controlledPoll(final ControlledMessageHandler handler, final int limit)
+    {
+        requests.onPoll();
+        return attachment.poll(handler, limit);
+    }
+
+    /**
+     * Returns a journal position from which {@link History#inJournalFrom} can resume without missing a message.
+     * Resuming may repeat some messages. The position stops advancing once {@link #isReplaying()} is false. Only the
+     * polling thread may call this method.
+     *
+     * @return the journal position, or -1 if the client does not read a journal.
+     */
+    public long replayedPosition()
+    {
+        return attachment.polled().reader.replayedPosition();
+    }
+
+    /**
+     * Returns whether {@link #poll} is reading from the journal. Only the polling thread may call this method.
+     *
+     * @return true until the client has caught up and switched to live delivery. With {@link ClientContext#reattach}, a
+     *     replaying client never switches and keeps reading from the journal.
+     */
+    public boolean isReplaying()
+    {
+        return attachment.polled().reader.isReplaying();
+    }
+
+    /**
+     * Keeps this client connected to its engine. The method sends a heartbeat if one is due, and checks that the engine
+     * is alive. If the connection is lost and reattachment is enabled, the method also tries to reattach.
+     * <p>
+     * Call this method several times per <code>hearsay.clientLivenessTimeout</code>, from one thread at a time.
+     * <p>
+     * When no heartbeat is due, the method only reads the clock, so it is cheap enough for a busy loop. It never waits
+     * for the engine, but performs file I/O when reattaching.
+     *
+     * @return 1 if a heartbeat was due, otherwise 0.
+     * @throws IllegalStateException if {@link ClientContext#manualKeepAlive} is not enabled.
+     */
+    public int keepAlive()
+    {
+        if (!attachment.isManualKeepAlive)
+        {
+            throw new IllegalStateException(
+                "Cannot call keepAlive() while a background thread sends this client's heartbeats. Connect with " +
+                "manualKeepAlive(true) to send them yourself.");
+        }
+
+        return attachment.keepAlive();
+    }
+
+    /**
+     * Returns whether the client is attached to a running engine. The client detects a closed or replaced engine
+     * immediately, and a crashed engine after <code>hearsay.clientLivenessTimeout</code>.
+     *
+     * @return true if offers can succeed.
+     */
+    public boolean isConnected()
+    {
+        return attachment.current().isConnected();
+    }
+
+    /**
+     * Waits until the cluster has at least the given number of members. With {@link ClientContext#reattach}, the wait
+     * continues across an engine restart.
+     *
+     * @param count the minimum number of members, including the local node.
+     * @param timeoutNs the maximum time to wait, in nanoseconds.
+     * @return true if the count was reached, or false on timeout, interrupt or close.
+     */
+    public boolean awaitMembers(final int count, final long timeoutNs)
+    {
+        return wait.await(count, timeoutNs, this::memberCount);
+    }
+
+    private long memberCount()
+    {
+        attachment.keepAlive();
+        return isClosed() ? Wait.CLOSED : attachment.current().view.counter(CounterDescriptor.MEMBERS);
+    }
+
+    /**
+     * Lists the members known to the local node, including itself and members that departed within the last hour.
+     *
+     * @return a snapshot of at most <code>hearsay.statusRows</code> members, which is empty if the client is not
+     *     connected.
+     */
+    public List<Member> members()
+    {
+        return attachment.current().view.members(MemberDirectory.ALL);
+    }
+
+    /**
+     * Returns whether the application or the engine has closed this client. If the engine closed the client, messages
+     * that were already delivered can still be polled.
+     *
+     * @return true if the client is closed. A client that is reattaching is not closed.
+     */
+    public boolean isClosed()
+    {
+        return attachment.isClosed();
+    }
+
+    /**
+     * Returns the reason why the engine closed this client.
+     *
+     * @return the reason, or {@link CloseReason#NONE} if the engine has not closed the client. A client that is going
+     *     to reattach also returns <code>NONE</code>.
+     */
+    public @Nullable CloseReason closeReason()
+    {
+        return CloseReason.of(attachment.current().closeReason());
+    }
+
+    /**
+     * Returns the ID of this client, which can change on reattachment.
+     *
+     * @return an ID that is unique within one incarnation of the engine.
+     */
+    public long id()
+    {
+        return attachment.current().id();
+    }
+
+    /**
+     * Returns the node ID of the attached engine. The ID changes when the client reattaches to a restarted engine,
+     * which may redeliver messages that the previous engine had delivered.
+     *
+     * @return the node ID.
+     */
+    public long nodeId()
+    {
+        return attachment.current().nodeId();
+    }
+
+    /**
+     * Detaches this client from the engine. The engine still publishes all messages that the client has successfully
+     * offered. Calls in progress on other threads finish normally. Buffer space that was claimed for a message stays
+     * valid until the message is committed or aborted. Any thread may call this method, and repeated calls have no
+     * effect.
+     */
+    @Override
+    public void close()
+    {
+        ClientHeartbeat.remove(attachment);
+        attachment.close();
+    }
+}

@@ -1,0 +1,705 @@
+package io.hearsay.engine;
+
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ThreadFactory;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+import io.hearsay.Discovery;
+import io.hearsay.Hearsay;
+import io.hearsay.Member;
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.EngineProperty;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterScope;
+import io.hearsay.internal.core.spi.PacketTransport;
+import io.hearsay.internal.core.table.MemberTags;
+import io.hearsay.internal.engine.CounterReader;
+import io.hearsay.internal.engine.EngineAgent;
+import io.hearsay.internal.host.Host;
+import io.hearsay.internal.host.Wait;
+import io.hearsay.internal.keys.OfferedKeys;
+import io.hearsay.internal.member.MemberSnapshot;
+import io.hearsay.internal.shm.JvmFlags;
+import org.agrona.CloseHelper;
+import org.agrona.ErrorHandler;
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.AgentInvoker;
+import org.agrona.concurrent.IdleStrategy;
+
+/**
+ * A cluster node, consisting of the gossip protocol, its sockets and the memory that it shares with clients.
+ * Applications publish and receive messages through a {@link GossipClient}.
+ * <p>
+ * The engine runs on a dedicated thread by default. With {@link Context#externalAgent(boolean)}, the application runs
+ * {@link #agent()} instead. All methods are thread-safe, even after the engine has closed.
+ */
+public final class GossipEngine implements AutoCloseable
+{
+    final Host host;
+    private final EngineAgent agent;
+    private final LocalMember member;
+    private final EngineThread thread;
+    private final DiscoveryRefresh discovery;
+    final CounterReader counters;
+    private final OfferedKeys offeredKeys;
+    private final Path directory;
+    private final String localAddress;
+    private volatile boolean isClosing;
+
+    GossipEngine(
+        final Host host,
+        final EngineAgent agent,
+        final LocalMember member,
+        final EngineThread thread,
+        final DiscoveryRefresh discovery,
+        final CounterReader counters,
+        final OfferedKeys offeredKeys,
+        final Path directory,
+        final String localAddress)
+    {
+        this.host = host;
+        this.agent = agent;
+        this.member = member;
+        this.thread = thread;
+        this.discovery = discovery;
+        this.counters = counters;
+        this.offeredKeys = offeredKeys;
+        this.directory = directory;
+        this.localAddress = localAddress;
+    }
+
+    /**
+     * Starts a node. A failed launch releases all resources that it had acquired.
+     *
+     * @param context the options, which can be used for only one engine.
+     * @return the new engine, which the caller must close.
+     * @throws IllegalArgumentException if an option is invalid.
+     * @throws IllegalStateException if the context has already been used, another engine is running in the directory,
+     *     or the JVM lacks direct memory or the heap to derive a key from a passphrase.
+     * @throws java.io.UncheckedIOException if a socket or file cannot be opened, for example because the port is in
+     *     use.
+     */
+    public static GossipEngine launch(final Context context)
+    {
+        return new EngineLauncher(context, resources -> {}).launch();
+    }
+
+    /**
+     * Returns the agent that performs the engine's duty cycle.
+     *
+     * @return the agent, which the caller must run and close, for example with an {@link AgentInvoker}.
+     * @throws IllegalStateException if {@link Context#externalAgent} is not enabled.
+     */
+    public Agent agent()
+    {
+        if (thread != null)
+        {
+            throw new IllegalStateException(
+                "This engine runs on a dedicated thread. Set externalAgent(true) to run its agent yourself.");
+        }
+
+        return agent;
+    }
+
+    /**
+     * Attaches a client with the default options.
+     *
+     * @return a new client, which the caller must close.
+     * @throws IllegalStateException if the engine is closed, does not respond or has reached
+     *     <code>hearsay.maxClients</code>.
+     */
+    public GossipClient newClient()
+    {
+        return newClient(new ClientContext());
+    }
+
+    /**
+     * Attaches a client. If the calling thread runs the engine, it must set {@link ClientContext#engineInvoker}.
+     *
+     * @param context the client options.
+     * @return a new client, which the caller must close.
+     * @throws IllegalArgumentException if the options conflict with each other.
+     * @throws IllegalStateException if the engine is closed, does not respond or has reached
+     *     <code>hearsay.maxClients</code>.
+     */
+    public GossipClient newClient(final ClientContext context)
+    {
+        return GossipClient.connect(directory, context, host);
+    }
+
+    /**
+     * Returns the directory that contains the engine's shared-memory files.
+     *
+     * @return the path that other processes pass to {@link GossipClient#connect(Path)}.
+     */
+    public Path directory()
+    {
+        return directory;
+    }
+
+    /**
+     * Returns the address to which the engine is bound.
+     *
+     * @return the address as <code>host:port</code>, with the assigned port if port 0 was requested.
+     */
+    public String localAddress()
+    {
+        return localAddress;
+    }
+
+    /**
+     * Returns this node's current ID. The ID changes if another node uses the same ID, or if the system clock jumps by
+     * more than a second.
+     *
+     * @return the node ID, which receivers see as {@link MessageHeader#nodeId()}.
+     */
+    public long nodeId()
+    {
+        return agent.nodeId();
+    }
+
+    /**
+     * Reads one engine counter.
+     *
+     * @param name the counter name, as listed by {@link #counters()}.
+     * @return the current value.
+     * @throws IllegalArgumentException if the name is unknown.
+     */
+    public long counter(final String name)
+    {
+        return counters.get(CounterDescriptor.of(CounterScope.ENGINE).stream()
+            .filter(descriptor -> descriptor.label().equals(name)).findFirst()
+            .orElseThrow(
+                () -> new IllegalArgumentException("Unknown counter " + name + ". Use counters() to list the names.")));
+    }
+
+    /**
+     * Reads all engine counters. After the engine has closed, the counters keep their final values.
+     *
+     * @return a snapshot of the values, keyed by the names that <code>hearsay stat</code> prints.
+     */
+    public Map<String, Long> counters()
+    {
+        final Map<String, Long> values = new LinkedHashMap<>();
+        for (final CounterDescriptor descriptor : CounterDescriptor.of(CounterScope.ENGINE))
+        {
+            values.put(descriptor.label(), counters.get(descriptor));
+        }
+
+        return values;
+    }
+
+    /**
+     * Waits until the cluster has at least the given number of members. The thread that runs the engine must use
+     * {@link GossipClient#awaitMembers} instead.
+     *
+     * @param count the minimum number of members, including this node.
+     * @param timeoutNs the maximum time to wait, in nanoseconds.
+     * @return true if the count was reached, or false on timeout, interrupt or close. The interrupt flag is preserved.
+     */
+    public boolean awaitMembers(final int count, final long timeoutNs)
+    {
+        return new Wait(host, null).await(
+            count,
+            timeoutNs,
+            () -> isClosing || isClosed() ? Wait.CLOSED : counters.get(CounterDescriptor.MEMBERS));
+    }
+
+    /**
+     * Lists the members, including this node and members that departed within the last hour.
+     *
+     * @return a snapshot of at most <code>hearsay.statusRows</code> members, which is empty once the engine is closed.
+     */
+    public List<Member> members()
+    {
+        return MemberSnapshot.listOf(counters.members());
+    }
+
+    /**
+     * Replaces the {@linkplain Member#metadata() metadata} that this node advertises. The option
+     * <code>hearsay.metadata</code> sets the initial value.
+     *
+     * @param text the new metadata.
+     * @throws IllegalArgumentException if the text exceeds 1,024 bytes in UTF-8.
+     */
+    public void metadata(final String text)
+    {
+        member.metadata(text);
+    }
+
+    /**
+     * Replaces the {@linkplain Member#tags() tags} that this node advertises. Every member then reports an
+     * {@link Member.Event#UPDATED} event.
+     *
+     * @param tags the new tags, as described for {@link Context#tags}.
+     * @throws IllegalArgumentException if a tag is invalid or the tags are too long.
+     */
+    public void tags(final Map<String, String> tags)
+    {
+        member.tags(tags);
+    }
+
+    /**
+     * Opens an {@link EngineControl} for managing this engine's keys. The returned instance can add keys from byte
+     * arrays as well as from files. The thread that runs the engine must use {@link #control(AgentInvoker)} instead.
+     *
+     * @return a new EngineControl, which the caller must close.
+     * @throws IllegalStateException if the engine is closed.
+     */
+    public EngineControl control()
+    {
+        return control(null);
+    }
+
+    /**
+     * Opens an {@link EngineControl} for managing keys from the same thread that runs the engine.
+     *
+     * @param engineInvoker the invoker of {@link #agent()}, which runs the engine while a call waits.
+     * @return a new EngineControl, which the caller must close.
+     * @throws IllegalStateException if the engine is closed.
+     */
+    public EngineControl control(final AgentInvoker engineInvoker)
+    {
+        return EngineControl.connect(directory, engineInvoker, offeredKeys, host);
+    }
+
+    /**
+     * Queries all discovery sources in the calling thread, for example after the cluster has changed. Blocks until
+     * their lookups have finished. Thread-safe.
+     *
+     * @throws RuntimeException if a custom {@link Discovery} fails.
+     */
+    public void discover()
+    {
+        discovery.refreshNow();
+    }
+
+    boolean isCloseRequested()
+    {
+        return isClosing;
+    }
+
+    /**
+     * Returns whether the engine has terminated, either through {@link #close()} or because of a failure.
+     *
+     * @return true once the engine has released its memory and files.
+     */
+    public boolean isClosed()
+    {
+        return agent.released().getCount() == 0;
+    }
+
+    /**
+     * Leaves the cluster gracefully. The engine stops accepting new messages from clients, and waits up to
+     * <code>hearsay.closeTimeout</code> for peers to acknowledge the earlier messages. Messages that remain
+     * unacknowledged are added to the <code>close-abandoned</code> counter and reported to the error handler. Repeated
+     * calls have no further effect.
+     * <p>
+     * If the engine has a dedicated thread, a call from any other thread blocks until the engine has terminated.
+     * <p>
+     * If the application runs the engine's agent itself, this method returns immediately. The shutdown then happens in
+     * the agent's later duty cycles, or when the agent is closed.
+     */
+    @Override
+    public void close()
+    {
+        requestClose();
+        if (thread != null && thread.isCurrent())
+        {
+            final Thread closer = new Thread(thread::close, "hearsay-closer");
+            closer.setDaemon(true);
+            closer.start();
+            return;
+        }
+
+        CloseHelper.close(thread);
+    }
+
+    void requestClose()
+    {
+        isClosing = true;
+        discovery.close();
+        agent.requestClose();
+    }
+
+    /**
+     * Options for one engine. Each setter overrides the corresponding <code>hearsay.*</code> system property. This
+     * class is not thread-safe.
+     */
+    public static final class Context
+    {
+        static
+        {
+            NodeConnection.install();
+        }
+
+        private final EngineInputs inputs;
+
+        /**
+         * Creates a context from the <code>hearsay.*</code> system properties and the default values.
+         *
+         * @throws IllegalArgumentException if a property is unknown or its value is out of range.
+         * @throws IllegalStateException if a required JVM flag is missing.
+         */
+        public Context()
+        {
+            this(Host.CURRENT.get()::property);
+            EngineProperty.requireKnown(System.getProperties().stringPropertyNames());
+        }
+
+        Context(final Function<String, String> properties)
+        {
+            JvmFlags.require();
+            inputs = new EngineInputs(properties);
+        }
+
+        /**
+         * Sets the local UDP address.
+         *
+         * @param address the address as <code>host:port</code>. Port 0 selects a free port.
+         * @return this context.
+         */
+        public Context bind(final String address)
+        {
+            return option(EngineProperty.BIND.key(), address);
+        }
+
+        /**
+         * Sets the directory for the engine's shared-memory files.
+         *
+         * @param path the directory, which the engine creates with owner-only permissions.
+         * @return this context.
+         */
+        public Context directory(final Path path)
+        {
+            return option(EngineProperty.DIRECTORY.key(), path.toString());
+        }
+
+        /**
+         * Sets the name that identifies this node in member lists and in command-line tools.
+         *
+         * @param name 1 to 100 letters, digits, underscores, hyphens or dots, not starting with a dot.
+         * @return this context.
+         */
+        public Context nodeName(final String name)
+        {
+            return option(EngineProperty.NODE_NAME.key(), name);
+        }
+
+        /**
+         * Sets the initial {@linkplain Member#tags() tags} of this node, such as its role or zone.
+         *
+         * @param tags keys of letters, digits or the characters <code>_./-</code>, and values without commas or
+         *     control characters. Written as <code>key=value,key=value</code>, they may have up to 512 bytes in UTF-8.
+         * @return this context.
+         * @throws IllegalArgumentException if a tag is invalid or the tags are too long.
+         */
+        public Context tags(final Map<String, String> tags)
+        {
+            return option(EngineProperty.TAGS.key(), MemberTags.encode(tags));
+        }
+
+        /**
+         * Sets the address at which other nodes reach this node. Use this option if that address differs from the bind
+         * address, for example with NAT or in a container. If discovery returns this address, the node does not treat
+         * it as a peer.
+         *
+         * @param address a host name or IP address with a port, as <code>host:port</code> or <code>[v6]:port</code>.
+         * @return this context.
+         */
+        public Context advertise(final String address)
+        {
+            return option(EngineProperty.ADVERTISE.key(), address);
+        }
+
+        /**
+         * Enables the journal, which stores broadcast messages on disk so that they survive a restart.
+         *
+         * @param path a directory that is used only for this journal.
+         * @return this context.
+         */
+        public Context journal(final Path path)
+        {
+            return option(EngineProperty.JOURNAL.key(), path.toString());
+        }
+
+        /**
+         * Sets the sources from which the node discovers other nodes.
+         *
+         * @param sources any number of entries in the form <code>host:port</code>, <code>file:PATH</code>,
+         *     <code>dns:NAME:PORT</code> or <code>dns:SERVICE</code>.
+         * @return this context.
+         */
+        public Context discovery(final String... sources)
+        {
+            return option(EngineProperty.DISCOVERY.key(), String.join(",", sources));
+        }
+
+        /**
+         * Sets a custom discovery source, which is used in addition to {@link #discovery(String...)}.
+         *
+         * @param discovery the source of node addresses.
+         * @return this context.
+         */
+        public Context discovery(final Discovery discovery)
+        {
+            inputs.customDiscovery = Objects.requireNonNull(discovery, "discovery");
+            return this;
+        }
+
+        /**
+         * Sets the passphrase from which the cluster key is derived.
+         *
+         * @param passphrase the passphrase, which must be the same on all nodes.
+         * @return this context.
+         */
+        public Context passphrase(final String passphrase)
+        {
+            return passphrase(passphrase.toCharArray());
+        }
+
+        /**
+         * Sets the passphrase from which the cluster key is derived. This context copies the array, and erases its copy
+         * when the engine is launched.
+         *
+         * @param passphrase the passphrase, which must be the same on all nodes.
+         * @return this context.
+         */
+        public Context passphrase(final char[] passphrase)
+        {
+            inputs.secret.passphrase = passphrase.clone();
+            return this;
+        }
+
+        /**
+         * Sets the file from which the cluster passphrase is read.
+         *
+         * @param file a file whose first line is the passphrase. The file must be accessible only to its owner.
+         * @return this context.
+         */
+        public Context passphraseFile(final Path file)
+        {
+            inputs.secret.passphraseFile = file;
+            return this;
+        }
+
+        /**
+         * Sets the cluster key, or several keys during a key rotation. The node accepts packets encrypted with any of
+         * the keys, and encrypts its own packets with the first key.
+         *
+         * @param files key files created by <code>hearsay keygen</code>. Each file must be accessible only to its
+         *     owner.
+         * @return this context.
+         */
+        public Context keyFile(final Path... files)
+        {
+            inputs.secret.keyFiles = List.of(files);
+            return this;
+        }
+
+        /**
+         * Enables per-node identities. The node then rejects packets from nodes that are not on the trust list, even if
+         * they have the cluster key.
+         *
+         * @param identity the file created by <code>hearsay keygen --identity</code>, which must be accessible only to
+         *     its owner.
+         * @param trustList the file with the signed list of trusted nodes. An update on any node propagates to the
+         *     whole cluster.
+         * @return this context.
+         */
+        public Context identity(final Path identity, final Path trustList)
+        {
+            return option(EngineProperty.IDENTITY.key(), identity.toString())
+                .option(EngineProperty.TRUST.key(), trustList.toString());
+        }
+
+        /**
+         * Disables encryption and authentication. Any host with network access can then read, forge and modify
+         * messages.
+         *
+         * @return this context.
+         */
+        public Context insecure()
+        {
+            inputs.secret.isInsecure = true;
+            return this;
+        }
+
+        /**
+         * Sets the cluster name. The name is an input to key derivation, so nodes with different cluster names cannot
+         * communicate even if they share a key file or passphrase.
+         *
+         * @param name the cluster name, which is empty by default.
+         * @return this context.
+         */
+        public Context cluster(final String name)
+        {
+            return option(EngineProperty.CLUSTER.key(), name);
+        }
+
+        /**
+         * Sets any option from a string.
+         *
+         * @param key the name of the option's system property, for example <code>"hearsay.algorithm"</code>.
+         * @param text the value, in the same format as the system property.
+         * @return this context.
+         * @throws IllegalArgumentException if the option is unknown or the value is out of range.
+         */
+        public Context option(final String key, final String text)
+        {
+            inputs.set(key, text);
+            return this;
+        }
+
+        /**
+         * Sets a numeric option.
+         *
+         * @param key the name of the option's system property, for example <code>"hearsay.peerTimeout"</code>.
+         * @param value the value. Lengths are in bytes and durations are in nanoseconds.
+         * @return this context.
+         * @throws IllegalArgumentException if the option is unknown or not numeric, or the value is out of range.
+         */
+        public Context option(final String key, final long value)
+        {
+            inputs.set(key, value);
+            return this;
+        }
+
+        /**
+         * Sets the gossip fanout, which is the number of peers to which each message is pushed.
+         *
+         * @param peers the number of peers, which is 3 by default.
+         * @return this context.
+         * @throws IllegalArgumentException if the value is out of range.
+         */
+        public Context fanout(final int peers)
+        {
+            return option(EngineOption.FANOUT.key(), peers);
+        }
+
+        /**
+         * Sets the number of members that must have a broadcast message or table write for its delivery to be
+         * confirmed. With a majority of the cluster, confirmation fails on the minority side of a network partition.
+         *
+         * @param count the number of members, including this node, which is 1 by default.
+         * @return this context.
+         * @throws IllegalArgumentException if the value is out of range.
+         */
+        public Context minMembers(final int count)
+        {
+            return option(EngineOption.MIN_MEMBERS.key(), count);
+        }
+
+        /**
+         * Sets the capacity of the in-memory log that retains messages for delivery and retransmission.
+         *
+         * @param bytes the capacity in bytes, which must be a power of two.
+         * @return this context.
+         * @throws IllegalArgumentException if the value is out of range.
+         */
+        public Context logLength(final long bytes)
+        {
+            return option(EngineOption.LOG_LENGTH.key(), bytes);
+        }
+
+        /**
+         * Sets the maximum length of a datagram into which messages are batched.
+         *
+         * @param bytes the length in bytes, or 0 to derive it from the MTU of the network interface.
+         * @return this context.
+         * @throws IllegalArgumentException if the value is out of range.
+         */
+        public Context maxDatagramLength(final int bytes)
+        {
+            return option(EngineOption.MAX_DATAGRAM_LENGTH.key(), bytes);
+        }
+
+        /**
+         * Sets the idle strategy of the engine thread. This option cannot be combined with {@link #externalAgent}.
+         *
+         * @param strategy the idle strategy, which must not be shared with another engine.
+         * @return this context.
+         */
+        public Context idleStrategy(final IdleStrategy strategy)
+        {
+            inputs.idleStrategy = Objects.requireNonNull(strategy, "idleStrategy");
+            return this;
+        }
+
+        /**
+         * Sets the factory for the engine thread. This option cannot be combined with {@link #externalAgent}.
+         *
+         * @param factory the thread factory.
+         * @return this context.
+         */
+        public Context threadFactory(final ThreadFactory factory)
+        {
+            inputs.threadFactory = Objects.requireNonNull(factory, "threadFactory");
+            return this;
+        }
+
+        /**
+         * Sets the handler that receives each error after it has been written to the engine's error log. By default,
+         * each distinct error is logged once to the {@link System.Logger} named "io.hearsay".
+         *
+         * @param handler a thread-safe handler. It is allowed to block only if the engine belongs to a
+         *     {@link Hearsay} node.
+         * @return this context.
+         */
+        public Context errorHandler(final ErrorHandler handler)
+        {
+            inputs.errorHandler = Objects.requireNonNull(handler, "errorHandler");
+            return this;
+        }
+
+        /** Wraps the engine's transport, so that tests can intercept socket operations. */
+        Context transportDecorator(final UnaryOperator<PacketTransport> decorator)
+        {
+            inputs.transportDecorator = decorator;
+            return this;
+        }
+
+        /** Seeds the protocol's random choices for tests. Keys and node IDs do not depend on this seed. */
+        Context seed(final long value)
+        {
+            inputs.seed = value;
+            return this;
+        }
+
+        /**
+         * Sets whether the application runs the engine's duty cycle.
+         *
+         * @param isExternal true if the application runs {@link GossipEngine#agent()}. The default is false, which
+         *     starts a dedicated thread.
+         * @return this context.
+         */
+        public Context externalAgent(final boolean isExternal)
+        {
+            inputs.isExternalAgent = isExternal;
+            return this;
+        }
+
+        /**
+         * Applies defaults and validates all options. {@link GossipEngine#launch} calls this method, and repeated calls
+         * have no effect.
+         *
+         * @return this context.
+         * @throws IllegalArgumentException if an option is invalid or conflicts with another option.
+         */
+        public Context conclude()
+        {
+            inputs.conclude();
+            return this;
+        }
+
+        EngineInputs inputs()
+        {
+            return inputs;
+        }
+    }
+}

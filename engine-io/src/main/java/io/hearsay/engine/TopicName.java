@@ -1,0 +1,154 @@
+package io.hearsay.engine;
+
+import java.nio.charset.StandardCharsets;
+import java.util.zip.CRC32;
+
+import io.hearsay.Topic;
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The encoding of a named topic, with which a {@link GossipClient} exchanges messages with a {@link Topic}. Immutable.
+ * <p>
+ * The topic number is a hash of the name, which different names can share. The payload therefore starts with a
+ * <em>prefix</em>: the length of the name in one byte, followed by the name in UTF-8. Names use the topic numbers from
+ * 2<sup>30</sup> to 2<sup>31</sup> - 1, so numbered topics should stay below that range.
+ * <pre>{@code
+ * TopicName prices = TopicName.of("prices");
+ * int valueOffset = prices.putPrefix(buffer, 0);
+ * buffer.putLong(valueOffset, price);
+ * client.offer(buffer, 0, valueOffset + Long.BYTES, prices.number());
+ * }</pre>
+ */
+public final class TopicName
+{
+    /** The maximum length of a name in UTF-8, in bytes. */
+    public static final int MAX_LENGTH = 200;
+
+    private static final int FIRST_NUMBER = 1 << 30;
+
+    private final String name;
+    private final byte[] prefix;
+    private final int number;
+
+    private TopicName(final String name, final byte[] bytes)
+    {
+        this.name = name;
+        prefix = new byte[1 + bytes.length];
+        prefix[0] = (byte)bytes.length;
+        System.arraycopy(bytes, 0, prefix, 1, bytes.length);
+        final CRC32 crc = new CRC32();
+        crc.update(bytes);
+        number = FIRST_NUMBER | (int)crc.getValue() & FIRST_NUMBER - 1;
+    }
+
+    /**
+     * Encodes a name.
+     *
+     * @param name the name of a topic or endpoint.
+     * @return the encoding.
+     * @throws IllegalArgumentException if the name is empty, too long or not valid Unicode.
+     */
+    public static TopicName of(final String name)
+    {
+        final byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
+        if (bytes.length == 0 || bytes.length > MAX_LENGTH)
+        {
+            throw new IllegalArgumentException("A topic or endpoint name must have 1 to " + MAX_LENGTH +
+                " bytes in UTF-8, but has " + bytes.length + ".");
+        }
+        if (!name.equals(new String(bytes, StandardCharsets.UTF_8)))
+        {
+            throw new IllegalArgumentException("The name \"" + name + "\" contains an unpaired surrogate.");
+        }
+        return new TopicName(name, bytes);
+    }
+
+    /**
+     * Reads the name from a message on any topic. Unlike {@link #matches}, this method allocates.
+     *
+     * @param topic  the topic number of the message.
+     * @param buffer the buffer that contains the payload.
+     * @param offset the offset of the payload in the buffer, in bytes.
+     * @param length the payload length in bytes.
+     * @return the name, or null if the message does not belong to a named topic.
+     */
+    public static @Nullable TopicName read(
+        final int topic, final DirectBuffer buffer, final int offset, final int length)
+    {
+        final int nameLength = topic < FIRST_NUMBER || length == 0 ? 0 : buffer.getByte(offset) & 0xFF;
+        if (nameLength == 0 || nameLength > MAX_LENGTH || nameLength >= length)
+        {
+            return null;
+        }
+
+        final byte[] bytes = new byte[nameLength];
+        buffer.getBytes(offset + 1, bytes);
+        final TopicName result = new TopicName(new String(bytes, StandardCharsets.UTF_8), bytes);
+        return result.number == topic ? result : null;
+    }
+
+    /**
+     * Returns the topic number under which messages are offered and filtered.
+     *
+     * @return the lower 30 bits of the name's CRC-32, plus 2<sup>30</sup>.
+     */
+    public int number()
+    {
+        return number;
+    }
+
+    /**
+     * Returns the length of the prefix, which is also the offset of the value in a payload.
+     *
+     * @return the length in bytes.
+     */
+    public int prefixLength()
+    {
+        return prefix.length;
+    }
+
+    /**
+     * Writes the prefix at the start of a payload.
+     *
+     * @param buffer the buffer for the payload.
+     * @param offset the offset of the payload in the buffer, in bytes.
+     * @return the offset at which the value starts.
+     */
+    public int putPrefix(final MutableDirectBuffer buffer, final int offset)
+    {
+        buffer.putBytes(offset, prefix);
+        return offset + prefix.length;
+    }
+
+    /**
+     * Checks whether a message belongs to this topic.
+     *
+     * @param topic  the topic number of the message.
+     * @param buffer the buffer that contains the payload.
+     * @param offset the offset of the payload in the buffer, in bytes.
+     * @param length the payload length in bytes.
+     * @return true if both the number and the prefix match.
+     */
+    public boolean matches(final int topic, final DirectBuffer buffer, final int offset, final int length)
+    {
+        boolean isMatch = topic == number && length >= prefix.length;
+        for (int i = 0; isMatch && i < prefix.length; i++)
+        {
+            isMatch = buffer.getByte(offset + i) == prefix[i];
+        }
+        return isMatch;
+    }
+
+    /**
+     * Returns the name.
+     *
+     * @return the name from which this encoding was created.
+     */
+    @Override
+    public String toString()
+    {
+        return name;
+    }
+}

@@ -1,0 +1,149 @@
+package io.hearsay.internal.member;
+
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+import io.hearsay.Member;
+import io.hearsay.internal.core.table.MemberEntry;
+import io.hearsay.internal.status.Amounts;
+import io.hearsay.internal.status.MemberStatus;
+
+/** Implements {@link Member}. Times are in milliseconds since the epoch, and 0 means that a time is unknown. */
+public record MemberSnapshot(
+    long nodeId,
+    String name,
+    String address,
+    String version,
+    String metadata,
+    Map<String, String> tags,
+    long startedMs,
+    State state,
+    long lastSeenMs) implements Member
+{
+    /** Orders the members that share a name. The last member in this order holds the name. */
+    static final Comparator<Member> NAME_PRECEDENCE =
+        Comparator.comparing((Member member) -> member.state() == State.ALIVE)
+        .thenComparing(Member::startedAt).thenComparingLong(Member::nodeId);
+
+    /** Orders members by their start times. Members whose start time is unknown come last. */
+    public static final Comparator<Member> OLDEST_FIRST =
+        Comparator.comparing((Member member) -> member.startedAt().equals(Instant.EPOCH))
+        .thenComparing(Member::startedAt).thenComparingLong(Member::nodeId);
+
+    public MemberSnapshot
+    {
+        tags = Collections.unmodifiableMap(new TreeMap<>(tags));
+    }
+
+    public static Member of(final long nodeId, final MemberEntry entry, final State state, final long lastSeenMs)
+    {
+        return new MemberSnapshot(
+            nodeId,
+            entry.attributes().getOrDefault(MemberEntry.NAME, Amounts.nodeId(nodeId)),
+            entry.get(MemberEntry.ADDRESS),
+            entry.get(MemberEntry.VERSION),
+            entry.text(),
+            entry.tags(),
+            entry.startedMs(),
+            state,
+            lastSeenMs);
+    }
+
+    public static Member of(final MemberStatus status)
+    {
+        final State state = switch (status.state())
+        {
+            case MemberEntry.STATE_ALIVE -> State.ALIVE;
+            case MemberEntry.STATE_LEFT -> State.LEFT;
+            case MemberEntry.STATE_FAILED -> State.FAILED;
+            default -> State.SUSPECT;
+        };
+        return of(status.nodeId(), status.entry(), state, status.lastSeenMs());
+    }
+
+    public static List<Member> listOf(final List<MemberStatus> members)
+    {
+        return members.stream().map(MemberSnapshot::of).toList();
+    }
+
+    /** Returns a member whose attributes are unavailable. */
+    public static Member unknown(final long nodeId, final State state)
+    {
+        return new MemberSnapshot(nodeId, Amounts.nodeId(nodeId), "", "", "", Map.of(), 0, state, 0);
+    }
+
+    public static Member withState(final Member member, final State state)
+    {
+        return new MemberSnapshot(
+            member.nodeId(),
+            member.name(),
+            member.address(),
+            member.version(),
+            member.metadata(),
+            member.tags(),
+            member.startedAt().toEpochMilli(),
+            state,
+            member.lastSeenAt().map(Instant::toEpochMilli).orElse(0L));
+    }
+
+    /** Returns true if the name, address, tags or metadata differ between two snapshots. */
+    public static boolean isUpdate(final Member earlier, final Member later)
+    {
+        return !later.name().equals(earlier.name()) || !later.address().equals(earlier.address()) ||
+            !later.tags().equals(earlier.tags()) || !later.metadata().equals(earlier.metadata());
+    }
+
+    /** Finds a present member by name, address or hexadecimal node ID; see {@link io.hearsay.Hearsay#member}. */
+    public static Optional<Member> find(final String text, final List<Member> members)
+    {
+        return members.stream().filter(Member::isPresent)
+            .filter(member -> text.equals(member.name()) || text.equals(member.address()) ||
+                text.equals(Amounts.nodeId(member.nodeId())))
+            .max(NAME_PRECEDENCE);
+    }
+
+    /** Works like {@link #find}, but throws an exception that lists the candidates if no member matches. */
+    public static Member require(final String text, final List<Member> members)
+    {
+        return find(text, members).orElseThrow(() -> new IllegalArgumentException(
+            "No member matches " + text + ". Candidates: " + members.stream().filter(Member::isPresent)
+                .map(member -> member.name() + ", " + Amounts.nodeId(member.nodeId()) + ", at " + member.address())
+                .collect(Collectors.joining("; "))));
+    }
+
+    @Override
+    public Instant startedAt()
+    {
+        return Instant.ofEpochMilli(startedMs);
+    }
+
+    @Override
+    public Optional<Instant> lastSeenAt()
+    {
+        return lastSeenMs == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(lastSeenMs));
+    }
+
+    @Override
+    public boolean equals(final Object other)
+    {
+        return other instanceof MemberSnapshot member && member.nodeId == nodeId;
+    }
+
+    @Override
+    public int hashCode()
+    {
+        return Long.hashCode(nodeId);
+    }
+
+    @Override
+    public String toString()
+    {
+        return name + " (" + Amounts.nodeId(nodeId) + (address.isEmpty() ? "" : " at " + address) + ")";
+    }
+}

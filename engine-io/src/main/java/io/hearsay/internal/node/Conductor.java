@@ -1,0 +1,521 @@
+package io.hearsay.internal.node;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
+
+import io.hearsay.Health;
+import io.hearsay.Hearsay;
+import io.hearsay.Member;
+import io.hearsay.NodeClosedException;
+import io.hearsay.engine.ClientContext;
+import io.hearsay.engine.GossipEngine;
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.host.HeapExhaustion;
+import io.hearsay.internal.host.Host;
+import io.hearsay.internal.status.Amounts;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.BackoffIdleStrategy;
+import org.agrona.concurrent.IdleStrategy;
+
+/**
+ * Assembles a {@link Hearsay} node and runs its background work, such as polling, timeouts, heartbeats and shutdown.
+ * Application code cannot block this work, because the background thread never runs a callback and never takes a lock
+ * that is held during a callback.
+ */
+final class Conductor
+{
+    private static final int POLL_LIMIT = 256;
+    private static final long MAX_PARK_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long TIMER_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /**
+     * The time allowed for the engine to start. The time allowed for it to stop is this value plus
+     * <code>hearsay.closeTimeout</code>.
+     */
+    private static final long ENGINE_GRACE_NS = TimeUnit.SECONDS.toNanos(5);
+
+    /** The maximum time that each shutdown step waits for application callbacks. */
+    private static final long CALLBACK_GRACE_NS = TimeUnit.SECONDS.toNanos(1);
+
+    /**
+     * The multiplier that derives two larger limits from the normal capacity of the callback queue:
+     * <ul>
+     * <li>The capacity of the queue while the application awaits a response or a delivery confirmation.</li>
+     * <li>The space for callbacks that are set aside because their listeners are blocked.</li>
+     * </ul>
+     */
+    private static final int BACKLOG_FACTOR = 8;
+
+    final ConnectionReference connection = new ConnectionReference();
+    final Operations operations;
+    final Registrations registrations;
+    final Subscriptions subscriptions;
+    final Responders responders;
+    final Requester requester;
+    final MemberListeners members;
+    final GapListeners gaps;
+    final StateListeners states;
+    final HealthMonitor monitor;
+
+    /** Tasks that run on this thread every 50 ms until they return true, and must not block. */
+    final Queue<LongPredicate> timerTasks = new ConcurrentLinkedQueue<>();
+
+    private final NodeOptions options;
+    private final Host host;
+    private final Workers workers;
+    private final ErrorQueue errors;
+    private final Dispatcher dispatcher;
+    private final ExecutorMailboxes executors;
+    private final FutureCompleter completer;
+    private final EndpointDirectory directory;
+    private final long queueCapacity;
+    private final long closeTimeoutNs;
+    private final Thread thread = new Thread(this::run, "hearsay-conductor");
+
+    /** Is set by the first call to {@link #start()} or {@link #close()}. */
+    private final AtomicBoolean isClaimed = new AtomicBoolean();
+    private long queueLimit;
+    private long polledLength;
+    private long timerDeadlineNs;
+    private boolean hasFailedSinceTimer;
+    private String lastFailure;
+    /**
+     * The out-of-memory error that interrupted delivery, or null. The node shuts down once this field is set, because a
+     * message or notification may have been lost.
+     */
+    private volatile OutOfMemoryError fatalError;
+    private volatile boolean isStarted;
+    private volatile boolean hasFailed;
+    private volatile boolean isCloseRequested;
+    private volatile boolean areFuturesDone;
+    private volatile boolean isTerminated;
+
+    Conductor(final NodeOptions options)
+    {
+        this.options = options;
+        host = options.host();
+        queueCapacity = options.settings().get(EngineOption.DELIVERY_RING_LENGTH);
+        closeTimeoutNs = options.settings().get(EngineOption.CLOSE_TIMEOUT) + ENGINE_GRACE_NS;
+        final long nowNs = host.nanoTime();
+        final long backlogCapacity = BACKLOG_FACTOR * queueCapacity;
+        timerDeadlineNs = nowNs;
+        workers = new Workers(host);
+        errors = new ErrorQueue(options.errorHandler(), host, workers);
+        dispatcher = new Dispatcher("hearsay-callbacks", workers, backlogCapacity, errors::onCallbackError);
+        executors = new ExecutorMailboxes(dispatcher, backlogCapacity, TIMER_INTERVAL_NS);
+        completer = new FutureCompleter(workers, nowNs);
+        registrations = new Registrations(host, dispatcher, executors, completer);
+        members = new MemberListeners(registrations);
+        gaps = new GapListeners(registrations, errors, nowNs);
+        states = new StateListeners(registrations);
+        subscriptions = new Subscriptions(registrations, gaps);
+        operations = new Operations(options, connection, completer, errors);
+        directory = new EndpointDirectory(host, connection, operations, completer);
+        responders = new Responders(host, connection, operations, registrations, directory, errors::onCallbackError);
+        requester = new Requester(host, connection, operations, completer, directory, members);
+        monitor = new HealthMonitor(connection, dispatcher, executors, errors, nowNs);
+    }
+
+    /** Connects to the engine, starts the work loop, and waits until the local node appears in its member list. */
+    void start()
+    {
+        if (!isClaimed.compareAndSet(false, true))
+        {
+            throw isCloseRequested ? new NodeClosedException("Cannot start the node, because it is closed.") :
+                new IllegalStateException("The node has already been started. A node can start only once.");
+        }
+
+        try
+        {
+            connection.set(options.connector().apply(clientOptions(), errors));
+            if (!host.tryRun(this::doWork, this::abort))
+            {
+                thread.setDaemon(true);
+                thread.start();
+            }
+        }
+        catch (final RuntimeException | Error ex)
+        {
+            hasFailed = true;
+            abandon();
+            throw ex;
+        }
+
+        final GossipEngine engine = connection.get().engine();
+        if (engine == null)
+        {
+            errors.log("Attached to the engine of node " + Amounts.nodeId(connection.client().nodeId()) + ".");
+        }
+        else if (engine.awaitMembers(1, ENGINE_GRACE_NS))
+        {
+            errors.log("Started node " + Amounts.nodeId(engine.nodeId()) + " at " + engine.localAddress() +
+                " with directory " + engine.directory() + ".");
+            connection.client().awaitMembers(1, ENGINE_GRACE_NS);
+        }
+        isStarted = true;
+    }
+
+    Hearsay.State state()
+    {
+        if (isClosing())
+        {
+            return hasFailed || !isShutdownIntended() ? Hearsay.State.FAILED : Hearsay.State.CLOSED;
+        }
+        if (!connection.isSet())
+        {
+            return Hearsay.State.CREATED;
+        }
+        if (!isStarted)
+        {
+            return Hearsay.State.SYNCING; // The engine may not have attached the client yet, which is not a problem.
+        }
+        if (!monitor.health().isHealthy())
+        {
+            return Hearsay.State.DEGRADED;
+        }
+        return directory.isSynced() ? Hearsay.State.RUNNING : Hearsay.State.SYNCING;
+    }
+
+    Health health()
+    {
+        if (isClosing())
+        {
+            return new HealthReport(List.of(isCloseRequested ? "the node is closed" : "the engine has stopped"));
+        }
+        return connection.isSet() ? monitor.health() : new HealthReport(List.of("the node has not been started"));
+    }
+
+    boolean isClosing()
+    {
+        return isCloseRequested || hasFailed || fatalError != null || connection.isSet() && hasEngineStopped();
+    }
+
+    /** Requests the node's shutdown and waits for it to finish. Any thread may call this method. */
+    void close()
+    {
+        operations.stopAccepting();
+        isCloseRequested = true;
+        if (isClaimed.compareAndSet(false, true))
+        {
+            abandon();
+            return;
+        }
+
+        // A callback thread that calls close() cannot wait for all threads to end, because it would wait for itself. It
+        // waits only until the node's pending futures are complete.
+        final BooleanSupplier isDone =
+            workers.isCurrentThread() ? () -> areFuturesDone : () -> isTerminated && !thread.isAlive();
+        await(isDone, 2 * closeTimeoutNs);
+    }
+
+    private boolean hasEngineStopped()
+    {
+        final GossipEngine engine = connection.get().engine();
+        return engine != null && engine.isClosed();
+    }
+
+    private boolean isShutdownIntended()
+    {
+        return isCloseRequested || connection.isSet() && connection.get().isEngineCloseRequested();
+    }
+
+    private ClientContext clientOptions()
+    {
+        return new ClientContext()
+            .reattach(true)
+            .deliverLocal(true)
+            .errorHandler(errors)
+            .gapHandler(gaps)
+            .memberHandler(this::onMember)
+            .requestHandler(responders);
+    }
+
+    private void onMember(final Member.Event event, final Member member)
+    {
+        members.onMember(event, member);
+        if (event != Member.Event.UPDATED)
+        {
+            errors.log("Member " + member + " " + event.name().toLowerCase(Locale.ROOT) + ". Live members: " +
+                members.present().size() + ".");
+        }
+    }
+
+    /** Releases a node whose work loop has never run. */
+    private void abandon()
+    {
+        operations.stopAccepting();
+        connection.onClosed();
+        if (connection.isSet())
+        {
+            CloseHelper.closeAll(connection.client(), connection.get().engine());
+        }
+        stopWorkers();
+        areFuturesDone = true;
+        isTerminated = true;
+        // This comes last, because the dependent stages run on this thread and may call close().
+        registrations.close(CompletableFuture::completeExceptionally);
+    }
+
+    private void run()
+    {
+        final IdleStrategy idleStrategy = new BackoffIdleStrategy(10, 10, 1_000, MAX_PARK_NS);
+        for (int work = doWork(); work != Host.TERMINATED; work = doWork())
+        {
+            Thread.interrupted();
+            idleStrategy.idle(work);
+        }
+    }
+
+    private int doWork()
+    {
+        try
+        {
+            if (!isClosing())
+            {
+                return poll();
+            }
+
+            if (!isTerminated)
+            {
+                shutDown();
+            }
+            return Host.TERMINATED;
+        }
+        catch (final OutOfMemoryError ex)
+        {
+            fatalError = ex;
+            HeapExhaustion.awaitRecovery(ex);
+            return 1;
+        }
+    }
+
+    /**
+     * Polls messages, completes futures and runs timers. Each of these steps catches its exceptions, so that a step
+     * that keeps failing cannot stop the other steps.
+     */
+    private int poll()
+    {
+        final long nowNs = host.nanoTime();
+        int work = 0;
+        try
+        {
+            lowerQueueLimit();
+            // If the callback queue is full, poll the client with a message limit of 0. The poll is still needed,
+            // because it also detects requests that have timed out.
+            final int limit = fatalError == null && hasQueueCapacity() ? POLL_LIMIT : 0;
+            work += connection.client().poll(subscriptions, limit);
+            polledLength = queuedLength();
+            queueLimit = operations.hasPending() ? Math.max(queueLimit, polledLength) : queueLimit;
+            work += responders.sendFailures();
+            work += subscriptions.pollTables(limit);
+        }
+        catch (final Throwable ex)
+        {
+            onDeliveryFailure(ex);
+        }
+
+        try
+        {
+            work += operations.pollReceipts(nowNs);
+            completer.doWork(nowNs);
+            dispatcher.flush();
+        }
+        catch (final Throwable ex)
+        {
+            onDeliveryFailure(ex);
+        }
+
+        try
+        {
+            runTimers(nowNs);
+        }
+        catch (final Throwable ex)
+        {
+            onFailure(ex);
+        }
+
+        return work;
+    }
+
+    /**
+     * Returns true if the callback queue can accept more messages.
+     * <p>
+     * The queue's limit is raised while the application awaits a response or a delivery confirmation. A response can be
+     * read only after all earlier messages have been queued. With a full queue, a callback that blocks waiting for a
+     * response could therefore not receive it.
+     */
+    private boolean hasQueueCapacity()
+    {
+        final long length = queuedLength();
+        return length < BACKLOG_FACTOR * queueCapacity && (length < queueLimit || operations.hasPending());
+    }
+
+    /**
+     * Returns a raised limit to normal more slowly than the callbacks drain the queue. The client would otherwise stop
+     * reading for so long that the engine disconnects it.
+     */
+    private void lowerQueueLimit()
+    {
+        final long drained = Math.max(0, polledLength - queuedLength());
+        queueLimit = Math.max(queueCapacity, queueLimit - drained / BACKLOG_FACTOR);
+    }
+
+    private long queuedLength()
+    {
+        return dispatcher.queuedLength() + executors.queuedLength();
+    }
+
+    private void runTimers(final long nowNs)
+    {
+        connection.get().keepAlive();
+        directory.doWork(nowNs);
+        if (nowNs - timerDeadlineNs >= 0)
+        {
+            timerDeadlineNs = nowNs + TIMER_INTERVAL_NS;
+            dispatcher.checkProgress(nowNs);
+            executors.checkProgress();
+            errors.checkProgress(nowNs);
+            subscriptions.onTimer();
+            operations.onTimer(nowNs);
+            members.reconcile();
+            gaps.onTimer(nowNs);
+            if (!isClosing())
+            {
+                monitor.update(nowNs, gaps.count(), hasFailedSinceTimer);
+                timerTasks.removeIf(task -> task.test(nowNs));
+            }
+            states.update(this::state);
+            lastFailure = hasFailedSinceTimer ? lastFailure : null;
+            hasFailedSinceTimer = false;
+        }
+    }
+
+    private void onDeliveryFailure(final Throwable failure)
+    {
+        if (failure instanceof OutOfMemoryError error)
+        {
+            throw error;
+        }
+        onFailure(failure);
+    }
+
+    private void onFailure(final Throwable failure)
+    {
+        hasFailedSinceTimer = true;
+        try
+        {
+            if (!failure.toString().equals(lastFailure))
+            {
+                errors.onError(failure);
+                lastFailure = failure.toString();
+            }
+        }
+        catch (final OutOfMemoryError ignore)
+        {
+            // There is not enough memory to pass the failure to the error handler. The failure has already been
+            // recorded, so health checks still report the node as unhealthy.
+        }
+    }
+
+    /** Shuts the node down. Each step is idempotent, because the shutdown is retried if it runs out of memory. */
+    private void shutDown()
+    {
+        operations.stopAccepting();
+        if (!isShutdownIntended() && !hasFailed)
+        {
+            errors.onError(new IllegalStateException(
+                "The engine stopped because a thread failed or was interrupted. Start a new node.", fatalError));
+            hasFailed = true;
+        }
+        states.update(this::state);
+
+        final GossipEngine engine = connection.get().engine();
+        if (engine == null)
+        {
+            CloseHelper.close(errors, directory::removeAll);
+            poll();
+            pollUntil(() -> !operations.hasPendingReceipts(), closeTimeoutNs - ENGINE_GRACE_NS);
+        }
+        else
+        {
+            connection.get().requestEngineClose();
+            pollUntil(engine::isClosed, closeTimeoutNs);
+            pollUntil(connection.get()::isDrained, CALLBACK_GRACE_NS);
+        }
+        directory.close();
+        CloseHelper.close(errors, operations::close);
+        registrations.close(completer::fail);
+        pollUntil(completer::areAllDone, closeTimeoutNs);
+        areFuturesDone = true;
+        pollUntil(() -> dispatcher.isIdle() && executors.isIdle() && completer.isIdle(), CALLBACK_GRACE_NS);
+
+        errors.log("Closed node " + Amounts.nodeId(connection.client().nodeId()) + ".");
+        stopWorkers();
+        CloseHelper.close(engine);
+        isTerminated = true;
+    }
+
+    private void stopWorkers()
+    {
+        subscriptions.clear();
+        responders.clear();
+        members.clear();
+        states.clear();
+        timerTasks.clear();
+        gaps.close();
+        dispatcher.close();
+        executors.close();
+        completer.close();
+        await(errors::isIdle, CALLBACK_GRACE_NS);
+        errors.close();
+        await(workers::interruptAll, CALLBACK_GRACE_NS);
+    }
+
+    /** Closes the node's client abruptly, as if the process had died. No application callbacks run. */
+    private void abort()
+    {
+        isTerminated = true;
+        operations.stopAccepting();
+        dispatcher.close();
+        executors.close();
+        errors.close();
+        connection.onClosed();
+        connection.client().close();
+    }
+
+    private void pollUntil(final BooleanSupplier condition, final long timeoutNs)
+    {
+        final ShutdownTimer timer = new ShutdownTimer(host, timeoutNs);
+        while (!condition.getAsBoolean() && !timer.hasExpired())
+        {
+            Thread.interrupted();
+            if (poll() == 0)
+            {
+                timer.pause();
+            }
+        }
+    }
+
+    /** Waits without reacting to interrupts, and preserves the interrupt flag. */
+    private void await(final BooleanSupplier condition, final long timeoutNs)
+    {
+        final ShutdownTimer timer = new ShutdownTimer(host, timeoutNs);
+        boolean isInterrupted = false;
+        while (!condition.getAsBoolean() && !timer.hasExpired())
+        {
+            isInterrupted |= Thread.interrupted();
+            timer.pause();
+        }
+        if (isInterrupted)
+        {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

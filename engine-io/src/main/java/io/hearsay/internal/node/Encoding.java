@@ -1,0 +1,71 @@
+package io.hearsay.internal.node;
+
+import java.util.Objects;
+import java.util.function.Supplier;
+
+import io.hearsay.Codec;
+import io.hearsay.CodecException;
+import io.hearsay.engine.TopicName;
+import io.hearsay.internal.host.ErrorLogger;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Applies an application's codec, and converts its failures to exceptions that name the affected topic or table.
+ *
+ * @param subject describes the values, such as <code>a message on topic "orders"</code>.
+ */
+record Encoding<T>(Codec<T> codec, Supplier<String> subject)
+{
+    Encoding
+    {
+        Objects.requireNonNull(codec, "codec");
+    }
+
+    static byte[] copy(final DirectBuffer buffer, final int offset, final int length)
+    {
+        final byte[] bytes = new byte[length];
+        buffer.getBytes(offset, bytes);
+        return bytes;
+    }
+
+    byte[] encode(final T value)
+    {
+        Objects.requireNonNull(value, "value");
+        try
+        {
+            return Objects.requireNonNull(codec.encode(value), "The codec returned null.");
+        }
+        catch (final Exception ex)
+        {
+            throw new CodecException("Cannot encode " + subject.get() + ": " + ErrorLogger.describe(ex), ex);
+        }
+    }
+
+    /** Encodes the payload of a message on a named topic or endpoint. */
+    DirectBuffer encode(final TopicName name, final T value)
+    {
+        final byte[] bytes = encode(value);
+        final UnsafeBuffer payload = new UnsafeBuffer(new byte[name.prefixLength() + bytes.length]);
+        payload.putBytes(name.putPrefix(payload, 0), bytes);
+        return payload;
+    }
+
+    /**
+     * Decodes a value.
+     *
+     * @param source identifies the value in an error message, such as its sender or its key.
+     */
+    T decode(final byte[] bytes, final Object source)
+    {
+        try
+        {
+            return Objects.requireNonNull(codec.decode(bytes), "The codec returned null.");
+        }
+        catch (final Exception ex)
+        {
+            throw new CodecException("Cannot decode " + subject.get() + " (" + source + ", " + bytes.length +
+                " bytes). Check that all nodes use the same codec. The codec threw " + ErrorLogger.describe(ex), ex);
+        }
+    }
+}

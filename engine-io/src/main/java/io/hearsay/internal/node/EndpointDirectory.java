@@ -1,0 +1,220 @@
+package io.hearsay.internal.node;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+import io.hearsay.Codec;
+import io.hearsay.Member;
+import io.hearsay.TableFullException;
+import io.hearsay.engine.GossipClient;
+import io.hearsay.engine.SharedTable;
+import io.hearsay.internal.core.table.TableLimits;
+import io.hearsay.internal.host.Host;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Records which members serve which endpoints, as ephemeral entries of a reserved table. The key is the node ID in 16
+ * hexadecimal digits followed by the endpoint's name, and the value is empty.
+ * <p>
+ * The conductor periodically compares the table with the endpoints that this node serves. This restores an entry after
+ * a rejected write, a change of the node ID, a restart of the engine, or its removal by another node that shares the
+ * engine. An obsolete entry is harmless, because its member declines requests. Thread-safe.
+ */
+final class EndpointDirectory
+{
+    private static final String TABLE_NAME = TableLimits.RESERVED_PREFIX + "endpoints";
+    private static final long CHECK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private final Host host;
+    private final ConnectionReference connection;
+    private final Operations operations;
+    private final FutureCompleter completer;
+    private final TableReads<byte[]> reads;
+    private final Map<String, Advertisement> served = new LinkedHashMap<>();
+    private final Set<String> obsoleteKeys = new LinkedHashSet<>();
+    private final List<Waiter> waiters = new ArrayList<>();
+    private SharedTable table;
+    private long checkDeadlineNs;
+    private boolean isClosed;
+    private volatile boolean isChanged;
+
+    private static final class Advertisement
+    {
+        /** Receives null or the failure once the first write has been settled. Null after that write. */
+        private Consumer<Throwable> onSettled;
+        private String key;
+    }
+
+    private record Waiter(long deadlineNs, CompletableFuture<Void> future)
+    {
+    }
+
+    EndpointDirectory(
+        final Host host,
+        final ConnectionReference connection,
+        final Operations operations,
+        final FutureCompleter completer)
+    {
+        this.host = host;
+        this.connection = connection;
+        this.operations = operations;
+        this.completer = completer;
+        reads = new TableReads<>(TABLE_NAME, new Encoding<>(Codec.bytes(), () -> "an advertisement"), connection);
+        checkDeadlineNs = host.nanoTime();
+    }
+
+    synchronized void add(final String name, final Consumer<Throwable> onSettled)
+    {
+        final Advertisement advertisement = new Advertisement();
+        advertisement.onSettled = onSettled;
+        served.put(name, advertisement);
+        isChanged = true;
+    }
+
+    synchronized void remove(final String name)
+    {
+        final Advertisement advertisement = served.remove(name);
+        if (advertisement != null && advertisement.key != null)
+        {
+            obsoleteKeys.add(advertisement.key);
+            isChanged = true;
+        }
+    }
+
+    /** Removes all advertisements, which would otherwise last as long as an engine that this node does not own. */
+    synchronized void removeAll()
+    {
+        List.copyOf(served.keySet()).forEach(this::remove);
+        update();
+    }
+
+    /** Returns true if a member advertises an endpoint. The local member does so as soon as it has a handler. */
+    boolean isServedBy(final String name, final Member member)
+    {
+        return member.nodeId() == connection.client().nodeId() && isServedLocally(name) ||
+            reads.contains(key(member.nodeId(), name));
+    }
+
+    private synchronized boolean isServedLocally(final String name)
+    {
+        return served.containsKey(name);
+    }
+
+    synchronized boolean isSynced()
+    {
+        return table().awaitInitialSync(0);
+    }
+
+    /** Returns a future that completes once the initial sync has finished, at the deadline, or when the node closes. */
+    synchronized CompletableFuture<Void> whenSynced(final long deadlineNs)
+    {
+        final CompletableFuture<Void> future = host.newFuture();
+        if (isClosed)
+        {
+            future.complete(null);
+        }
+        else
+        {
+            waiters.add(new Waiter(deadlineNs, future));
+            isChanged = true;
+        }
+        return future;
+    }
+
+    /** Writes the missing advertisements and releases the waiters that are due. Never blocks. */
+    void doWork(final long nowNs)
+    {
+        if (isChanged || nowNs - checkDeadlineNs >= 0)
+        {
+            synchronized (this)
+            {
+                isChanged = false;
+                checkDeadlineNs = nowNs + CHECK_INTERVAL_NS;
+                update();
+                final boolean isSynced = !waiters.isEmpty() && isSynced();
+                releaseIf(waiter -> isSynced || nowNs - waiter.deadlineNs >= 0);
+                isChanged |= !waiters.isEmpty();
+            }
+        }
+    }
+
+    synchronized void close()
+    {
+        isClosed = true;
+        served.clear();
+        releaseIf(waiter -> true);
+    }
+
+    private void releaseIf(final Predicate<Waiter> condition)
+    {
+        waiters.stream().filter(condition).forEach(waiter -> completer.submit(waiter.future, null, null));
+        waiters.removeIf(condition);
+    }
+
+    private void update()
+    {
+        if (isClosed || !connection.client().isConnected())
+        {
+            return;
+        }
+
+        obsoleteKeys.removeIf(key -> table().remove(key) > 0);
+        final long nodeId = connection.client().nodeId();
+        served.forEach((name, advertisement) ->
+        {
+            final String key = key(nodeId, name);
+            if (advertisement.key != null && !advertisement.key.equals(key))
+            {
+                obsoleteKeys.add(advertisement.key);
+            }
+            advertisement.key = key;
+            obsoleteKeys.remove(key);
+            if (advertisement.onSettled != null || !reads.contains(key))
+            {
+                advertise(advertisement);
+            }
+        });
+    }
+
+    private void advertise(final Advertisement advertisement)
+    {
+        final DirectBuffer key = new UnsafeBuffer(advertisement.key.getBytes(StandardCharsets.UTF_8));
+        final long result = table().putEphemeral(key, 0, key.capacity(), key, 0, 0);
+        final Consumer<Throwable> onSettled = advertisement.onSettled;
+        if (onSettled != null && result > 0)
+        {
+            advertisement.onSettled = null;
+            operations.track(result).whenComplete((receipt, failure) -> onSettled.accept(failure));
+        }
+        else if (onSettled != null && result == GossipClient.TABLE_FULL)
+        {
+            advertisement.onSettled = null;
+            final Throwable failure = new TableFullException("Cannot advertise an endpoint, because the tables are " +
+                "full. Only requests that name this member will reach it until entries are removed.");
+            operations.report(failure);
+            onSettled.accept(failure);
+        }
+    }
+
+    private SharedTable table()
+    {
+        table = table == null ? connection.get().table(TABLE_NAME) : table;
+        return table;
+    }
+
+    private static String key(final long nodeId, final String name)
+    {
+        return HexFormat.of().toHexDigits(nodeId) + name;
+    }
+}

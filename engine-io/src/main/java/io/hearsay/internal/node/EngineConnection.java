@@ -1,0 +1,56 @@
+package io.hearsay.internal.node;
+
+import io.hearsay.engine.CloseReason;
+import io.hearsay.engine.GossipClient;
+import io.hearsay.engine.GossipEngine;
+import io.hearsay.engine.SharedTable;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.shm.ReceiptOutcome;
+
+/** A node's client, together with the operations on it and on its engine that the polling API does not expose. */
+public interface EngineConnection
+{
+    /** Result of {@link #tableVersion()}: reads must not be cached at present. */
+    long NO_VERSION = -1;
+
+    GossipClient client();
+
+    /** Returns the engine that the node owns, or null if the node is attached to another engine. */
+    GossipEngine engine();
+
+    /** Opens a table, even if its name is reserved. */
+    SharedTable table(String name);
+
+    /**
+     * Returns a number that changes whenever the result of any table read through the client may change, or
+     * {@link #NO_VERSION}. Any thread may call this method.
+     */
+    long tableVersion();
+
+    /** Returns the {@link ReceiptOutcome} of the message that ends at a position. */
+    int outcome(long position);
+
+    /** Sends a heartbeat if one is due, and reattaches if necessary. */
+    void keepAlive();
+
+    /** Returns true if the client has been disconnected, and all messages that it had received have been polled. */
+    boolean isDrained();
+
+    boolean hasPendingRequests();
+
+    void failPendingRequests();
+
+    /** Returns the reason why the engine has disconnected the client, or null if it has not. */
+    CloseReason evictionReason();
+
+    long counter(CounterDescriptor descriptor);
+
+    /** Sets a counter of the engine. Has no effect unless the node owns the engine. */
+    void setCounter(CounterDescriptor descriptor, long value);
+
+    /** Returns true if the node owns the engine, and that engine has been asked to close. */
+    boolean isEngineCloseRequested();
+
+    /** Asks the engine that the node owns to close, without waiting. */
+    void requestEngineClose();
+}

@@ -1,0 +1,154 @@
+package io.hearsay.internal.node;
+
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+import io.hearsay.Gap;
+import io.hearsay.GapCause;
+import io.hearsay.Member;
+import io.hearsay.MemberUnreachableException;
+import io.hearsay.Subscription;
+import io.hearsay.engine.GapHandler;
+import io.hearsay.internal.node.Registrations.Registration;
+import org.agrona.ErrorHandler;
+
+/**
+ * Reports gaps (ranges of lost messages) to the application. Listeners are notified of every gap. The error handler
+ * receives a summary for each cause of loss, at most once per second.
+ * <p>
+ * Any thread may add listeners. Only the {@link Conductor} thread may call the other methods.
+ */
+final class GapListeners implements GapHandler
+{
+    private static final long REPORT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final int MAX_DESTINATIONS = 4_096;
+
+    private final Registrations registrations;
+    private final ErrorHandler errors;
+    private final List<Listener> listeners = new CopyOnWriteArrayList<>();
+    private final Map<GapCause, MessageGap> unreported = new EnumMap<>(GapCause.class);
+
+    /** The members to which one-way messages were sent most recently, by node ID. */
+    private final Map<Long, Member> destinations = Collections.synchronizedMap(new LinkedHashMap<>(16, 0.75f, true)
+    {
+        @Override
+        protected boolean removeEldestEntry(final Map.Entry<Long, Member> eldest)
+        {
+            return size() > MAX_DESTINATIONS;
+        }
+    });
+    private long reportDeadlineNs;
+    private long count;
+
+    private final class Listener
+    {
+        private final Registration registration = registrations.create("a gap listener", null);
+        private final Consumer<? super Gap> handler;
+        /**
+         * The gap notification that could not be queued because this listener's backlog is full, or null. Further gaps
+         * are merged into this notification.
+         */
+        private MessageGap pending;
+
+        Listener(final Consumer<? super Gap> handler)
+        {
+            this.handler = handler;
+        }
+
+        void flush()
+        {
+            final Gap gap = pending;
+            if (gap != null && !registration.mailbox().isBacklogFull())
+            {
+                pending = null;
+                registration.submit(0, () -> handler.accept(gap));
+            }
+        }
+    }
+
+    GapListeners(final Registrations registrations, final ErrorHandler errors, final long nowNs)
+    {
+        this.registrations = registrations;
+        this.errors = errors;
+        reportDeadlineNs = nowNs;
+    }
+
+    Subscription add(final Consumer<? super Gap> handler)
+    {
+        final Listener listener = new Listener(handler);
+        listeners.add(listener);
+        return listener.registration.onClose(() -> listeners.remove(listener));
+    }
+
+    /** Records the destination of a one-way message. Any thread may call this method. */
+    void onSending(final Member member)
+    {
+        destinations.put(member.nodeId(), member);
+    }
+
+    @Override
+    public void onGap(final long origin, final long first, final long last, final GapCause cause)
+    {
+        // An UNDELIVERABLE gap concerns outgoing messages. A requester learns of the loss when its request fails, so
+        // only the loss of one-way messages needs a report.
+        if (cause == GapCause.UNDELIVERABLE)
+        {
+            final Member member = destinations.remove(origin);
+            if (member != null)
+            {
+                errors.onError(new MemberUnreachableException(
+                    "One-way messages to " + member + " may have been lost: the member has left or is unreachable."));
+            }
+        }
+        else
+        {
+            onGap(new MessageGap(origin, origin == 0 ? 0 : Math.max(0, last - first + 1), cause));
+        }
+    }
+
+    void onGap(final MessageGap gap)
+    {
+        count++;
+        unreported.merge(gap.cause(), gap, MessageGap::merge);
+        for (final Listener listener : listeners)
+        {
+            listener.pending = listener.pending == null ? gap : listener.pending.merge(gap);
+            listener.flush();
+        }
+    }
+
+    long count()
+    {
+        return count;
+    }
+
+    void onTimer(final long nowNs)
+    {
+        listeners.forEach(Listener::flush);
+        if (!unreported.isEmpty() && nowNs - reportDeadlineNs >= 0)
+        {
+            reportDeadlineNs = nowNs + REPORT_INTERVAL_NS;
+            report();
+        }
+    }
+
+    void close()
+    {
+        report();
+        listeners.clear();
+    }
+
+    private void report()
+    {
+        unreported.values().forEach(gap -> errors.onError(new IllegalStateException(
+            "Delivery gap: this node missed " + gap +
+            ". Use Hearsay.onGap to reload state that depends on the missed messages.")));
+        unreported.clear();
+    }
+}

@@ -1,0 +1,118 @@
+package io.hearsay.internal.node;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+import io.hearsay.Health;
+import io.hearsay.engine.CloseReason;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.shm.HeartbeatMonitor;
+import io.hearsay.internal.status.HealthLine;
+import org.agrona.ErrorHandler;
+
+/**
+ * Monitors a node's health. Each new problem in delivering messages to the application is reported to the error
+ * handler. External tools can read the number of problems from an engine counter. The {@link Conductor} thread updates
+ * the monitor, and any thread may query it.
+ */
+final class HealthMonitor
+{
+    private static final long ENGINE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(3);
+
+    private final ConnectionReference connection;
+    private final Dispatcher dispatcher;
+    private final ExecutorMailboxes executors;
+    private final ErrorHandler errors;
+    private final HeartbeatMonitor engineProgress;
+    private List<String> reported = List.of();
+    private volatile boolean isEngineStuck;
+    private volatile boolean isPollFailing;
+    private volatile boolean isReceiving = true;
+
+    HealthMonitor(
+        final ConnectionReference connection,
+        final Dispatcher dispatcher,
+        final ExecutorMailboxes executors,
+        final ErrorHandler errors,
+        final long nowNs)
+    {
+        this.connection = connection;
+        this.executors = executors;
+        this.dispatcher = dispatcher;
+        this.errors = errors;
+        engineProgress = new HeartbeatMonitor(ENGINE_TIMEOUT_NS, 0, nowNs);
+    }
+
+    void update(final long nowNs, final long gapCount, final boolean hasPollFailed)
+    {
+        isPollFailing = hasPollFailed;
+        isEngineStuck = !engineProgress.isAlive(connection.get().counter(CounterDescriptor.DUTY_CYCLES), nowNs);
+        isReceiving = !isPollFailing && !isEngineStuck && !isLagging();
+
+        final List<String> problems = deliveryProblems();
+        connection.get().setCounter(CounterDescriptor.DELIVERY_PROBLEMS, problems.size());
+        connection.get().setCounter(CounterDescriptor.DELIVERY_GAPS, gapCount);
+        for (final String problem : new LinkedHashSet<>(problems))
+        {
+            // Two listeners of the same topic have the same description.
+            if (Collections.frequency(problems, problem) > Collections.frequency(reported, problem))
+            {
+                errors.onError(new IllegalStateException("Delivery is impaired: " + problem + "."));
+            }
+        }
+        reported = problems;
+    }
+
+    /** Returns true if messages currently reach the listeners that are not blocked. */
+    boolean isReceiving()
+    {
+        return isReceiving && connection.client().isConnected();
+    }
+
+    Health health()
+    {
+        final List<String> problems = deliveryProblems();
+        problems.addAll(HealthLine.storageProblems(connection.get()::counter));
+        if (problems.isEmpty() && !connection.client().isConnected())
+        {
+            problems.add("the client is not attached to the engine");
+        }
+
+        return new HealthReport(problems);
+    }
+
+    private boolean isLagging()
+    {
+        return dispatcher.isLagging() || executors.isLagging();
+    }
+
+    private List<String> deliveryProblems()
+    {
+        final List<String> problems = new ArrayList<>();
+        Stream.concat(dispatcher.stalledListeners().stream(), executors.stalledListeners().stream())
+            .forEach(listener -> problems.add(listener + " has been blocked for more than a second"));
+        if (isLagging())
+        {
+            problems.add("slow callbacks are delaying delivery by more than five seconds");
+        }
+        if (isEngineStuck)
+        {
+            problems.add("the engine's duty cycle is stuck, or the engine is not running");
+        }
+        if (isPollFailing)
+        {
+            problems.add("polling the engine is failing");
+        }
+        final CloseReason reason = connection.get().evictionReason();
+        if (reason != null)
+        {
+            problems.add("the client is reattaching after a disconnection: " + reason);
+        }
+
+        return problems;
+    }
+}

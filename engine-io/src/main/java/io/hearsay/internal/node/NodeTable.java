@@ -1,0 +1,185 @@
+package io.hearsay.internal.node;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+import io.hearsay.Change;
+import io.hearsay.Codec;
+import io.hearsay.Receipt;
+import io.hearsay.Subscription;
+import io.hearsay.Table;
+import io.hearsay.engine.SharedTable;
+import io.hearsay.internal.core.table.TableLimits;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** Implements {@link Table}. */
+final class NodeTable<V> implements Table<V>
+{
+    private static final byte[] EMPTY = new byte[0];
+
+    private final String name;
+    private final Encoding<V> encoding;
+    private final ConnectionReference connection;
+    private final Operations operations;
+    private final Subscriptions subscriptions;
+    private final TableReads<V> reads;
+    private final Map<String, V> view;
+
+    /** The table through which all threads write, which is created on first use and guarded by {@link #reads}. */
+    private SharedTable writer;
+
+    @FunctionalInterface
+    private interface Write
+    {
+        long offer(SharedTable table, DirectBuffer key, DirectBuffer value);
+    }
+
+    NodeTable(
+        final String name,
+        final Codec<V> codec,
+        final ConnectionReference connection,
+        final Operations operations,
+        final Subscriptions subscriptions)
+    {
+        TableLimits.requireValidName(name);
+        this.name = name;
+        this.connection = connection;
+        this.operations = operations;
+        this.subscriptions = subscriptions;
+        encoding = new Encoding<>(codec, () -> "a value of table \"" + name + "\"");
+        reads = new TableReads<>(name, encoding, connection);
+        view = new TableMap<>(
+            reads,
+            (key, value) -> writeOrThrow(key, encoding.encode(value), NodeTable::offerPut),
+            key -> writeOrThrow(key, EMPTY, NodeTable::offerRemoval));
+    }
+
+    @Override
+    public String name()
+    {
+        return name;
+    }
+
+    @Override
+    public V get(final String key)
+    {
+        return reads.get(key);
+    }
+
+    @Override
+    public CompletableFuture<Receipt> put(final String key, final V value)
+    {
+        return write(key, encoding.encode(value), NodeTable::offerPut);
+    }
+
+    @Override
+    public CompletableFuture<Receipt> put(final String key, final V value, final Duration ttl)
+    {
+        final long ttlNs = TimeUnit.NANOSECONDS.convert(ttl);
+        return write(key, encoding.encode(value), (table, keyBytes, bytes) ->
+            table.put(keyBytes, 0, keyBytes.capacity(), bytes, 0, bytes.capacity(), ttlNs));
+    }
+
+    @Override
+    public CompletableFuture<Receipt> putEphemeral(final String key, final V value)
+    {
+        return write(key, encoding.encode(value), (table, keyBytes, bytes) ->
+            table.putEphemeral(keyBytes, 0, keyBytes.capacity(), bytes, 0, bytes.capacity()));
+    }
+
+    @Override
+    public CompletableFuture<Void> putAll(final Map<String, ? extends V> entries)
+    {
+        return operations.all(entries.entrySet().iterator(), entry -> put(entry.getKey(), entry.getValue()));
+    }
+
+    @Override
+    public CompletableFuture<Receipt> remove(final String key)
+    {
+        return write(key, EMPTY, NodeTable::offerRemoval);
+    }
+
+    @Override
+    public Map<String, V> asMap()
+    {
+        return view;
+    }
+
+    @Override
+    public Subscription watch(final Consumer<? super Change<V>> listener)
+    {
+        return add(listener, null);
+    }
+
+    @Override
+    public Subscription watch(final Consumer<? super Change<V>> listener, final Executor executor)
+    {
+        return add(listener, Objects.requireNonNull(executor, "executor"));
+    }
+
+    private Subscription add(final Consumer<? super Change<V>> listener, final Executor executor)
+    {
+        Objects.requireNonNull(listener, "listener");
+        return subscriptions.watch(name, () -> connection.get().table(name), encoding, executor, listener);
+    }
+
+    private static long offerPut(final SharedTable table, final DirectBuffer key, final DirectBuffer value)
+    {
+        return table.put(key, 0, key.capacity(), value, 0, value.capacity());
+    }
+
+    private static long offerRemoval(final SharedTable table, final DirectBuffer key, final DirectBuffer ignored)
+    {
+        return table.remove(key, 0, key.capacity());
+    }
+
+    private CompletableFuture<Receipt> write(final String key, final byte[] value, final Write write)
+    {
+        final byte[] keyBytes = key.getBytes(StandardCharsets.UTF_8);
+        return operations.publish(
+            action(keyBytes, value, write), () -> TableLimits.explain(keyBytes.length, value.length));
+    }
+
+    private void writeOrThrow(final String key, final byte[] value, final Write write)
+    {
+        final byte[] keyBytes = key.getBytes(StandardCharsets.UTF_8);
+        final long result = operations.offer(action(keyBytes, value, write), Long.MAX_VALUE);
+        if (result < 0)
+        {
+            throw Operations.rejection(result, () -> TableLimits.explain(keyBytes.length, value.length));
+        }
+        operations.track(result).exceptionally(failure ->
+        {
+            operations.report(failure);
+            return null;
+        });
+    }
+
+    private LongSupplier action(final byte[] key, final byte[] value, final Write write)
+    {
+        final DirectBuffer keyBuffer = new UnsafeBuffer(key);
+        final DirectBuffer valueBuffer = new UnsafeBuffer(value);
+        return () ->
+        {
+            synchronized (reads)
+            {
+                writer = writer == null ? connection.get().table(name) : writer;
+                return write.offer(writer, keyBuffer, valueBuffer);
+            }
+        };
+    }
+
+    @Override
+    public String toString()
+    {
+        return "table " + name;
+    }
+}

@@ -1,0 +1,346 @@
+package io.hearsay.internal.node;
+
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+import io.hearsay.BackPressureException;
+import io.hearsay.HearsayException;
+import io.hearsay.NodeClosedException;
+import io.hearsay.NotConfirmedException;
+import io.hearsay.Receipt;
+import io.hearsay.TableFullException;
+import io.hearsay.engine.GossipClient;
+import io.hearsay.engine.OfferResult;
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.host.Host;
+import io.hearsay.internal.host.Wait;
+import io.hearsay.internal.shm.ReceiptOutcome;
+import org.agrona.ErrorHandler;
+
+/**
+ * Offers a node's messages and table writes to the engine, and tracks their receipts. Any thread may start an
+ * operation. The {@link Conductor} thread detects whether each operation has succeeded or failed.
+ */
+final class Operations
+{
+    /**
+     * The time that a receipt's timeout allows for back pressure and for waiting in the client's publication ring. If a
+     * caller blocks for longer, the timeout is extended.
+     */
+    private static final long QUEUEING_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final long REPORT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final String CLOSED =
+        "Delivery was not confirmed: the node closed before every member acknowledged the message.";
+
+    private final Host host;
+    private final Wait wait;
+    private final ConnectionReference connection;
+    private final FutureCompleter completer;
+    private final ErrorHandler errors;
+    private final long maxBlockNs;
+    private final long receiptTimeoutNs;
+    /**
+     * Newly published messages that await delivery confirmation. Concurrent publishers can add entries out of order, so
+     * {@link #pollReceipts} sorts the entries by stream position.
+     */
+    private final Queue<PendingReceipt> added = new ConcurrentLinkedQueue<>();
+    private final ArrayDeque<PendingReceipt> receipts = new ArrayDeque<>();
+    private final ArrayDeque<PendingReceipt> displaced = new ArrayDeque<>();
+    private final AtomicLong unreportedCount = new AtomicLong();
+    private volatile Throwable lastUnreported;
+    private long reportDeadlineNs;
+    private volatile boolean isAccepting = true;
+    private volatile boolean isClosed;
+
+    private record PendingReceipt(long position, long deadlineNs, CompletableFuture<Receipt> future)
+    {
+    }
+
+    private record Confirmation(int memberCount) implements Receipt
+    {
+        @Override
+        public String toString()
+        {
+            return "confirmed by " + memberCount + (memberCount == 1 ? " member" : " members");
+        }
+    }
+
+    Operations(
+        final NodeOptions options,
+        final ConnectionReference connection,
+        final FutureCompleter completer,
+        final ErrorHandler errors)
+    {
+        this.connection = connection;
+        this.completer = completer;
+        this.errors = errors;
+        host = options.host();
+        wait = new Wait(host, null);
+        maxBlockNs = options.maxBlockNs();
+        receiptTimeoutNs = options.settings().get(EngineOption.DELIVERY_TIMEOUT) +
+            options.settings().get(EngineOption.GAP_TIMEOUT) + QUEUEING_TIMEOUT_NS;
+        reportDeadlineNs = host.nanoTime();
+    }
+
+    /**
+     * Offers a message or table write, and returns the future of its receipt. A rejection fails the future, and is also
+     * reported, because callers often ignore the future.
+     *
+     * @param tooLong explains the length limit that the operation has exceeded.
+     */
+    CompletableFuture<Receipt> publish(final LongSupplier action, final Supplier<String> tooLong)
+    {
+        final long startNs = host.nanoTime();
+        final long result = offer(action, Long.MAX_VALUE);
+        if (result > 0)
+        {
+            return track(result, startNs);
+        }
+
+        final HearsayException failure = rejection(result, tooLong);
+        report(failure);
+        final CompletableFuture<Receipt> future = host.newFuture();
+        future.completeExceptionally(failure);
+        return future;
+    }
+
+    /** Returns the future of the receipt for an operation that has just been accepted. */
+    CompletableFuture<Receipt> track(final long position)
+    {
+        return track(position, host.nanoTime());
+    }
+
+    private CompletableFuture<Receipt> track(final long position, final long startNs)
+    {
+        final long excessNs = Math.max(0, host.nanoTime() - startNs - QUEUEING_TIMEOUT_NS);
+        final PendingReceipt receipt =
+            new PendingReceipt(position, startNs + excessNs + receiptTimeoutNs, host.newFuture());
+        added.add(receipt);
+        // Fail the future here, because a concurrent close() may have missed it when failing all pending futures.
+        if (isClosed)
+        {
+            receipt.future.completeExceptionally(new NotConfirmedException(CLOSED));
+        }
+        return receipt.future;
+    }
+
+    /** Starts an operation for each item until one has failed. The result completes when all have succeeded. */
+    <T> CompletableFuture<Void> all(final Iterator<T> items, final Function<T, CompletionStage<?>> operation)
+    {
+        final CompletableFuture<Void> result = host.newFuture();
+        final AtomicInteger openCount = new AtomicInteger(1);
+        final BiConsumer<Object, Throwable> onOutcome = (value, error) ->
+        {
+            if (error != null)
+            {
+                result.completeExceptionally(error);
+            }
+            else if (openCount.decrementAndGet() == 0)
+            {
+                result.complete(null);
+            }
+        };
+        while (items.hasNext() && !result.isDone())
+        {
+            openCount.incrementAndGet();
+            operation.apply(items.next()).whenComplete(onOutcome);
+        }
+        onOutcome.accept(null, null);
+        return result;
+    }
+
+    /**
+     * Returns the exception for a negative result code.
+     *
+     * @throws IllegalArgumentException with the supplied message if the operation was too long.
+     */
+    static HearsayException rejection(final long result, final Supplier<String> tooLong)
+    {
+        if (result == GossipClient.TOO_LONG)
+        {
+            throw new IllegalArgumentException(tooLong.get());
+        }
+
+        final String message = "The operation was not accepted: " + OfferResult.of(result).explanation() + ".";
+        if (result == GossipClient.NOT_CONNECTED)
+        {
+            return new NotConfirmedException(
+                "The node lost the connection to its engine, so the operation may or may not have been accepted.");
+        }
+        return result == GossipClient.CLOSED ? new NodeClosedException("The node is closed.") :
+            result == GossipClient.TABLE_FULL ? new TableFullException(message) : new BackPressureException(message);
+    }
+
+    /** Explains that a payload exceeds the client's limit, of which <code>overhead</code> bytes are not available. */
+    String explainTooLong(final int length, final int overhead)
+    {
+        return "The encoded value is too long: it has " + length + " bytes, but the limit is " +
+            (connection.client().maxMessageLength() - overhead) + ". Increase hearsay.publicationRingLength.";
+    }
+
+    /**
+     * Offers a message, and retries during back pressure or a reattachment for the given time, but at most for the
+     * node's <code>maxBlockTime</code>.
+     *
+     * @return a positive position or a result code. The code is {@link GossipClient#NOT_CONNECTED} only if the
+     *     connection was lost during the offer, in which case the engine may have accepted the message.
+     */
+    long offer(final LongSupplier action, final long timeoutNs)
+    {
+        final long startNs = host.nanoTime();
+        while (isAccepting)
+        {
+            final long result = connection.client().isConnected() ? action.getAsLong() : GossipClient.BACK_PRESSURED;
+            if (result != GossipClient.BACK_PRESSURED || !wait.pause(startNs, Math.min(timeoutNs, maxBlockNs)))
+            {
+                return result;
+            }
+        }
+
+        return GossipClient.CLOSED;
+    }
+
+    /** Includes a failure that the application may not see in the next summary for the error handler. */
+    void report(final Throwable failure)
+    {
+        if (isAccepting)
+        {
+            lastUnreported = failure;
+            unreportedCount.incrementAndGet();
+        }
+    }
+
+    void onTimer(final long nowNs)
+    {
+        if (unreportedCount.get() > 0 && (nowNs - reportDeadlineNs >= 0 || !isAccepting))
+        {
+            reportDeadlineNs = nowNs + REPORT_INTERVAL_NS;
+            final long count = unreportedCount.getAndSet(0);
+            final Throwable last = lastUnreported;
+            errors.onError(count == 1 ? last :
+                new IllegalStateException(count + " operations failed. The last failure was: " + last, last));
+        }
+    }
+
+    boolean hasPending()
+    {
+        return hasPendingReceipts() || connection.get().hasPendingRequests();
+    }
+
+    boolean hasPendingReceipts()
+    {
+        return !receipts.isEmpty();
+    }
+
+    /** Completes the futures of messages whose delivery confirmation has succeeded, failed or timed out. */
+    int pollReceipts(final long nowNs)
+    {
+        for (PendingReceipt receipt = added.poll(); receipt != null; receipt = added.poll())
+        {
+            insertSorted(receipt);
+        }
+
+        int work = 0;
+        for (PendingReceipt receipt = receipts.peek(); receipt != null; receipt = receipts.peek())
+        {
+            final int outcome = connection.get().outcome(receipt.position);
+            if (ReceiptOutcome.isConfirmed(outcome))
+            {
+                completer.submit(receipt.future, () -> new Confirmation(ReceiptOutcome.memberCount(outcome)), null);
+            }
+            else if (outcome != ReceiptOutcome.PENDING)
+            {
+                completer.fail(
+                    receipt.future, new NotConfirmedException(explainUnconfirmed(ReceiptOutcome.memberCount(outcome))));
+            }
+            else if (nowNs - receipt.deadlineNs >= 0)
+            {
+                completer.fail(receipt.future, new NotConfirmedException("Delivery was not confirmed within " +
+                    TimeUnit.NANOSECONDS.toMillis(receiptTimeoutNs) + " ms. The message may still be delivered."));
+            }
+            else
+            {
+                break;
+            }
+            receipts.remove();
+            work++;
+        }
+
+        return work;
+    }
+
+    private String explainUnconfirmed(final int memberCount)
+    {
+        final int minMembers = connection.client().minMembers();
+        if (memberCount > 0 && memberCount < minMembers)
+        {
+            return "Delivery was not confirmed: too few members acknowledged the message (" + memberCount +
+                " including this node, but hearsay.minMembers is " + minMembers +
+                "). Check that the other members are running and reachable.";
+        }
+
+        return "Delivery was not confirmed: no other member was reachable, a member did not acknowledge the " +
+            "message in time, a table had no space for a write, or the client was disconnected from the engine.";
+    }
+
+    /** Rejects all further operations. Any thread may call this method. */
+    void stopAccepting()
+    {
+        isAccepting = false;
+    }
+
+    boolean isAccepting()
+    {
+        return isAccepting;
+    }
+
+    /** Closes the client and resolves every pending future. */
+    void close()
+    {
+        isClosed = true;
+        try
+        {
+            pollReceipts(host.nanoTime());
+            // Close the client before failing the pending requests, so that no request can be accepted afterwards.
+            connection.onClosed();
+            connection.client().close();
+        }
+        finally
+        {
+            connection.get().failPendingRequests();
+            while (!receipts.isEmpty())
+            {
+                completer.fail(receipts.remove().future, new NotConfirmedException(CLOSED));
+            }
+        }
+    }
+
+    /**
+     * Inserts a pending delivery confirmation into the queue, which is sorted by stream position. The queue is scanned
+     * from its tail, because a new entry usually belongs there.
+     */
+    private void insertSorted(final PendingReceipt receipt)
+    {
+        while (!receipts.isEmpty() && receipts.getLast().position > receipt.position)
+        {
+            displaced.push(receipts.removeLast());
+        }
+        receipts.add(receipt);
+        while (!displaced.isEmpty())
+        {
+            receipts.add(displaced.pop());
+        }
+    }
+}

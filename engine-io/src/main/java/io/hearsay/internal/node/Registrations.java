@@ -1,0 +1,160 @@
+package io.hearsay.internal.node;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+
+import io.hearsay.NodeClosedException;
+import io.hearsay.Subscription;
+import io.hearsay.internal.host.Host;
+
+/** Creates a node's subscriptions, and fails those that are not ready when the node closes. Thread-safe. */
+final class Registrations
+{
+    private final Host host;
+    private final Dispatcher dispatcher;
+    private final ExecutorMailboxes executors;
+    private final FutureCompleter completer;
+    private final Set<CompletableFuture<Void>> unready = new LinkedHashSet<>();
+    private volatile boolean isClosed;
+
+    /** The state that all kinds of subscriptions share. */
+    final class Registration implements Subscription
+    {
+        private final Mailbox mailbox;
+        private final AtomicBoolean isEnded = new AtomicBoolean();
+        private CompletableFuture<Void> ready;
+        private volatile Runnable remover;
+
+        private Registration(final Mailbox mailbox)
+        {
+            this.mailbox = mailbox;
+        }
+
+        Mailbox mailbox()
+        {
+            return mailbox;
+        }
+
+        boolean isEnded()
+        {
+            return isEnded.get();
+        }
+
+        /** Sets the action that removes this subscription from its owner, and returns this subscription. */
+        Registration onClose(final Runnable action)
+        {
+            remover = action;
+            return this;
+        }
+
+        /** Makes this subscription ready only once {@link #completeReady} is called. */
+        Registration deferReady()
+        {
+            ready = host.newFuture();
+            synchronized (unready)
+            {
+                requireOpen();
+                unready.add(ready);
+            }
+            return this;
+        }
+
+        /** Completes the future of {@link #ready()} on another thread, with a failure unless the argument is null. */
+        void completeReady(final Throwable failure)
+        {
+            synchronized (unready)
+            {
+                if (unready.remove(ready))
+                {
+                    completer.submit(ready, null, failure);
+                }
+            }
+        }
+
+        /** Queues a call that is skipped if the subscription ends first. */
+        void submit(final int length, final Runnable callback)
+        {
+            mailbox.submit(length, () ->
+            {
+                if (!isEnded.get())
+                {
+                    callback.run();
+                }
+            });
+        }
+
+        @Override
+        public CompletableFuture<Void> ready()
+        {
+            return ready == null ? CompletableFuture.completedFuture(null) : ready;
+        }
+
+        @Override
+        public void close()
+        {
+            if (isEnded.compareAndSet(false, true))
+            {
+                remover.run();
+                remover = null;
+                mailbox.onUnsubscribed();
+                synchronized (unready)
+                {
+                    unready.remove(ready);
+                }
+                ready().cancel(false);
+            }
+        }
+    }
+
+    Registrations(
+        final Host host,
+        final Dispatcher dispatcher,
+        final ExecutorMailboxes executors,
+        final FutureCompleter completer)
+    {
+        this.host = host;
+        this.dispatcher = dispatcher;
+        this.executors = executors;
+        this.completer = completer;
+    }
+
+    /**
+     * Creates a subscription, for which the caller must set {@link Registration#onClose}.
+     *
+     * @param description names the listener in health reports.
+     * @param executor    the listener's executor, or null for the callback thread.
+     */
+    Registration create(final String description, final Executor executor)
+    {
+        requireOpen();
+        return new Registration(
+            executor == null ? dispatcher.newListener(description) : executors.newMailbox(description, executor));
+    }
+
+    /** Rejects further subscriptions, and uses the function to fail those that are not ready. */
+    void close(final BiConsumer<CompletableFuture<Void>, Throwable> fail)
+    {
+        final List<CompletableFuture<Void>> futures;
+        synchronized (unready)
+        {
+            isClosed = true;
+            futures = List.copyOf(unready);
+            unready.clear();
+        }
+        futures.forEach(future ->
+            fail.accept(future, new NodeClosedException("The node closed before the subscription was ready.")));
+    }
+
+    private void requireOpen()
+    {
+        if (isClosed)
+        {
+            throw new NodeClosedException("Cannot add a subscription, because the node is closed.");
+        }
+    }
+}

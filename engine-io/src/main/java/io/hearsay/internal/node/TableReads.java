@@ -1,0 +1,145 @@
+package io.hearsay.internal.node;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Queue;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+
+import io.hearsay.engine.SharedTable;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Reads one table for any number of threads, and caches the decoded values.
+ * <p>
+ * A cached value carries the {@linkplain EngineConnection#tableVersion() version} that was read before the value, and
+ * is current as long as that version is. After any change to any table, the next read copies the bytes again, but
+ * decodes them only if they differ.
+ */
+final class TableReads<V>
+{
+    private static final int MIN_SWEEP_SIZE = 1_024;
+
+    private final String name;
+    private final Encoding<V> encoding;
+    private final ConnectionReference connection;
+    private final Map<String, Cached<V>> cache = new ConcurrentHashMap<>();
+    private final Queue<Reader> idleReaders = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger sweepSize = new AtomicInteger(MIN_SWEEP_SIZE);
+
+    private record Cached<V>(long version, byte[] bytes, V value)
+    {
+    }
+
+    private record Reader(SharedTable table, ExpandableArrayBuffer buffer)
+    {
+    }
+
+    TableReads(final String name, final Encoding<V> encoding, final ConnectionReference connection)
+    {
+        this.name = name;
+        this.encoding = encoding;
+        this.connection = connection;
+    }
+
+    V get(final String key)
+    {
+        final long version = connection.get().tableVersion();
+        final Cached<V> cached = cache.get(key);
+        return cached != null && cached.version == version && version != EngineConnection.NO_VERSION ?
+            cached.value : refresh(key, cached, version);
+    }
+
+    boolean contains(final String key)
+    {
+        return copy(key) != null;
+    }
+
+    int size()
+    {
+        return read(reader -> reader.table.size());
+    }
+
+    /** Copies the encoded entries in key order, so that no application code runs while shared memory is in use. */
+    Map<String, byte[]> copyAll()
+    {
+        final Map<String, byte[]> entries = new TreeMap<>();
+        read(reader -> reader.table.forEach((buffer, keyOffset, keyLength, valueOffset, valueLength) -> entries.put(
+            buffer.getStringWithoutLengthUtf8(keyOffset, keyLength), Encoding.copy(buffer, valueOffset, valueLength))));
+        return entries;
+    }
+
+    /** Decodes a value, unless the cache has the value for the same bytes. */
+    V decode(final String key, final byte[] bytes)
+    {
+        final Cached<V> cached = cache.get(key);
+        return cached != null && Arrays.equals(cached.bytes, bytes) ?
+            cached.value : encoding.decode(bytes.clone(), "key " + key);
+    }
+
+    private V refresh(final String key, final Cached<V> stale, final long version)
+    {
+        final byte[] bytes = copy(key);
+        if (bytes == null)
+        {
+            if (stale != null)
+            {
+                cache.remove(key, stale);
+            }
+            return null;
+        }
+
+        final V value = decode(key, bytes);
+        // An array is mutable, so callers must not share it.
+        if (!(value instanceof byte[]) && cache.put(key, new Cached<>(version, bytes, value)) == null)
+        {
+            sweepIfDue();
+        }
+        return value;
+    }
+
+    /** Evicts removed keys whenever the cache has doubled, which bounds the cache at a constant cost per insertion. */
+    private void sweepIfDue()
+    {
+        final int size = sweepSize.get();
+        if (cache.size() >= size && sweepSize.compareAndSet(size, Integer.MAX_VALUE))
+        {
+            try
+            {
+                cache.keySet().removeIf(key -> !contains(key));
+            }
+            finally
+            {
+                sweepSize.set(Math.max(MIN_SWEEP_SIZE, 2 * cache.size()));
+            }
+        }
+    }
+
+    private byte[] copy(final String key)
+    {
+        final DirectBuffer keyBytes = new UnsafeBuffer(key.getBytes(StandardCharsets.UTF_8));
+        return read(reader ->
+        {
+            final int length = reader.table.get(keyBytes, 0, keyBytes.capacity(), reader.buffer, 0);
+            return length == SharedTable.NO_VALUE ? null : Encoding.copy(reader.buffer, 0, length);
+        });
+    }
+
+    private <T> T read(final Function<Reader, T> query)
+    {
+        final Reader idle = idleReaders.poll();
+        final Reader reader =
+            idle == null ? new Reader(connection.get().table(name), new ExpandableArrayBuffer()) : idle;
+        final T result = query.apply(reader);
+        idleReaders.add(reader);
+        // A closed client reads an empty table, which must not be mistaken for the actual contents.
+        connection.requireNotClosed();
+        return result;
+    }
+}

@@ -1,0 +1,182 @@
+package io.hearsay.internal.node;
+
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+import io.hearsay.Change;
+import io.hearsay.CodecException;
+import io.hearsay.engine.ChangeHandler;
+import io.hearsay.engine.RemovalCause;
+import io.hearsay.engine.SharedTable;
+import io.hearsay.internal.node.Registrations.Registration;
+import org.agrona.DirectBuffer;
+
+/**
+ * Delivers the changes of a table to one listener. The next batch of changes is read only after the listener has
+ * processed the previous batch, so changes never accumulate in memory. The subscription keeps the values that it has
+ * delivered, so that it can turn a new snapshot into the changes that a slow listener has missed.
+ */
+final class TableSubscription<V> implements ChangeHandler
+{
+    private final AtomicInteger queuedCount = new AtomicInteger();
+    private final Registration registration;
+    private final Supplier<SharedTable> tableFactory;
+    private final Encoding<V> encoding;
+    private final Consumer<? super Change<V>> listener;
+
+    /** The entries that were missing from the latest snapshot, and whose removal has yet to be delivered. */
+    private final Queue<Map.Entry<String, byte[]>> missing = new ArrayDeque<>();
+    private Map<String, byte[]> delivered = new HashMap<>();
+
+    /** The delivered entries that the current snapshot has not contained so far. */
+    private Map<String, byte[]> unconfirmed = new HashMap<>();
+    private SharedTable table;
+    private boolean isSnapshotComplete;
+
+    /** True until the changes that were made during a snapshot have been read. The snapshot may have contained them. */
+    private boolean mayRepeat;
+    private boolean hasSnapshotEvent;
+
+    private record TableChange<V>(String key, V oldValue, V newValue, Cause cause) implements Change<V>
+    {
+    }
+
+    TableSubscription(
+        final Registration registration,
+        final Supplier<SharedTable> tableFactory,
+        final Encoding<V> encoding,
+        final Consumer<? super Change<V>> listener)
+    {
+        this.registration = registration;
+        this.tableFactory = tableFactory;
+        this.encoding = encoding;
+        this.listener = listener;
+    }
+
+    int poll(final int limit)
+    {
+        if (queuedCount.get() > 0)
+        {
+            return 0;
+        }
+
+        int count = 0;
+        for (; count < limit && !missing.isEmpty(); count++)
+        {
+            final Map.Entry<String, byte[]> entry = missing.remove();
+            submitChange(entry.getKey(), entry.getValue(), null, Change.Cause.REMOVED);
+        }
+        if (count == 0 && isSnapshotComplete)
+        {
+            isSnapshotComplete = false;
+            submit(0, () -> registration.completeReady(null));
+            return 1;
+        }
+        if (count > 0)
+        {
+            return count;
+        }
+
+        hasSnapshotEvent = false;
+        table = table == null ? tableFactory.get() : table;
+        count = table.poll(this, limit);
+        mayRepeat = hasSnapshotEvent || mayRepeat && count == limit;
+        return hasSnapshotEvent || isSnapshotComplete ? count + 1 : count;
+    }
+
+    @Override
+    public void onChange(
+        final DirectBuffer buffer, final int keyOffset, final int keyLength, final int valueOffset,
+        final int valueLength)
+    {
+        final String key = buffer.getStringWithoutLengthUtf8(keyOffset, keyLength);
+        final byte[] value = Encoding.copy(buffer, valueOffset, valueLength);
+        final byte[] beforeSnapshot = unconfirmed.remove(key);
+        final byte[] replaced = delivered.put(key, value);
+        if (!Arrays.equals(value, beforeSnapshot) && !(mayRepeat && Arrays.equals(value, replaced)))
+        {
+            submitChange(key, replaced == null ? beforeSnapshot : replaced, value, Change.Cause.PUT);
+        }
+    }
+
+    @Override
+    public void onRemove(final DirectBuffer buffer, final int keyOffset, final int keyLength, final RemovalCause cause)
+    {
+        final String key = buffer.getStringWithoutLengthUtf8(keyOffset, keyLength);
+        final byte[] removed = delivered.remove(key);
+        if (removed != null)
+        {
+            submitChange(key, removed, null, switch (cause)
+            {
+                case REMOVED -> Change.Cause.REMOVED;
+                case EXPIRED -> Change.Cause.EXPIRED;
+                case OWNER_ABSENT -> Change.Cause.OWNER_ABSENT;
+            });
+        }
+    }
+
+    @Override
+    public void onSnapshotStart()
+    {
+        delivered.putAll(unconfirmed);
+        unconfirmed = delivered;
+        delivered = new HashMap<>();
+    }
+
+    @Override
+    public void onSnapshotEnd()
+    {
+        hasSnapshotEvent = true;
+        missing.addAll(unconfirmed.entrySet());
+        unconfirmed = new HashMap<>();
+    }
+
+    @Override
+    public void onInitialSync()
+    {
+        isSnapshotComplete = true;
+    }
+
+    private void submitChange(final String key, final byte[] before, final byte[] after, final Change.Cause cause)
+    {
+        submit(key.length() + (after == null ? 0 : after.length), () ->
+        {
+            final V newValue = after == null ? null : encoding.decode(after.clone(), "key " + key);
+            listener.accept(new TableChange<>(key, decodeOld(before), newValue, cause));
+        });
+    }
+
+    private V decodeOld(final byte[] bytes)
+    {
+        try
+        {
+            return bytes == null ? null : encoding.decode(bytes, "");
+        }
+        catch (final CodecException ignore) // The failure was reported when this value was new.
+        {
+            return null;
+        }
+    }
+
+    private void submit(final int length, final Runnable call)
+    {
+        queuedCount.incrementAndGet();
+        registration.submit(length, () ->
+        {
+            try
+            {
+                call.run();
+            }
+            finally
+            {
+                queuedCount.decrementAndGet();
+            }
+        });
+    }
+}

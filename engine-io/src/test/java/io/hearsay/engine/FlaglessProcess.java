@@ -1,0 +1,44 @@
+package io.hearsay.engine;
+
+import java.nio.file.Path;
+import java.util.List;
+
+import io.hearsay.internal.status.EngineStatus;
+
+/**
+ * Calls each API entry point in a JVM without the required flags, and prints the resulting errors.
+ */
+final class FlaglessProcess
+{
+    private FlaglessProcess()
+    {
+    }
+
+    @FunctionalInterface
+    private interface EntryPoint
+    {
+        void call() throws Exception;
+    }
+
+    public static void main(final String[] args)
+    {
+        final List<EntryPoint> entryPoints = List.of(
+            () -> GossipEngine.launch(new GossipEngine.Context().insecure()),
+            () -> GossipEngine.launch(new GossipEngine.Context().insecure()),
+            () -> GossipClient.connect(Path.of(args[0])),
+            () -> EngineControl.connect(Path.of(args[0])),
+            () -> EngineStatus.open(Path.of(args[0])));
+        for (final EntryPoint entryPoint : entryPoints)
+        {
+            try
+            {
+                entryPoint.call();
+                System.out.println("No exception was thrown");
+            }
+            catch (final Throwable ex)
+            {
+                System.out.println(ex);
+            }
+        }
+    }
+}

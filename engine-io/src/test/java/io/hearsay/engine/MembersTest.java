@@ -1,0 +1,309 @@
+package io.hearsay.engine;
+
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+import io.hearsay.Member;
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.testing.Allocation;
+import io.hearsay.internal.core.testing.Await;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.AgentInvoker;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/**
+ * Tests the member lists and membership events of engines and clients over real sockets.
+ */
+@Timeout(60)
+class MembersTest
+{
+    private static final long LONG_TIMEOUT_NS = TimeUnit.DAYS.toNanos(1);
+
+    @TempDir
+    Path parent;
+
+    private final Deque<AutoCloseable> open = new ArrayDeque<>();
+
+    @AfterEach
+    void stop()
+    {
+        CloseHelper.closeAll(open);
+    }
+
+    private <T extends AutoCloseable> T opened(final T resource)
+    {
+        open.addFirst(resource);
+        return resource;
+    }
+
+    private GossipEngine launch(final String name, final boolean isExternal, final String... peers)
+    {
+        return opened(GossipEngine.launch(TestEngines.context(parent.resolve(name))
+            .option(EngineOption.PROBE_INTERVAL.key(), 100 * MS_NS)
+            .nodeName(name)
+            .externalAgent(isExternal)
+            .discovery(peers)));
+    }
+
+    private GossipClient connect(final GossipEngine engine, final ClientContext context)
+    {
+        return opened(GossipClient.connect(engine.directory(), context));
+    }
+
+    /** Returns the address of a bound socket that never responds. */
+    private String unresponsiveAddress() throws IOException
+    {
+        final DatagramSocket socket = opened(new DatagramSocket(0, InetAddress.getLoopbackAddress()));
+        return "127.0.0.1:" + socket.getLocalPort();
+    }
+
+    @Test
+    void shouldTrackMemberUntilItLeaves()
+    {
+        final GossipEngine a = launch("a", false);
+        final GossipEngine b = launch("b", false, a.localAddress());
+        final GossipClient client = connect(a, new ClientContext());
+
+        assertTrue(a.awaitMembers(2, LONG_TIMEOUT_NS));
+        final Member member = find(a.members(), b.nodeId());
+        assertEquals("b", member.name());
+        assertEquals(b.localAddress(), member.address());
+        assertEquals(Member.State.ALIVE, member.state());
+        assertTrue(member.lastSeenAt().isPresent() && member.startedAt().isAfter(Instant.EPOCH));
+        assertEquals(Member.State.ALIVE, find(a.members(), a.nodeId()).state());
+        assertTrue(client.awaitMembers(2, LONG_TIMEOUT_NS));
+        assertEquals(2, client.members().size());
+        assertFalse(a.awaitMembers(3, MS_NS), "The cluster has only two members");
+
+        b.close();
+        Await.until(() -> !a.awaitMembers(2, 0) && !client.awaitMembers(2, 0), "the member count to drop");
+        Await.until(() -> find(a.members(), b.nodeId()).state() == Member.State.LEFT, "the LEFT state");
+        assertFalse(b.awaitMembers(0, LONG_TIMEOUT_NS), "a closed engine has no members");
+        assertEquals(List.of(), b.members());
+    }
+
+    @Test
+    void shouldReportTagsAndTheirChanges()
+    {
+        final GossipEngine a = launch("a", false);
+        final GossipEngine b = opened(GossipEngine.launch(
+            TestEngines.context(parent.resolve("b")).tags(Map.of("zone", "a")).discovery(a.localAddress())));
+        final List<String> events = new ArrayList<>();
+        final GossipClient client = connect(a, new ClientContext().memberHandler((event, member) ->
+            events.addAll(member.nodeId() == b.nodeId() ? List.of(event + " " + member.tags()) : List.of())));
+        pollUntil(client, events, 1);
+
+        b.tags(Map.of("zone", "b", "role", "web"));
+        pollUntil(client, events, 2);
+
+        assertEquals(List.of("JOINED {zone=a}", "UPDATED {role=web, zone=b}"), events);
+        assertEquals(Map.of("zone", "b", "role", "web"), find(a.members(), b.nodeId()).tags());
+    }
+
+    @Test
+    void shouldReportSuccessorLastWhenMemberWithSameNameDeparts()
+    {
+        final GossipEngine a = launch("a", false);
+        final List<Long> holders = new ArrayList<>();
+        final GossipClient client = connect(a, new ClientContext().memberHandler((event, member) ->
+        {
+            if (member.name().equals("twin"))
+            {
+                holders.add(member.isPresent() ? member.nodeId() : 0);
+            }
+        }));
+        final GossipEngine older = launch("twin", false, a.localAddress());
+        pollUntil(client, holders, 1);
+        final GossipEngine newer = opened(GossipEngine.launch(
+            TestEngines.context(parent.resolve("b")).nodeName("twin").discovery(a.localAddress())));
+        pollUntil(client, holders, 2);
+        assertTrue(older.awaitMembers(3, LONG_TIMEOUT_NS));
+
+        older.close();
+        pollUntil(client, holders, 4);
+
+        assertEquals(List.of(older.nodeId(), newer.nodeId(), 0L, newer.nodeId()), holders);
+    }
+
+    private static void pollUntil(final GossipClient client, final List<?> events, final int count)
+    {
+        Await.until(
+            () -> client.poll((buffer, offset, length, header) -> {}, 1) == 0 && events.size() >= count, "the event");
+    }
+
+    private static Member find(final List<Member> members, final long nodeId)
+    {
+        return members.stream().filter((member) -> member.nodeId() == nodeId).findFirst().orElseThrow();
+    }
+
+    @RepeatedTest(5)
+    void shouldOrderMembershipEventsWithMessages()
+    {
+        final List<String> events = new ArrayList<>();
+        final GossipEngine a = launch("a", false);
+        final GossipClient client = connect(a, new ClientContext().memberHandler(
+            (event, member) -> events.add(event + " " + member.name() + " " + member.metadata())));
+        final MessageHandler handler = (buffer, offset, length, header) ->
+            events.add(header.sender().name() + " sent " + buffer.getStringWithoutLengthAscii(offset, length));
+
+        final GossipEngine b = launch("b", false, a.localAddress());
+        publish(b, "1");
+        Await.until(() -> client.poll(handler, 10) > 0, "the first message");
+        b.metadata("zone=b");
+        Await.until(() -> client.poll(handler, 10) == 0 && events.size() == 4, "the change");
+        publish(b, "2");
+        b.close();
+        Await.until(() -> client.poll(handler, 10) == 0 && events.size() == 6, "the LEFT event");
+
+        assertEquals(
+            List.of("JOINED a ", "JOINED b ", "b sent 1", "UPDATED b zone=b", "b sent 2", "LEFT b zone=b"), events);
+    }
+
+    private void publish(final GossipEngine engine, final String text)
+    {
+        try (GossipClient publisher = engine.newClient(new ClientContext().publishOnly()))
+        {
+            assertTrue(publisher.offer(new UnsafeBuffer(text.getBytes(StandardCharsets.US_ASCII)), 0, 1) > 0);
+        }
+    }
+
+    @Test
+    void shouldIdentifyThePublisherWithoutStatusRows()
+    {
+        final List<String> seen = new ArrayList<>();
+        final GossipEngine a = opened(GossipEngine.launch(TestEngines.context(parent.resolve("a"))
+            .option(EngineOption.STATUS_ROWS.key(), 0).nodeName("a").discovery(new String[0])));
+        final GossipClient client =
+            connect(a, new ClientContext().memberHandler((event, member) -> seen.add(event + " " + member.name())));
+
+        publish(launch("b", false, a.localAddress()), "1");
+
+        Await.until(
+            () -> client.poll((buffer, offset, length, header) -> seen.add(header.sender().name()), 1) > 0, "message");
+        assertEquals(List.of("JOINED a", "JOINED b", "b"), seen);
+    }
+
+    @Test
+    void shouldDiscoverAllMembersThroughOneSeed()
+    {
+        final GossipEngine seed = launch("seed", false);
+        final List<GossipEngine> others =
+            List.of(launch("b", false, seed.localAddress()), launch("c", false, seed.localAddress()));
+
+        others.forEach((engine) -> assertTrue(engine.awaitMembers(3, LONG_TIMEOUT_NS)));
+        others.forEach((engine) -> Await.until(() -> engine.counter("peers-live") == 2, "a full mesh"));
+    }
+
+    @Test
+    void shouldNotCountUnresponsiveSeedAsMember() throws IOException
+    {
+        final GossipEngine engine = launch("a", false, unresponsiveAddress());
+        final GossipClient client = connect(engine, new ClientContext());
+
+        assertFalse(engine.awaitMembers(2, 200 * MS_NS));
+        assertFalse(client.awaitMembers(2, 200 * MS_NS));
+        final long allocated = Allocation.of(() ->
+        {
+            assertFalse(engine.awaitMembers(2, 200 * MS_NS));
+            assertFalse(client.awaitMembers(2, 200 * MS_NS));
+        });
+        assertTrue(allocated < 1_024, "Bytes allocated while waiting: " + allocated);
+        assertEquals(List.of("a"), engine.members().stream().map(Member::name).toList());
+    }
+
+    @Test
+    void shouldRejectOversizedMetadata()
+    {
+        final GossipEngine engine = launch("a", false);
+        assertThrows(IllegalArgumentException.class, () -> engine.metadata("x".repeat(1_025)));
+        engine.metadata("x".repeat(1_024));
+        Await.until(
+            () -> engine.members().stream().anyMatch((member) -> member.metadata().length() == 1_024),
+            "the metadata update");
+    }
+
+    @Test
+    void shouldStopWaitingWhenEngineOrClientCloses()
+    {
+        final GossipEngine engine = launch("a", false);
+        final GossipClient client = connect(engine, new ClientContext());
+        final GossipClient other = connect(engine, new ClientContext());
+        final Waiter byClient = new Waiter(() -> client.awaitMembers(2, LONG_TIMEOUT_NS));
+        final Waiter byOther = new Waiter(() -> other.awaitMembers(2, LONG_TIMEOUT_NS));
+        final Waiter byEngine = new Waiter(() -> engine.awaitMembers(2, LONG_TIMEOUT_NS));
+
+        client.close();
+        assertFalse(byClient.result());
+        engine.close();
+        assertFalse(byEngine.result());
+        assertFalse(byOther.result());
+        assertEquals(List.of(), client.members());
+        assertEquals(List.of(), other.members());
+    }
+
+    @Test
+    void shouldStopWaitingWhenInterrupted()
+    {
+        final GossipEngine engine = launch("a", false);
+        Thread.currentThread().interrupt();
+        assertFalse(engine.awaitMembers(2, LONG_TIMEOUT_NS));
+        assertTrue(Thread.interrupted(), "The interrupt flag must be preserved");
+    }
+
+    @Test
+    void shouldInvokeExternalAgentWhileWaiting()
+    {
+        final GossipEngine b = launch("b", false);
+        final GossipEngine a = launch("a", true, b.localAddress());
+        final AgentInvoker invoker = opened(new AgentInvoker(Throwable::printStackTrace, null, a.agent()));
+        invoker.start();
+        final GossipClient client = connect(a, new ClientContext().engineInvoker(invoker).manualKeepAlive(true));
+
+        assertTrue(client.awaitMembers(2, LONG_TIMEOUT_NS));
+    }
+
+    /** Runs a blocking call on a separate thread. */
+    private static final class Waiter
+    {
+        private final CompletableFuture<Boolean> result;
+
+        Waiter(final BooleanSupplier wait)
+        {
+            final CompletableFuture<Void> started = new CompletableFuture<>();
+            result = CompletableFuture.supplyAsync(() ->
+            {
+                started.complete(null);
+                return wait.getAsBoolean();
+            }, (task) -> new Thread(task).start());
+            started.join();
+        }
+
+        boolean result()
+        {
+            return result.join();
+        }
+    }
+}

@@ -1,0 +1,428 @@
+package io.hearsay.engine;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+import io.hearsay.GapCause;
+import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.journal.Journal;
+import io.hearsay.internal.journal.JournalContext;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/**
+ * Tests clients that replay the journal before receiving live messages.
+ */
+@Timeout(120)
+class ReplayTest
+{
+    private static final int COUNT = 1_000;
+    private static final int MANY = 300_000;
+
+    private final List<Throwable> errors = new CopyOnWriteArrayList<>();
+    private final List<AutoCloseable> open = new ArrayList<>();
+    private final List<GapCause> gaps = new ArrayList<>();
+    private final AtomicLong published = new AtomicLong();
+
+    @TempDir
+    private Path directory;
+    private GossipEngine engine;
+    private long received;
+    private long historyCount;
+
+    @AfterEach
+    void close()
+    {
+        TestEngines.closeAll(open);
+        assertEquals(List.of(), errors);
+        Await.until(() -> mappings().isEmpty(), "all files to be unmapped");
+    }
+
+    @Test
+    void shouldReplayHistoryThenDeliverLiveMessages()
+    {
+        launch();
+        publish(COUNT);
+        awaitJournaled(COUNT);
+        final GossipClient client = connect(new ClientContext().history(History.inJournal()).deliverLocal(true));
+        receive(client, COUNT);
+        for (int i = 0; i < 10; i++)
+        {
+            publish(COUNT);
+            receive(client, (i + 2) * COUNT);
+        }
+        assertEquals(List.of(), gaps);
+        assertEquals(COUNT, historyCount);
+    }
+
+    @Test
+    void shouldSwitchToLiveWithoutLossOrDuplicatesUnderLoad() throws InterruptedException
+    {
+        launch();
+        publish(COUNT);
+        final Thread publisher = new Thread(() -> publish(MANY - COUNT));
+        publisher.start();
+        for (int i = 0; i < 20; i++)
+        {
+            received = 0;
+            final GossipClient client = connect(new ClientContext().history(History.inJournal()).deliverLocal(true));
+            receive(client, i < 19 ? published.get() : MANY);
+            client.close();
+        }
+        publisher.join();
+        assertEquals(List.of(), gaps);
+    }
+
+    @Test
+    void shouldReplayMessagesOfPreviousIncarnation()
+    {
+        launch();
+        publish(COUNT);
+        Await.until(
+            () -> engine.counter("journal-appended") == COUNT + TestEngines.STARTUP_MESSAGES,
+            "all messages to be journaled");
+        engine.close();
+        launch();
+        publish(COUNT);
+        final GossipClient client = connect(new ClientContext().history(History.inJournal()).deliverLocal(true));
+        receive(client, 2 * COUNT);
+        assertEquals(0, engine.counter("journal-damaged"));
+    }
+
+    @Test
+    void shouldStartAtPositionOrTime()
+    {
+        launch();
+        publish(COUNT);
+        final GossipClient first = connect(new ClientContext().history(History.inJournal()).deliverLocal(true));
+        receive(first, COUNT);
+        Await.until(
+            () -> first.poll(this::onMessage, 1) == 0 && first.replayedPosition() == position(),
+            "the replay to catch up");
+        publish(COUNT);
+        receive(first, 2 * COUNT);
+
+        received = COUNT;
+        final GossipClient second = connect(
+            new ClientContext().history(History.inJournalFrom(first.replayedPosition())).deliverLocal(true));
+        receive(second, 2 * COUNT);
+        received = 0;
+        receive(connect(new ClientContext().history(History.inJournalSince(0)).deliverLocal(true)), 2 * COUNT);
+        received = 2 * COUNT;
+        final GossipClient last = connect(
+            new ClientContext().history(History.inJournalSince(Long.MAX_VALUE)).deliverLocal(true));
+        Await.until(
+            () -> last.poll(this::onMessage, 1) == 0 && last.replayedPosition() == position(),
+            "the replay to reach the end");
+        publish(COUNT);
+        receive(last, 3 * COUNT);
+    }
+
+    @Test
+    void shouldFilterTopicsAndLocalMessagesDuringReplay()
+    {
+        launch();
+        publish(COUNT);
+        final GossipClient others = connect(new ClientContext().history(History.inJournal()));
+        final GossipClient topic =
+            connect(new ClientContext().history(History.inJournal()).deliverLocal(true).topics(7));
+        Await.until(
+            () -> others.poll(this::onMessage, 1) == 0 && others.replayedPosition() == position(),
+            "the replay to catch up");
+        final UnsafeBuffer message = message(0);
+        assertTrue(others.offer(message, 0, Long.BYTES, 7) > 0);
+        receive(topic, 1);
+        assertEquals(0, others.poll(this::onMessage, 1));
+    }
+
+    @Test
+    void shouldReportGapForDeletedSegment() throws IOException
+    {
+        final Path directory = this.directory.resolve("journal");
+        writeSegments(directory);
+        try (Stream<Path> segments = Files.list(directory))
+        {
+            Files.delete(segments.filter((file) -> file.toString().endsWith(".journal")).sorted().findFirst().get());
+        }
+        launch();
+        final GossipClient client =
+            connect(new ClientContext().history(History.inJournalFrom(0)).gapHandler(this::onGap));
+        final List<Long> sequences = new ArrayList<>();
+        Await.until(
+            () -> client.poll(
+                (buffer, offset, length, header) -> sequences.add(header.sequence()), 1) == 0 &&
+                client.replayedPosition() == position(),
+            "the replay to catch up");
+        assertEquals(List.of(GapCause.JOURNAL_REMOVED), gaps);
+        assertTrue(sequences.get(0) > 1);
+        assertEquals(
+            LongStream.rangeClosed(sequences.get(0), COUNT).boxed().toList(), sequences,
+            "All retained messages must be replayed");
+    }
+
+    @Test
+    void shouldRejectReplayWithoutJournalOrWithInvalidOptions()
+    {
+        engine = GossipEngine.launch(context());
+        open.add(engine);
+        final String message = assertThrows(
+            IllegalStateException.class, () -> connect(new ClientContext().history(History.inJournal())))
+            .getMessage();
+        assertTrue(
+            message.endsWith("the engine has no journal to replay. Start the engine with hearsay.journal (--journal)."),
+            message);
+        assertThrows(
+            IllegalArgumentException.class,
+            () -> connect(new ClientContext().history(History.inJournal()).publishOnly()));
+        assertThrows(IllegalArgumentException.class, () -> History.inJournalFrom(-1));
+    }
+
+    @Test
+    void shouldRejectPositionBeyondEnd()
+    {
+        launch();
+        connect(new ClientContext().history(History.inJournalFrom(0)));
+        publish(COUNT);
+        awaitJournaled(COUNT);
+        final GossipClient client = connect(new ClientContext().history(History.inJournal()).deliverLocal(true));
+        Await.until(() -> client.poll(this::onMessage, 100) == 0 && !client.isReplaying(), "live delivery");
+        final long end = client.replayedPosition();
+        connect(new ClientContext().history(History.inJournalFrom(end)));
+        final String message = assertThrows(
+            IllegalStateException.class, () -> connect(new ClientContext().history(History.inJournalFrom(end + 8))))
+            .getMessage();
+        assertTrue(message.contains("Position " + (end + 8) + " is beyond the end of the journal in ") &&
+            message.endsWith(", which ends at " + end + "."), message);
+    }
+
+    /** Verifies that a client resuming from any reported replay position misses no message. */
+    @Test
+    void shouldReportResumablePositionAfterPartialPoll()
+    {
+        launch();
+        publish(COUNT);
+        final GossipClient client = connect(new ClientContext().history(History.inJournal()).deliverLocal(true));
+        long lastPosition = 0;
+        while (received < COUNT)
+        {
+            Await.until(() -> client.poll(this::onMessage, 7) > 0, "messages");
+            final long position = client.replayedPosition();
+            assertTrue(position >= lastPosition);
+            lastPosition = position;
+            final List<Long> values = new ArrayList<>();
+            try (GossipClient other = GossipClient.connect(engine.directory(),
+                new ClientContext().history(History.inJournalFrom(position)).deliverLocal(true)))
+            {
+                Await.until(() ->
+                {
+                    other.poll((buffer, offset, length, header) ->
+                        values.add(buffer.getLong(offset)), 1);
+                    return !values.isEmpty() || !other.isReplaying();
+                }, "a message or the end");
+            }
+            assertTrue(values.isEmpty() ? received == COUNT : values.get(0) <= received, values + " after " + received);
+        }
+        Await.until(() -> client.poll(this::onMessage, 7) == 0 && !client.isReplaying(), "live delivery");
+    }
+
+    @Test
+    void shouldContinueReplayAcrossEngineRestarts()
+    {
+        launch();
+        publish(COUNT);
+        final GossipClient client = connect(tailingContext());
+        receive(client, COUNT / 2);
+        awaitJournaled(COUNT);
+        for (int incarnation = 0; incarnation < 5; incarnation++)
+        {
+            final long nodeId = client.nodeId();
+            engine.close();
+            receive(client, published.get() - COUNT / 2);
+            launch();
+            publish(COUNT);
+            receive(client, published.get() - COUNT / 2);
+            Await.until(() -> client.isConnected() && client.nodeId() != nodeId, "the next engine");
+            final UnsafeBuffer message = message(published.getAndIncrement());
+            assertTrue(client.offer(message, 0, Long.BYTES) > 0);
+            awaitJournaled(COUNT + 1);
+        }
+        receive(client, published.get());
+        assertTrue(client.isReplaying());
+        Await.until(() -> client.replayedPosition() == position(), "the replay to catch up");
+        client.poll(this::onMessage, 1);
+        assertEquals(published.get(), received, "No message may be delivered twice");
+        assertEquals(List.of(), gaps);
+    }
+
+    /** Verifies that records appended to the current segment are delivered without a heartbeat or directory scan. */
+    @Test
+    void shouldTailJournalAcrossSegments() throws IOException
+    {
+        writeSegments(directory.resolve("journal"));
+        launch();
+        final GossipClient client = connect(tailingContext().manualKeepAlive(true).gapHandler(this::onGap));
+        final List<Long> sequences = new ArrayList<>();
+        Await.until(() ->
+        {
+            client.poll((buffer, offset, length, header) -> sequences.add(header.sequence()), 100);
+            return sequences.size() == COUNT;
+        }, "all segments");
+        assertEquals(LongStream.rangeClosed(1, COUNT).boxed().toList(), sequences);
+        for (int i = 1; i <= 3; i++)
+        {
+            assertEquals(0, client.poll(this::onMessage, 1), "The replay must have caught up");
+            publish(COUNT);
+            receive(client, i * COUNT);
+        }
+        assertEquals(List.of(), gaps);
+    }
+
+    @Test
+    void shouldNotReattachToDifferentJournal()
+    {
+        launch();
+        publish(COUNT);
+        final List<Throwable> failures = new CopyOnWriteArrayList<>();
+        final GossipClient client = connect(tailingContext().errorHandler(failures::add));
+        receive(client, COUNT);
+        engine.close();
+        engine = GossipEngine.launch(context().journal(directory.resolve("other")));
+        open.add(engine);
+        Await.until(() -> !failures.isEmpty(), "the reattachment to fail");
+        assertTrue(failures.get(0).getMessage().contains("the engine uses a different journal"), failures.toString());
+        engine.close();
+        engine = GossipEngine.launch(context());
+        open.add(engine);
+        Await.until(() -> failures.size() > 1, "the reattachment to fail");
+        assertTrue(failures.get(1).getMessage().contains("the engine has no journal"), failures.toString());
+        engine.close();
+        launch();
+        Await.until(client::isConnected, "the client to reattach");
+        publish(COUNT);
+        receive(client, 2 * COUNT);
+    }
+
+    private void awaitJournaled(final int count)
+    {
+        Await.until(
+            () -> engine.counter("journal-appended") == count + TestEngines.STARTUP_MESSAGES,
+            "all messages to be journaled");
+    }
+
+    private static ClientContext tailingContext()
+    {
+        return new ClientContext().history(History.inJournal()).deliverLocal(true).reattach(true);
+    }
+
+    /** Lists the test's mapped files. The heartbeat thread can briefly keep a file mapped after a close. */
+    private List<String> mappings()
+    {
+        try (Stream<String> lines = Files.lines(Path.of("/proc/self/maps")))
+        {
+            return lines.filter((line) -> line.contains(directory.toString())).toList();
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+    }
+
+    private static void writeSegments(final Path directory) throws IOException
+    {
+        final int payloadLength = 4_000;
+        final UnsafeBuffer batch = new UnsafeBuffer(
+            new byte[BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH + payloadLength]);
+        BatchFlyweight.entryLength(batch, BatchFlyweight.HEADER_LENGTH, payloadLength);
+        try (Journal journal = Journal.open(new JournalContext(directory).segmentLength(1 << 20)))
+        {
+            for (int i = 1; i <= COUNT; i++)
+            {
+                BatchFlyweight.putHeader(batch, 0, 99, i, 0, 1, 1);
+                Await.until(() -> journal.append(batch, 0, batch.capacity(), false, 1) > 0, "free capacity");
+            }
+        }
+    }
+
+    private void launch()
+    {
+        engine = GossipEngine.launch(context().journal(directory.resolve("journal")));
+        open.add(engine);
+    }
+
+    private GossipEngine.Context context()
+    {
+        return new GossipEngine.Context()
+            .bind("127.0.0.1:0").directory(directory.resolve("node")).insecure().errorHandler(errors::add);
+    }
+
+    private GossipClient connect(final ClientContext context)
+    {
+        final GossipClient client = GossipClient.connect(engine.directory(), context);
+        open.add(client);
+        return client;
+    }
+
+    private long position()
+    {
+        return engine.counter("journal-position");
+    }
+
+    private void publish(final int count)
+    {
+        try (GossipClient client = GossipClient.connect(engine.directory(), new ClientContext().publishOnly()))
+        {
+            for (int i = 0; i < count; i++)
+            {
+                final UnsafeBuffer message = message(published.get());
+                Await.until(() -> client.offer(message, 0, Long.BYTES) > 0, "free capacity");
+                published.incrementAndGet();
+            }
+        }
+    }
+
+    private static UnsafeBuffer message(final long value)
+    {
+        final UnsafeBuffer message = new UnsafeBuffer(new byte[Long.BYTES]);
+        message.putLong(0, value);
+        return message;
+    }
+
+    private void receive(final GossipClient client, final long count)
+    {
+        Await.until(() ->
+        {
+            client.poll(this::onMessage, 100);
+            return received >= count;
+        }, count + " messages");
+    }
+
+    private void onMessage(
+        final org.agrona.DirectBuffer buffer, final int offset, final int length, final MessageHeader header)
+    {
+        assertEquals(header.topic() == 7 ? 0 : received, buffer.getLong(offset));
+        received++;
+        historyCount += header.isHistory() ? 1 : 0;
+    }
+
+    private void onGap(final long origin, final long first, final long last, final GapCause cause)
+    {
+        assertEquals(0, origin);
+        gaps.add(cause);
+    }
+}

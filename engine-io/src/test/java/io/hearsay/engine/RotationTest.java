@@ -1,0 +1,163 @@
+package io.hearsay.engine;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.testing.Seeded;
+import io.hearsay.internal.crypto.cipher.Algorithm;
+import io.hearsay.internal.crypto.keys.ClusterKey;
+import io.hearsay.internal.crypto.keys.KeyFile;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+/**
+ * Rotates the cluster key at run time, and changes the algorithm by rolling restarts, while all nodes publish.
+ */
+@Timeout(120)
+class RotationTest
+{
+    private static final List<CounterDescriptor> LOSSES = List.of(
+        CounterDescriptor.REJECTED_UNKNOWN_KEY, CounterDescriptor.REJECTED_ALGORITHM,
+        CounterDescriptor.REJECTED_NOT_AUTHENTIC, CounterDescriptor.GAPS_DECLARED, CounterDescriptor.GAPS_ORDER,
+        CounterDescriptor.DELIVERY_TIMEOUTS);
+
+    @TempDir
+    Path parent;
+
+    private RotatingCluster cluster;
+
+    @BeforeEach
+    void start()
+    {
+        cluster = new RotatingCluster(parent);
+    }
+
+    @AfterEach
+    void stop()
+    {
+        cluster.close();
+    }
+
+    private void assertNoRejections()
+    {
+        for (final CounterDescriptor loss : LOSSES)
+        {
+            assertEquals(0, cluster.sum(loss), loss.label());
+        }
+    }
+
+    private Path newKey(final String name) throws IOException
+    {
+        final Path file = parent.resolve(name);
+        KeyFile.generate(file);
+        return file;
+    }
+
+    private static String idOf(final Path file) throws IOException
+    {
+        try (ClusterKey key = KeyFile.read(file))
+        {
+            return ClusterKey.format(key.id());
+        }
+    }
+
+    @Test
+    void shouldRotateKeyWithoutLoss() throws IOException
+    {
+        final Path oldKey = newKey("old.key");
+        final Path newKey = newKey("new.key");
+        final String oldId = idOf(oldKey);
+        final String newId = idOf(newKey);
+        for (int i = 0; i < 3; i++)
+        {
+            cluster.join(context -> context.keyFile(oldKey));
+        }
+
+        cluster.applyToAll(control -> control.addKey(newKey));
+        cluster.restart(2, context -> context.keyFile(oldKey, newKey));
+        cluster.applyToAll(control -> control.useKey(newId));
+        cluster.restart(2, context -> context.keyFile(newKey, oldKey));
+        cluster.applyToAll(control -> control.removeKey(oldId));
+        cluster.restart(2, context -> context.keyFile(newKey));
+        cluster.applyToAll(control -> assertEquals(List.of(newId), ids(control.keys())));
+        assertNoRejections();
+
+        final RotatingCluster.Node outdated = cluster.launch(context -> context.keyFile(oldKey));
+        outdated.isPaused = true;
+        cluster.await(
+            () -> cluster.nodes().stream().allMatch(
+                node -> node == outdated || node.count(CounterDescriptor.REJECTED_UNKNOWN_KEY) > 0) &&
+                outdated.count(CounterDescriptor.REJECTED_UNKNOWN_KEY) > 0,
+            "the node with the old key and its peers to reject each other");
+        assertEquals(0, outdated.last.size());
+        cluster.nodes().remove(outdated);
+        outdated.close();
+        cluster.settle();
+        assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
+    }
+
+    @ParameterizedTest
+    @MethodSource("algorithms")
+    void shouldChangeAlgorithmByRollingRestartsWithoutLoss(final String next) throws IOException
+    {
+        final String before = "AES-256-OCB";
+        final Path key = newKey("key");
+        for (int i = 0; i < 3; i++)
+        {
+            cluster.join(context -> context.keyFile(key));
+        }
+
+        restartAll(context -> context.keyFile(key).option("hearsay.algorithm", before)
+            .option("hearsay.acceptedAlgorithms", next));
+        restartAll(context -> context.keyFile(key).option("hearsay.algorithm", next)
+            .option("hearsay.acceptedAlgorithms", before));
+        restartAll(context -> context.keyFile(key).option("hearsay.algorithm", next));
+        cluster.applyToAll(control -> assertEquals(
+            List.of(next), control.keys().stream().map(KeyStatus::algorithm).toList()));
+        assertNoRejections();
+
+        final RotatingCluster.Node outdated = cluster.launch(context -> context.keyFile(key));
+        outdated.isPaused = true;
+        cluster.await(
+            () -> cluster.nodes().stream().allMatch(
+                node -> node == outdated || node.count(CounterDescriptor.REJECTED_ALGORITHM) > 0),
+            "the node with the old algorithm to be rejected by all peers");
+        assertEquals(0, outdated.last.size());
+        cluster.nodes().remove(outdated);
+        outdated.close();
+        cluster.settle();
+        assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
+    }
+
+    private void restartAll(final UnaryOperator<GossipEngine.Context> options)
+    {
+        for (int i = 0; i < cluster.nodes().size(); i++)
+        {
+            cluster.restart(i, options);
+            assertNoRejections();
+        }
+    }
+
+    static Stream<String> algorithms()
+    {
+        return Stream.of(Algorithm.values())
+            .filter(algorithm -> algorithm.isKeyed() && algorithm != Algorithm.AES_256_OCB)
+            .map(Algorithm::label).limit(Seeded.count(1, Integer.MAX_VALUE));
+    }
+
+    private static List<String> ids(final List<KeyStatus> entries)
+    {
+        return entries.stream().map(KeyStatus::keyId).toList();
+    }
+}

@@ -1,0 +1,133 @@
+package io.hearsay.engine;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+import io.hearsay.Hearsay;
+import io.hearsay.HearsayBuilder;
+import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.crypto.keys.KeyFile;
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+/**
+ * Common options and resource leak checks for tests that launch real engines.
+ */
+public final class TestEngines
+{
+    /** The number of messages that a node publishes at startup to announce its membership. */
+    public static final int STARTUP_MESSAGES = 1;
+
+    private TestEngines()
+    {
+    }
+
+    /** Returns options for an engine on the loopback interface, without encryption or seed addresses. */
+    public static GossipEngine.Context context(final Path directory)
+    {
+        return new GossipEngine.Context(key -> null)
+            .bind("127.0.0.1:0").directory(directory).insecure().discovery();
+    }
+
+    /** Returns a builder for a node on the loopback interface, without encryption or seed addresses. */
+    public static HearsayBuilder builder(final Path directory)
+    {
+        return Hearsay.builder().bind("127.0.0.1:0").directory(directory).insecure();
+    }
+
+    /** Makes an engine run an action in each duty cycle. */
+    public static GossipEngine.Context onEngineCycle(final GossipEngine.Context context, final Runnable action)
+    {
+        return context.transportDecorator(transport -> new ForwardingTransport(transport)
+        {
+            @Override
+            void onPoll()
+            {
+                action.run();
+            }
+        });
+    }
+
+    /** Returns the lock that a node's conductor takes in each health update. */
+    public static Object counterLock(final GossipEngine engine)
+    {
+        return engine.counters;
+    }
+
+    /** Returns a buffer that contains a text in UTF-8. */
+    public static DirectBuffer bytes(final String text)
+    {
+        return new UnsafeBuffer(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Returns a key file, creating it if necessary. Tests use key files because passphrase derivation is slow. */
+    public static Path keyFile(final Path directory, final String name)
+    {
+        final Path file = directory.resolve(name);
+        try
+        {
+            if (!Files.exists(file))
+            {
+                KeyFile.generate(file);
+            }
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+        return file;
+    }
+
+    /** Closes the resources in reverse order. */
+    public static void closeAll(final List<? extends AutoCloseable> open)
+    {
+        for (int i = open.size() - 1; i >= 0; i--)
+        {
+            CloseHelper.close(open.get(i));
+        }
+    }
+
+    /** Fails if the engines under the given path have leaked a directory, memory mapping or thread. */
+    public static void assertNoLeaks(final Path parent)
+    {
+        try (var left = Files.list(parent))
+        {
+            assertEquals(List.of(), left.filter(Files::isDirectory).toList());
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+        // Closing an engine does not wait for its discovery threads.
+        Await.until(() -> !hasThreads(), "the last thread to end");
+        assertNoMapping(parent);
+    }
+
+    /** Returns true if any engine or client thread is running in this process. */
+    public static boolean hasThreads()
+    {
+        return Thread.getAllStackTraces().keySet().stream().anyMatch((t) -> t.getName().startsWith("hearsay"));
+    }
+
+    /** Fails if this process still maps a file under the given directory. */
+    public static void assertNoMapping(final Path directory)
+    {
+        try
+        {
+            assertFalse(
+                Files.readString(Path.of("/proc/self/maps")).contains(directory.toString()), "A file is still mapped");
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+    }
+}
