@@ -41,8 +41,9 @@ class NearCacheTest extends HearsayFixture
     @Test
     void shouldInvalidateOnlyTheGivenKeyOnOtherMembers()
     {
-        final NearCache<List<?>, String> a = cache(join("a"));
-        final NearCache<List<?>, String> b = cache(join("b"));
+        List.of("a", "b").forEach(this::join); // A later join would clear the first cache.
+        final NearCache<List<?>, String> a = cache(nodes.get(0));
+        final NearCache<List<?>, String> b = cache(nodes.get(1));
         b.get(List.of(Region.EUROPE, 1), key -> "old");
         b.get(List.of(Region.EUROPE, 2), key -> "kept");
 

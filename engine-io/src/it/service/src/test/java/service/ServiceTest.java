@@ -128,7 +128,7 @@ class ServiceTest
 
         final String output = new String(process.getInputStream().readAllBytes());
         assertEquals(0, process.waitFor(), output);
-        assertTrue(output.matches("(?s).*\\nversion \\d.*"), output);
+        assertTrue(output.lines().anyMatch(line -> line.matches("version \\d.*")), output);
     }
 
     @Test
