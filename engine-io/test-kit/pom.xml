@@ -24,6 +24,12 @@
             <artifactId>hearsay</artifactId>
         </dependency>
         <dependency>
+            <groupId>org.jspecify</groupId>
+            <artifactId>jspecify</artifactId>
+            <version>${jspecify.version}</version>
+            <optional>true</optional>
+        </dependency>
+        <dependency>
             <groupId>io.hearsay</groupId>
             <artifactId>hearsay-simnet</artifactId>
         </dependency>

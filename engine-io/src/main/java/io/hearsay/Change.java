@@ -35,7 +35,7 @@ public interface Change<V>
     /**
      * Returns the value that the listener's previous event for this key contained.
      *
-     * @return the previous value, or null if the key was absent or its value could not be decoded.
+     * @return the previous value, or null if the key was absent. Values that could not be decoded are skipped.
      */
     @Nullable V oldValue();
 
@@ -52,4 +52,11 @@ public interface Change<V>
      * @return the cause.
      */
     Cause cause();
+
+    /**
+     * Identifies the node that wrote the new value. Entries outlive their writers, so the node may not be a member.
+     *
+     * @return the writer's {@linkplain Member#nodeId() node ID} if the cause is {@link Cause#PUT}, and otherwise 0.
+     */
+    long writerId();
 }

@@ -122,6 +122,7 @@ public interface Endpoint<Q, R>
      * @throws CodecException if the request cannot be encoded.
      * @throws IllegalArgumentException if the encoded request is too long.
      * @throws IllegalStateException if the node has not been started.
+     * @throws NodeClosedException if the node is closed.
      */
     Map<Member, CompletableFuture<R>> requestAll(Q request, Duration timeout);
 }

@@ -238,7 +238,8 @@ public interface Hearsay extends AutoCloseable
     Subscription onMember(MemberHandler listener);
 
     /**
-     * Replaces this member's {@linkplain Member#tags() tags}. Every member then reports {@link Member.Event#UPDATED}.
+     * Replaces this member's {@linkplain Member#tags() tags} asynchronously. Every member, including this member, then
+     * reports {@link Member.Event#UPDATED}.
      *
      * @param tags keys of letters, digits or the characters <code>_./-</code>, and values without commas or control
      *     characters. Written as <code>key=value,key=value</code>, they may have up to 512 bytes in UTF-8.

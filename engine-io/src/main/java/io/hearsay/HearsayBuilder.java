@@ -131,6 +131,18 @@ public interface HearsayBuilder
     }
 
     /**
+     * Sets the cluster key from memory, for example from a secret store.
+     *
+     * @param key the 32-byte key, which is copied. See {@link GossipEngine.Context#key}.
+     * @return this builder.
+     * @throws IllegalArgumentException if the key has the wrong length.
+     */
+    default HearsayBuilder key(final byte[] key)
+    {
+        return engine(context -> context.key(key));
+    }
+
+    /**
      * Sets the passphrase from which the cluster key is derived. Requires Bouncy Castle.
      *
      * @param passphrase the passphrase, which must be the same on all nodes.
@@ -155,11 +167,12 @@ public interface HearsayBuilder
     /**
      * Disables encryption and authentication. Any host on the network can then read and forge messages.
      *
+     * @param isInsecure true to run without a key. The default is false.
      * @return this builder.
      */
-    default HearsayBuilder insecure()
+    default HearsayBuilder insecure(final boolean isInsecure)
     {
-        return engine(context -> context.insecure());
+        return engine(context -> context.insecure(isInsecure));
     }
 
     /**

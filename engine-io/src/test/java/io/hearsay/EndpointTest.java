@@ -112,4 +112,36 @@ class EndpointTest extends HearsayFixture
 
         assertEquals("second", get(a.endpoint("name").requestAny("", NEVER)));
     }
+
+    @Test
+    void shouldFailAPendingRequestWhenItsMemberLeaves() throws InterruptedException
+    {
+        final Hearsay a = join("a");
+        final Hearsay b = join("b");
+        b.endpoint("slow").serve(request ->
+        {
+            events.add(request.value());
+            return new CompletableFuture<>();
+        });
+        final CompletableFuture<String> response = request(a, "b", "slow", "received", NEVER);
+        assertEquals("received", events.take());
+
+        b.close();
+
+        assertFails(MemberUnreachableException.class, response);
+        assertThrows(NodeClosedException.class, () -> b.endpoint("slow").requestAll("", NEVER));
+    }
+
+    @Test
+    void shouldAdvertiseAnEndpointWhileTheTablesAreFull()
+    {
+        final Hearsay a = join("a", context -> context.option("hearsay.tableLength", "64k"));
+        final Hearsay b = join("b", context -> context.option("hearsay.tableLength", "64k"));
+        assertTrue(IntStream.range(0, 10_000).anyMatch(i ->
+            get(b.table("t").put("" + i, "").handle((receipt, error) -> error instanceof TableFullException))));
+
+        get(b.endpoint("echo").serveSync(Message::value).ready());
+
+        assertEquals("1", get(a.endpoint("echo").requestAny("1", NEVER)));
+    }
 }

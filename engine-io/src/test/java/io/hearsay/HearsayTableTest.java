@@ -55,6 +55,7 @@ class HearsayTableTest extends HearsayFixture
             "key is too long: it has 257 bytes, but the limit is 256", () -> table.put("k".repeat(257), ""),
             "key is too long: it has 258 bytes, but the limit is 256", () -> table.remove("ü".repeat(129)),
             "value is too long: it has 65537 bytes, but the limit is 65536", () -> table.put("k", "v".repeat(65_537)),
+            "unpaired surrogate", () -> table.put("\ud800", ""),
             "is reserved", () -> a.table("hearsay.endpoints"))
             .forEach((expected, call) ->
                 assertTrue(assertThrows(IllegalArgumentException.class, call).getMessage().contains(expected)));
@@ -78,6 +79,16 @@ class HearsayTableTest extends HearsayFixture
         awaitError("key k");
         table.put("k", 3);
         assertEquals("PUT null 3", events.take());
+
+        for (final String key : List.of("k", "never decodable"))
+        {
+            errors.clear();
+            a.table("t").put(key, "garbage");
+            awaitError("key " + key);
+        }
+        table.remove("never decodable");
+        table.put("k", 4);
+        assertEquals("PUT 3 4", events.take());
     }
 
     @Test
@@ -194,13 +205,15 @@ class HearsayTableTest extends HearsayFixture
     {
         final Table<String> table = join("a", this::freezable).table("t");
         get(table.putAll(Map.of("kept", "1", "changed", "1", "removed", "1")));
+        assertEquals("11", table.get("changed") + table.get("removed"));
+        assertEquals("11", table.get("changed") + table.get("removed")); // Now from the cache.
         freeze();
 
         table.put("changed", "2");
         table.put("added", "2", NEVER);
         table.remove("removed");
 
-        assertEquals("2", table.get("added"));
+        assertEquals("22", table.get("added") + table.get("changed"));
         assertNull(table.get("removed"));
         assertEquals(Map.of("kept", "1", "changed", "2", "added", "2"), contents(table));
         assertEquals(3, table.asMap().size());
@@ -263,5 +276,54 @@ class HearsayTableTest extends HearsayFixture
 
         Await.until(() -> events.contains("removed=null released"), "the removal");
         assertEquals(3, events.size(), events::toString);
+    }
+
+    @Test
+    void shouldReportTheWriterOfEachValue() throws InterruptedException
+    {
+        final Hearsay a = join("a");
+        final Hearsay b = join("b");
+        get(b.table("t").put("k", "1"));
+
+        a.table("t").watch(change -> events.add("" + change.writerId()));
+
+        assertEquals("" + b.self().nodeId(), events.take());
+        a.table("t").put("k", "2");
+        assertEquals("" + a.self().nodeId(), events.take());
+        a.table("t").remove("k");
+        assertEquals("0", events.take());
+    }
+
+    @Test
+    void shouldNotReturnACachedValueAfterItHasDisappeared()
+    {
+        final Table<String> reader = join("a").table("t");
+        final Hearsay b = join("b");
+        get(b.table("t").putEphemeral("owned", "1"));
+        get(b.table("t").put("removed", "1"));
+        assertEquals("11", reader.get("owned") + reader.get("removed"));
+
+        get(b.table("t").remove("removed"));
+        assertNull(reader.get("removed"));
+        b.close();
+        Await.until(() -> reader.get("owned") == null, "the ephemeral entry to be hidden");
+    }
+
+    @Test
+    void shouldNotReturnACachedValueAfterItsMemoryWasReused()
+    {
+        final Hearsay a = join("a", context -> context.option("hearsay.tableLength", "64k"));
+        final Table<String> writer = join("b", context -> context.option("hearsay.tableLength", "64k")).table("t");
+        final List<Table<String>> readers = new ArrayList<>();
+        for (int i = 0; i < 500; i++)
+        {
+            // Each reader caches a different record. All records have the same length, so their offsets are reused.
+            get(writer.put("key", "" + (1_000 + i)));
+            readers.add(a.table("t"));
+            for (final Table<String> reader : i % 100 == 99 ? readers : readers.subList(i, i + 1))
+            {
+                assertEquals("" + (1_000 + i), reader.get("key"));
+            }
+        }
     }
 }

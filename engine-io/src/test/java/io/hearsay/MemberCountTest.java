@@ -56,7 +56,7 @@ class MemberCountTest extends HearsayFixture
         final Hearsay a = join("a", context -> context.minMembers(3));
         final Hearsay b = join("b", context -> context.minMembers(2));
         join("c", this::freezable);
-        try (GossipClient client = a.engine().newClient(new ClientContext().publishOnly()))
+        try (GossipClient client = a.engine().newClient(new ClientContext().publishOnly(true)))
         {
             final long before = client.offer(TestEngines.bytes("x"), 0, 1);
             assertTrue(client.awaitConfirmed(before, LONG.toNanos()));

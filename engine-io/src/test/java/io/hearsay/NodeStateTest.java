@@ -1,16 +1,22 @@
 package io.hearsay;
 
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.logging.Logger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -20,9 +26,11 @@ import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.EngineProperty;
 import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.crypto.keys.KeyFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -219,5 +227,94 @@ class NodeStateTest extends HearsayFixture
         Await.until(() -> "new".equals(table.get("key")), "the new table");
         Await.until(() -> a.endpoint("echo").servers().equals(List.of(restarted)), "the new advertisement");
         assertEquals("1", get(a.endpoint("echo").requestAny("1", NEVER)));
+    }
+
+    @Test
+    void shouldAllowCloseFromAStageThatCloseHasFailed()
+    {
+        final Hearsay a = build("a", context -> context);
+        final CompletableFuture<?> stage =
+            a.table("t").watch(change -> {}).ready().whenComplete((ignore, error) -> a.close());
+
+        a.close();
+
+        assertEquals(NodeClosedException.class, assertFails(CompletionException.class, stage).getCause().getClass());
+    }
+
+    @Test
+    void shouldAcceptTheSameKeyFromMemoryAndFromAFile(@TempDir final Path secrets) throws IOException
+    {
+        final Path file = secrets.resolve("key");
+        KeyFile.generate(file);
+        final byte[] key = HexFormat.of().parseHex(Files.readString(file).strip());
+        join("a", context -> context.insecure(false).cluster("shop").keyFile(file));
+
+        assertEquals(2, join("b", context -> context.insecure(false).cluster("shop").key(key)).members().size());
+        assertArrayEquals(KeyFile.readBytes(file), key);
+        assertThrows(IllegalArgumentException.class, () -> Hearsay.builder().key(new byte[31]));
+        assertThrows(IllegalArgumentException.class, () -> Hearsay.builder().key(key).keyFile(file).build());
+    }
+
+    @Test
+    void shouldMissNoMessageAcrossGracefulRestartsWithAJournal(@TempDir final Path journal)
+    {
+        final Topic<String> topic = join("a").topic("x");
+        final List<Integer> received = new CopyOnWriteArrayList<>();
+        final AtomicInteger published = new AtomicInteger();
+        for (int i = 0; i < 4; i++)
+        {
+            final Hearsay b = build("b", context -> context.journal(journal));
+            b.topic("x").subscribe(message -> received.add(Integer.valueOf(message.value())));
+            assertTrue(b.start().awaitMembers(2, LONG) && nodes.get(0).awaitMembers(2, LONG));
+            get(topic.publish("" + published.getAndIncrement()));
+            Await.until(() -> received.contains(published.get() - 1), "the messages since the restart");
+            assertEquals(IntStream.range(0, published.get()).boxed().toList(), received);
+
+            final CompletableFuture<Void> closed = CompletableFuture.runAsync(b::close);
+            for (int count = 0; count < 5_000 && !closed.isDone(); count++)
+            {
+                get(topic.publish("" + published.getAndIncrement()).handle((receipt, error) -> receipt));
+            }
+            get(closed);
+        }
+    }
+
+    @Test
+    void shouldReportJournaledMessagesThatAListenerMissesAtClose(@TempDir final Path journal)
+    {
+        final Hearsay a = join("a", context -> context.journal(journal));
+        a.topic("x").subscribe(message -> block());
+        List.of("1", "2").forEach(value -> get(a.topic("x").publish(value)));
+
+        a.close();
+
+        awaitError("replay it to read them");
+    }
+
+    @Test
+    void shouldExecuteARequestOnOnlyOneOfTheNodesThatShareAnEngine()
+    {
+        final Hearsay a = join("a");
+        final Path directory = join("b").engine().directory();
+        final List<Hearsay> workers = List.of(attach(directory), attach(directory));
+        for (final Hearsay worker : workers)
+        {
+            worker.topic("marker").subscribe(message -> events.add("marker"));
+            get(worker.endpoint("work").serveSync(request ->
+            {
+                events.add(request.value());
+                return "worker " + workers.indexOf(worker);
+            }).ready());
+        }
+
+        assertEquals("worker 0", get(a.endpoint("work").requestAny("job", NEVER)));
+        a.topic("marker").send(a.member("b").orElseThrow(), "");
+        Await.until(() -> Collections.frequency(events, "marker") == 2, "both workers to read the request");
+        assertEquals(1, Collections.frequency(events, "job"));
+
+        workers.get(0).close();
+        Await.until(
+            () -> "worker 1".equals(get(a.endpoint("work").requestAny("", NEVER).exceptionally(error -> null))),
+            "the takeover");
     }
 }

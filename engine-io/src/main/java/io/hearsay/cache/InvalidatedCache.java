@@ -24,6 +24,7 @@ import io.hearsay.Message;
 import io.hearsay.NotConfirmedException;
 import io.hearsay.Subscription;
 import io.hearsay.Topic;
+import io.hearsay.engine.TopicName;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.node.Node;
 
@@ -42,6 +43,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  */
 final class InvalidatedCache<K, V> implements NearCache<K, V>
 {
+    private static final String TOPIC_PREFIX = "hearsay.cache.";
     private static final int STRIPES = 1_024;
     private static final int HEADER_LENGTH = Long.BYTES + 1;
     private static final byte ALL_KEYS = 0;
@@ -65,13 +67,30 @@ final class InvalidatedCache<K, V> implements NearCache<K, V>
     /** The members that were present when this cache was created, and whose join event it has yet to receive. */
     private final Set<Member> initialMembers = new HashSet<>();
     private final List<Subscription> subscriptions;
-    private final AtomicBoolean isClearOwed = new AtomicBoolean();
+    private final AtomicBoolean isClearPending = new AtomicBoolean();
     private long repeatIntervalNs = NEVER;
     private long repeatedNs;
     private volatile boolean isClosed;
 
-    private record Entry<K, V>(K key, V value, long stamp)
+    private record Entry<K, V>(K key, V value, long stamp) implements Map.Entry<K, V>
     {
+        @Override
+        public K getKey()
+        {
+            return key;
+        }
+
+        @Override
+        public V getValue()
+        {
+            return value;
+        }
+
+        @Override
+        public V setValue(final V newValue)
+        {
+            throw new UnsupportedOperationException("Use the cache to change a value.");
+        }
     }
 
     /** A running call of a loader, whose result is null if the loader throws. */
@@ -86,10 +105,16 @@ final class InvalidatedCache<K, V> implements NearCache<K, V>
             throw new IllegalArgumentException("A cache needs a node from Hearsay.builder(), not a proxy or a mock.");
         }
 
+        if (name.getBytes(UTF_8).length > TopicName.MAX_LENGTH - TOPIC_PREFIX.length())
+        {
+            throw new IllegalArgumentException("The cache name " + name + " is too long: the limit is " +
+                (TopicName.MAX_LENGTH - TOPIC_PREFIX.length()) + " bytes in UTF-8.");
+        }
+
         node = (Node)hearsay;
         host = node.host();
         id = host.random();
-        topic = node.topic("hearsay.cache." + name, Codec.bytes());
+        topic = node.topic(TOPIC_PREFIX + name, Codec.bytes());
         entries = builder.build();
         if (node.state() != Hearsay.State.CREATED)
         {
@@ -268,7 +293,7 @@ final class InvalidatedCache<K, V> implements NearCache<K, V>
             // An accepted message is delivered or reported as a gap, even if its receipt fails.
             if (!(failure instanceof NotConfirmedException) || !node.isReceiving())
             {
-                isClearOwed.set(true);
+                isClearPending.set(true);
             }
             result.completeExceptionally(failure);
         });
@@ -322,7 +347,7 @@ final class InvalidatedCache<K, V> implements NearCache<K, V>
         repeatIntervalNs = FIRST_REPEAT_NS;
     }
 
-    /** Returns true once the cache is closed and owes no clear. */
+    /** Returns true once the cache is closed and has no pending clear to broadcast. */
     private synchronized boolean onTimer(final long nowNs)
     {
         if (nowNs - repeatedNs >= repeatIntervalNs && repeatIntervalNs != NEVER)
@@ -332,10 +357,10 @@ final class InvalidatedCache<K, V> implements NearCache<K, V>
             // Removing the entries could take too long for the node's thread. Readers ignore them from now on.
             cleared.accumulateAndGet(sequence.incrementAndGet(), Math::max);
         }
-        if (node.isReceiving() && isClearOwed.getAndSet(false))
+        if (node.isReceiving() && isClearPending.getAndSet(false))
         {
             broadcast(ALL_KEYS, "");
         }
-        return isClosed && !isClearOwed.get();
+        return isClosed && !isClearPending.get();
     }
 }

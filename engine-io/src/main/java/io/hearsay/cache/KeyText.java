@@ -3,10 +3,12 @@ package io.hearsay.cache;
 import java.lang.reflect.Array;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
+import java.net.URI;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Date;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -62,7 +64,15 @@ final class KeyText
         }
         if (key instanceof Map<?, ?> map)
         {
-            return join(map.entrySet().stream().map(entry -> of(entry.getKey()) + "=" + of(entry.getValue())).sorted());
+            return join(map.entrySet().stream().map(KeyText::of).sorted());
+        }
+        if (key instanceof Map.Entry<?, ?> entry)
+        {
+            return of(entry.getKey()) + "=" + of(entry.getValue());
+        }
+        if (key instanceof URI uri) // Its equals() ignores the case of some components.
+        {
+            return uri.toString().toLowerCase(Locale.ROOT);
         }
         if (key.getClass().isArray())
         {

@@ -45,8 +45,8 @@ public interface NearCache<K, V> extends AutoCloseable
      * @param <V>     the type of the values.
      * @param node    a node from {@link Hearsay#builder()}.
      * @param name    the name that identifies the cache on all members, at most 186 bytes in UTF-8.
-     * @param builder the size limit and expiry. It must not use weak keys, a weigher, a custom expiry or listeners that
-     *     inspect entries, because the cache stores its keys and values in wrappers.
+     * @param builder the size limit and expiry. It must not use weak keys. A weigher, a custom expiry or a listener
+     *     receives the key's text as its key, and a <code>Map.Entry</code> with the key and the value as its value.
      * @return the cache.
      * @throws IllegalArgumentException if the name is too long.
      * @throws NodeClosedException if the node is closed.

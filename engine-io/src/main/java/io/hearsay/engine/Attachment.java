@@ -122,7 +122,7 @@ final class Attachment
         if (isPublishOnly)
         {
             throw new IllegalStateException(
-                "A publishOnly() client cannot send point-to-point messages, because it cannot receive delivery " +
+                "A publishOnly(true) client cannot send point-to-point messages, because it cannot receive delivery " +
                 "failures. Connect with topics(...) instead, and poll the client.");
         }
 

@@ -24,6 +24,28 @@ public interface ChangeHandler
     void onChange(DirectBuffer buffer, int keyOffset, int keyLength, int valueOffset, int valueLength);
 
     /**
+     * Handles the latest value of a key. The default implementation calls {@link #onChange}.
+     *
+     * @param buffer the buffer that contains the key and the value, valid only during this call.
+     * @param keyOffset the offset of the key in the buffer, in bytes.
+     * @param keyLength the key length in bytes.
+     * @param valueOffset the offset of the value in the buffer, in bytes.
+     * @param valueLength the value length in bytes.
+     * @param writerId the ID of the node that wrote the value, or 0 if {@link SharedTable#forEach} visits a local write
+     *     that the engine has yet to apply.
+     */
+    default void onPut(
+        final DirectBuffer buffer,
+        final int keyOffset,
+        final int keyLength,
+        final int valueOffset,
+        final int valueLength,
+        final long writerId)
+    {
+        onChange(buffer, keyOffset, keyLength, valueOffset, valueLength);
+    }
+
+    /**
      * Handles the removal of a key. The default implementation calls {@link #onChange} with {@link #REMOVED}.
      *
      * @param buffer the buffer that contains the key, valid only during this call.

@@ -55,9 +55,6 @@ final class ClientConnection
     private long confirmedBefore;
     private int engineGeneration;
 
-    /** Separates the {@linkplain #tableVersion table versions} of successive connections. */
-    private long firstTableVersion;
-
     ClientConnection(
         final Connector connector, final ClientFile file, final EngineFile engine, final JournalReplay replay)
     {
@@ -257,7 +254,6 @@ final class ClientConnection
     void continueFrom(final ClientConnection previous)
     {
         engineGeneration = previous.engineGeneration + (nodeId == previous.nodeId ? 0 : 1);
-        firstTableVersion = previous.firstTableVersion + (1L << 52) & Long.MAX_VALUE >>> 1;
         confirmedBefore = previous.confirmedPosition();
         firstPosition = previous.firstPosition +
             previous.readField(mapped -> mapped.publication().producerPosition() + mapped.publication().capacity(), 0);
@@ -317,24 +313,11 @@ final class ClientConnection
         }
     }
 
-    /**
-     * Returns a number that grows with every write of this client and every change of the engine's table. Returns
-     * <code>none</code> while a write is pending, because the engine may still reject that write.
-     */
-    long tableVersion(final long none)
+    void readAheadLength(final int length)
     {
-        if (!enter())
+        if (enter())
         {
-            return none;
-        }
-
-        try
-        {
-            final long written = pendingWrites.settledPosition();
-            return written < 0 ? none : firstTableVersion + written + view.tableHead();
-        }
-        finally
-        {
+            file.readAheadLength(length);
             exit();
         }
     }

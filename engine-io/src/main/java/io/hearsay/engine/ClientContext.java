@@ -11,6 +11,7 @@ import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.shm.ClientFileDescriptor;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.AgentInvoker;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Options for a {@link GossipClient}. A context may be used for several clients, and must not be modified once a client
@@ -32,6 +33,7 @@ public final class ClientContext
     private boolean isUnordered;
     boolean deliversLocal;
     private boolean isObserver;
+    private boolean isPublishOnly;
     private boolean isManualKeepAlive;
     boolean reattaches;
     /**
@@ -66,11 +68,12 @@ public final class ClientContext
      * Delivers messages in arrival order. By default, each publisher's messages are delivered in publication order, so
      * a lost message delays later messages until it has been retransmitted.
      *
+     * @param isUnordered true for arrival order. The default is false.
      * @return this context.
      */
-    public ClientContext unordered()
+    public ClientContext unordered(final boolean isUnordered)
     {
-        isUnordered = true;
+        this.isUnordered = isUnordered;
         return this;
     }
 
@@ -144,7 +147,7 @@ public final class ClientContext
         {
             throw new IllegalArgumentException(
                 "A client requires 1 to " + MAX_TOPICS + " topics, but " + distinct.length +
-                " were given. Use publishOnly() to receive no messages.");
+                " were given. Use publishOnly(true) to receive no messages.");
         }
 
         topics = distinct;
@@ -156,11 +159,12 @@ public final class ClientContext
      * cannot send point-to-point messages or requests. The application does not need to call <code>poll</code>, which
      * always returns 0. The client's ring buffer for incoming messages has the minimum size.
      *
+     * @param isPublishOnly true to receive nothing, whatever {@link #topics} are set. The default is false.
      * @return this context.
      */
-    public ClientContext publishOnly()
+    public ClientContext publishOnly(final boolean isPublishOnly)
     {
-        topics = NO_TOPICS;
+        this.isPublishOnly = isPublishOnly;
         return this;
     }
 
@@ -279,7 +283,7 @@ public final class ClientContext
      * @param invoker the invoker of {@link GossipEngine#agent()}, or null if another thread runs the engine.
      * @return this context.
      */
-    public ClientContext engineInvoker(final AgentInvoker invoker)
+    public ClientContext engineInvoker(final @Nullable AgentInvoker invoker)
     {
         engineInvoker = invoker;
         return this;
@@ -330,7 +334,7 @@ public final class ClientContext
     {
         if (topics == null || isPublishOnly())
         {
-            return topics;
+            return isPublishOnly ? NO_TOPICS : null;
         }
 
         final IntStream reserved = requestHandler == null ?
@@ -397,7 +401,7 @@ public final class ClientContext
 
     boolean isPublishOnly()
     {
-        return topics != null && topics.length == 0;
+        return isPublishOnly;
     }
 
     /**

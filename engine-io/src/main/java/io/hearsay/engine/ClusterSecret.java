@@ -24,8 +24,8 @@ import io.hearsay.internal.keys.KeySource;
 import io.hearsay.internal.keys.NodeCredentials;
 
 /**
- * Holds the configured source of the cluster key: key files, a passphrase, a passphrase file or insecure mode. A
- * passphrase is overwritten as soon as the key has been derived.
+ * Holds the configured source of the cluster key: a key, key files, a passphrase, a passphrase file or insecure mode. A
+ * key or passphrase is overwritten as soon as the keyring has been built.
  */
 final class ClusterSecret
 {
@@ -34,6 +34,7 @@ final class ClusterSecret
      * incoming packets encrypted with any of the keys.
      */
     List<Path> keyFiles = List.of();
+    ClusterKey key;
     Path passphraseFile;
     char[] passphrase;
     boolean isInsecure;
@@ -45,6 +46,7 @@ final class ClusterSecret
     void replaceWith(final Path keyFile)
     {
         keyFiles = List.of(keyFile);
+        key = null;
         passphraseFile = null;
         passphrase = null;
         isInsecure = false;
@@ -54,7 +56,7 @@ final class ClusterSecret
     int count()
     {
         return (keyFiles.isEmpty() ? 0 : 1) + (passphraseFile == null ? 0 : 1) + (passphrase == null ? 0 : 1) +
-            (isInsecure ? 1 : 0);
+            (key == null ? 0 : 1) + (isInsecure ? 1 : 0);
     }
 
     /** Throws an {@link IllegalArgumentException} if the key source is missing or conflicts with other options. */
@@ -71,8 +73,8 @@ final class ClusterSecret
         if (count() > 1)
         {
             throw new IllegalArgumentException(
-                "Several key sources are configured. Set exactly one of keyFile, passphrase, passphraseFile and " +
-                "insecure.");
+                "Several key sources are configured. Set exactly one of key, keyFile, passphrase, passphraseFile " +
+                "and insecure.");
         }
         if (!algorithm.isKeyed() && !isInsecure)
         {
@@ -146,6 +148,11 @@ final class ClusterSecret
 
     private void readKeys(final List<ClusterKey> keys, final String clusterName) throws IOException
     {
+        if (key != null)
+        {
+            keys.add(key.forCluster(clusterName));
+            key.close();
+        }
         if (passphrase != null)
         {
             try
@@ -170,8 +177,8 @@ final class ClusterSecret
     private void read(final KeySource source, final List<ClusterKey> keys, final String clusterName)
         throws IOException
     {
-        final ClusterKey key = source.read(clusterName);
-        keys.add(key);
-        sources.put(source, key.id());
+        final ClusterKey loaded = source.read(clusterName);
+        keys.add(loaded);
+        sources.put(source, loaded.id());
     }
 }

@@ -331,7 +331,14 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
 
         try
         {
+            final long nodeId = buffer.getLong(index + DeliveryDescriptor.MEMBER_ID_OFFSET);
+            final boolean wasPresent = members.isPresent(nodeId);
             members.onRecord(buffer, index, length);
+            if (wasPresent && !members.isPresent(nodeId))
+            {
+                // The member's responses precede this record, so the remaining requests could only time out.
+                requests.onUndeliverable(nodeId);
+            }
             return Action.CONTINUE;
         }
         catch (final Throwable ex)

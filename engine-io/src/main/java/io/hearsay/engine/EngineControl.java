@@ -17,6 +17,7 @@ import io.hearsay.internal.shm.EngineFile;
 import io.hearsay.internal.shm.FileFailure;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Manages the cluster keys of a running engine, from the engine's process or from another process of the same user. To
@@ -82,7 +83,7 @@ public final class EngineControl implements AutoCloseable
      * @return a new EngineControl, which the caller must close.
      * @throws IllegalStateException if no engine is running in the directory, or the engine belongs to another user.
      */
-    public static EngineControl connect(final Path directory, final AgentInvoker engineInvoker)
+    public static EngineControl connect(final Path directory, final @Nullable AgentInvoker engineInvoker)
     {
         return connect(directory, engineInvoker, null, Host.CURRENT.get());
     }
@@ -292,7 +293,7 @@ public final class EngineControl implements AutoCloseable
             throw new IllegalArgumentException(response.error());
         }
 
-        return KeyStatus.listOf(response.entries());
+        return response.entries().stream().map(KeySnapshot::of).toList();
     }
 
     private void send(final int length)

@@ -1,6 +1,7 @@
 package io.hearsay.engine;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -8,12 +9,15 @@ import java.util.function.BooleanSupplier;
 
 import io.hearsay.Member;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.table.TableReader;
 import io.hearsay.internal.member.MemberSnapshot;
+import io.hearsay.internal.shm.ClientFileDescriptor;
 import io.hearsay.internal.shm.EngineFile;
 import io.hearsay.internal.shm.FileFailure;
 import io.hearsay.internal.shm.TableFile;
 import io.hearsay.internal.status.EngineStatus;
+import io.hearsay.internal.status.StatusRow;
 import org.agrona.CloseHelper;
 
 /**
@@ -29,7 +33,6 @@ final class EngineView implements AutoCloseable
     private EngineStatus status;
     /** The engine's table file, which is mapped on first use and guarded by this object. */
     private TableFile table;
-    private volatile TableReader headReader;
 
     EngineView(final Path directory, final EngineFile engine, final UseCount uses, final BooleanSupplier isConnected)
     {
@@ -57,16 +60,6 @@ final class EngineView implements AutoCloseable
         }
     }
 
-    /** Returns the end of the table's log. The caller must keep the shared memory mapped. */
-    long tableHead()
-    {
-        if (headReader == null)
-        {
-            headReader = newTableReader();
-        }
-        return headReader.head();
-    }
-
     /** Returns an engine counter, or 0 if the engine is not connected. */
     synchronized long counter(final CounterDescriptor descriptor)
     {
@@ -80,6 +73,20 @@ final class EngineView implements AutoCloseable
     synchronized List<Member> members(final long nodeId)
     {
         return readStatus((current, id) -> MemberSnapshot.listOf(current.members(id)), nodeId, List.of());
+    }
+
+    /** Returns true until the engine has released a client, which includes deleting the client's file. */
+    boolean isAttached(final long clientId)
+    {
+        return Files.exists(directory.resolve(ClientFileDescriptor.fileName(clientId)));
+    }
+
+    /** Returns for how long a client has been blocking the message log, as a fraction of the permitted time. */
+    synchronized double stalledFraction(final long clientId)
+    {
+        return readStatus(EngineStatus::rows, CounterScope.CLIENT, List.<StatusRow>of()).stream()
+            .filter(row -> row.key() == clientId).mapToLong(row -> row.get(CounterDescriptor.CLIENT_STALLED)).sum() /
+            (double)engine.info().livenessTimeoutNs();
     }
 
     private <A, T> T readStatus(final BiFunction<EngineStatus, A, T> query, final A argument, final T ifDisconnected)

@@ -11,11 +11,11 @@ public interface GapHandler
     /**
      * Handles a range of messages that could not be delivered to this client.
      *
-     * @param origin the node ID of the publisher, or 0 if the gap is not specific to one publisher.
+     * @param nodeId the node ID of the publisher, or 0 if the gap is not specific to one publisher.
      * @param first the first missing sequence number.
      * @param last the last missing sequence number, inclusive.
      * @param cause the reason for the gap. Some {@linkplain GapCause causes} give the other arguments a different
      *     meaning.
      */
-    void onGap(long origin, long first, long last, GapCause cause);
+    void onGap(long nodeId, long first, long last, GapCause cause);
 }

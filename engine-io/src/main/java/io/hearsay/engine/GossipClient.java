@@ -14,7 +14,6 @@ import io.hearsay.internal.host.Wait;
 import io.hearsay.internal.shm.JvmFlags;
 import io.hearsay.internal.shm.ReceiptOutcome;
 import org.agrona.DirectBuffer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A client that publishes and receives messages through a Hearsay engine, with which it communicates over shared
@@ -419,7 +418,7 @@ public final class GossipClient implements AutoCloseable
      * @param length the payload length in bytes, at most {@link #maxMessageLength()}.
      * @return a positive value if the message was accepted, or a negative {@linkplain OfferResult result code}. The
      *     value cannot be used with {@link #awaitConfirmed}.
-     * @throws IllegalStateException if this client is {@linkplain ClientContext#publishOnly() publish-only}.
+     * @throws IllegalStateException if this client is {@linkplain ClientContext#publishOnly publish-only}.
      * @throws IndexOutOfBoundsException if the payload extends outside the buffer.
      * @see #offerTo(long, DirectBuffer, int, int, int)
      */
@@ -443,7 +442,7 @@ public final class GossipClient implements AutoCloseable
      * @param topic the topic number.
      * @return a positive value if the message was accepted, or a negative {@linkplain OfferResult result code}. The
      *     value cannot be used with {@link #awaitConfirmed}.
-     * @throws IllegalStateException if this client is {@linkplain ClientContext#publishOnly() publish-only}.
+     * @throws IllegalStateException if this client is {@linkplain ClientContext#publishOnly publish-only}.
      * @throws IndexOutOfBoundsException if the payload extends outside the buffer.
      */
     public long offerTo(
@@ -465,7 +464,7 @@ public final class GossipClient implements AutoCloseable
      * @param handler the response handler, which is called once if the request is accepted, and otherwise never.
      * @return a positive value if the message was accepted, or a negative {@linkplain OfferResult result code}. The
      *     value cannot be used with {@link #awaitConfirmed}.
-     * @throws IllegalStateException if this client is {@linkplain ClientContext#publishOnly() publish-only}.
+     * @throws IllegalStateException if this client is {@linkplain ClientContext#publishOnly publish-only}.
      * @throws IndexOutOfBoundsException if the payload extends outside the buffer.
      */
     public long request(
@@ -699,7 +698,7 @@ public final class GossipClient implements AutoCloseable
      * @return the reason, or {@link CloseReason#NONE} if the engine has not closed the client. A client that is going
      *     to reattach also returns <code>NONE</code>.
      */
-    public @Nullable CloseReason closeReason()
+    public CloseReason closeReason()
     {
         return CloseReason.of(attachment.current().closeReason());
     }

@@ -18,6 +18,7 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.table.MemberTags;
+import io.hearsay.internal.crypto.keys.ClusterKey;
 import io.hearsay.internal.engine.CounterReader;
 import io.hearsay.internal.engine.EngineAgent;
 import io.hearsay.internal.host.Host;
@@ -489,6 +490,20 @@ public final class GossipEngine implements AutoCloseable
         }
 
         /**
+         * Sets the cluster key from memory, for example from a secret store.
+         *
+         * @param key the 32-byte key, which a key file contains as hexadecimal digits. This context copies the array,
+         *     and erases its copy when the engine is launched.
+         * @return this context.
+         * @throws IllegalArgumentException if the key has the wrong length.
+         */
+        public Context key(final byte[] key)
+        {
+            inputs.secret.key = ClusterKey.take(key.clone());
+            return this;
+        }
+
+        /**
          * Sets the cluster key, or several keys during a key rotation. The node accepts packets encrypted with any of
          * the keys, and encrypts its own packets with the first key.
          *
@@ -522,11 +537,13 @@ public final class GossipEngine implements AutoCloseable
          * Disables encryption and authentication. Any host with network access can then read, forge and modify
          * messages.
          *
+         * @param isInsecure true to run without a key. The default is false.
          * @return this context.
          */
-        public Context insecure()
+        public Context insecure(final boolean isInsecure)
         {
-            inputs.secret.isInsecure = true;
+            inputs.secret.isInsecure = isInsecure;
+            inputs.set(EngineProperty.INSECURE.key(), String.valueOf(isInsecure));
             return this;
         }
 

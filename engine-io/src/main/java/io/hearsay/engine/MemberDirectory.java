@@ -52,6 +52,13 @@ final class MemberDirectory
         this.source = source;
     }
 
+    /** Returns true if the client considers a member present. */
+    boolean isPresent(final long nodeId)
+    {
+        final Member member = memberById.get(nodeId);
+        return member != null && member.isPresent();
+    }
+
     /** Returns the publisher of the current message. */
     Member get(final long nodeId)
     {

@@ -41,13 +41,13 @@ public final class MessageHeader
     /**
      * Creates a header for unit tests of message handlers.
      *
-     * @param origin the node ID of the publisher.
+     * @param nodeId the node ID of the publisher.
      * @param sequence the sequence number.
      * @param topic the topic number.
      */
-    public MessageHeader(final long origin, final long sequence, final int topic)
+    public MessageHeader(final long nodeId, final long sequence, final int topic)
     {
-        this.origin = origin;
+        origin = nodeId;
         this.sequence = sequence;
         this.topic = topic;
     }

@@ -1,20 +1,26 @@
 package io.hearsay.engine;
 
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicLong;
 
 import io.hearsay.Hearsay;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.node.EngineAccess;
 import io.hearsay.internal.node.EngineConnection;
+import io.hearsay.internal.node.ReadStamp;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 
 /** Connects the implementation of {@link Hearsay} to a client, and to an engine if the node owns one. */
 final class NodeConnection implements EngineConnection
 {
+    /** The rest of the timeout, 2.5 s by default, is enough for a client to read a quarter of the log. */
+    private static final double EVICTION_WARNING_FRACTION = 0.75;
+
     private final GossipClient client;
     private final GossipEngine engine;
+    private final AtomicLong tableGeneration;
 
     private static final class Access extends EngineAccess
     {
@@ -42,6 +48,7 @@ final class NodeConnection implements EngineConnection
         {
             final EngineInputs inputs = context.inputs();
             final GossipClient[] attached = new GossipClient[1];
+            final AtomicLong[] generation = new AtomicLong[1];
             options.connectTimeoutNs(0).followsEngineRestarts = false;
             inputs.errorQueue = errors;
             try
@@ -50,8 +57,9 @@ final class NodeConnection implements EngineConnection
                 {
                     final Connector connector = new Connector(resources.directory().path(), options, inputs.host);
                     attached[0] = new GossipClient(connector);
+                    generation[0] = resources.table().generation();
                 }).launch();
-                return new NodeConnection(attached[0], launched);
+                return new NodeConnection(attached[0], launched, generation[0]);
             }
             catch (final RuntimeException | Error ex)
             {
@@ -67,14 +75,15 @@ final class NodeConnection implements EngineConnection
         @Override
         protected EngineConnection attach(final Path directory, final ClientContext options, final Host host)
         {
-            return new NodeConnection(new GossipClient(new Connector(directory, options, host)), null);
+            return new NodeConnection(new GossipClient(new Connector(directory, options, host)), null, null);
         }
     }
 
-    private NodeConnection(final GossipClient client, final GossipEngine engine)
+    private NodeConnection(final GossipClient client, final GossipEngine engine, final AtomicLong tableGeneration)
     {
         this.client = client;
         this.engine = engine;
+        this.tableGeneration = tableGeneration;
     }
 
     static void install()
@@ -101,9 +110,15 @@ final class NodeConnection implements EngineConnection
     }
 
     @Override
-    public long tableVersion()
+    public AtomicLong tableGeneration()
     {
-        return client.attachment.current().tableVersion(NO_VERSION);
+        return tableGeneration;
+    }
+
+    @Override
+    public ReadStamp lastRead(final SharedTable table)
+    {
+        return table.lastRead();
     }
 
     @Override
@@ -134,6 +149,25 @@ final class NodeConnection implements EngineConnection
     public void failPendingRequests()
     {
         client.requests.onDisconnected(client.requests.lastId());
+    }
+
+    @Override
+    public void readAheadLength(final int length)
+    {
+        client.attachment.current().readAheadLength(length);
+    }
+
+    @Override
+    public boolean isAttached(final long clientId)
+    {
+        return client.attachment.current().view.isAttached(clientId);
+    }
+
+    @Override
+    public boolean isAboutToBeEvicted()
+    {
+        final ClientConnection connection = client.attachment.current();
+        return connection.view.stalledFraction(connection.id()) >= EVICTION_WARNING_FRACTION;
     }
 
     @Override

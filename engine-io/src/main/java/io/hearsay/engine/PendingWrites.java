@@ -40,10 +40,10 @@ final class PendingWrites
     private static final int ENTRY_OFFSET = LENGTH_OFFSET + Long.BYTES;
 
     private final LongSupplier appliedPosition;
+    private final AtomicLongArray newestBySlot = new AtomicLongArray(SLOT_COUNT);
 
     /** Allocated by the first write. A copy that starts near the end extends past the capacity instead of wrapping. */
     private UnsafeBuffer buffer;
-    private AtomicLongArray newestBySlot;
 
     /** The positions start above 0, so that 0 marks the end of a chain. */
     private long head = CAPACITY;
@@ -79,11 +79,10 @@ final class PendingWrites
         return storedLength;
     }
 
-    /** Returns the position after the latest write, or -1 if the engine has yet to apply that write. */
-    long settledPosition()
+    /** Returns a number that changes with every write to a key in the given {@linkplain #slot slot}. */
+    long version(final int slot)
     {
-        final long position = lastRingPosition;
-        return position == 0 || position <= appliedPosition.getAsLong() ? position : -1;
+        return newestBySlot.get(slot);
     }
 
     /** Returns true if an entry can be added. The caller must hold this object's lock. */
@@ -98,7 +97,6 @@ final class PendingWrites
         if (buffer == null)
         {
             buffer = new UnsafeBuffer(new byte[CAPACITY + footprint(EntryFlyweight.MAX_LENGTH)]);
-            newestBySlot = new AtomicLongArray(SLOT_COUNT);
         }
 
         // A reader must see the new tail before it can see overwritten bytes.
@@ -182,7 +180,7 @@ final class PendingWrites
         return position >= tail;
     }
 
-    private static int slot(final DirectBuffer entry)
+    static int slot(final DirectBuffer entry)
     {
         return EntryFlyweight.keyHash(entry, 0, 0) & SLOT_COUNT - 1;
     }

@@ -238,8 +238,8 @@ final class Requests
     }
 
     /**
-     * Fails all pending requests to a node after the engine has reported undeliverable messages for that node. The
-     * report does not identify the messages, so any of the requests may have been lost.
+     * Fails all pending requests to a node that has left or failed, or for which the engine has reported undeliverable
+     * messages. The report does not identify the messages, so any of the requests may have been lost.
      */
     void onUndeliverable(final long destinationId)
     {

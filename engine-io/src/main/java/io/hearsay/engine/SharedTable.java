@@ -9,6 +9,7 @@ import io.hearsay.internal.core.table.TableReader;
 import io.hearsay.internal.core.table.TableWatcher;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.host.Wait;
+import io.hearsay.internal.node.ReadStamp;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -53,6 +54,10 @@ public final class SharedTable
      */
     private ClientConnection connection;
     private TableReader reader;
+    private int pendingSlot;
+
+    /** The version of the latest read's slot of pending writes, or -1 if the read has returned a pending write. */
+    private long pendingVersion;
 
     SharedTable(final Attachment attachment, final String name, final Wait wait)
     {
@@ -251,7 +256,10 @@ public final class SharedTable
         try
         {
             EntryFlyweight.put(entry, 0, 0, name, key, keyOffset, keyLength);
+            pendingSlot = PendingWrites.slot(entry);
+            final long version = connection.pendingWrites.version(pendingSlot);
             final int length = connection.pendingWrites.get(entry, pendingValue);
+            pendingVersion = length == PendingWrites.NOT_PENDING ? version : -1;
             if (length > 0)
             {
                 value.putBytes(valueOffset, pendingValue, 0, length);
@@ -262,6 +270,13 @@ public final class SharedTable
         {
             connection.exit();
         }
+    }
+
+    /** Returns the stamp of the value that the latest call of <code>get</code> has found. */
+    ReadStamp lastRead()
+    {
+        return new RecordStamp(
+            attachment, connection, reader, reader.lastRecord(), reader.lastEpoch(), pendingSlot, pendingVersion);
     }
 
     /**
@@ -300,7 +315,7 @@ public final class SharedTable
      * that exists during the whole call is visited exactly once, and any other key at most once. The time taken is
      * proportional to the size of all tables.
      *
-     * @param handler receives each entry through {@link ChangeHandler#onChange}. It may use this table.
+     * @param handler receives each entry through {@link ChangeHandler#onPut}. It may use this table.
      * @return the number of entries visited, which is 0 if the client is closed.
      */
     public int forEach(final ChangeHandler handler)

@@ -69,12 +69,13 @@ final class TableChanges implements TableWatcher.Handler
         final ChangeHandler handler, final DirectBuffer buffer, final int entry, final int length)
     {
         final int valueOffset = EntryFlyweight.valueOffset(buffer, entry);
-        handler.onChange(
+        handler.onPut(
             buffer,
             keyOffset(buffer, entry),
             EntryFlyweight.keyLength(buffer, entry),
             entry + valueOffset,
-            length - valueOffset);
+            length - valueOffset,
+            EntryFlyweight.writer(buffer, entry));
     }
 
     @Override

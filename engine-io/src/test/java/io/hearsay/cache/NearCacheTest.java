@@ -1,5 +1,6 @@
 package io.hearsay.cache;
 
+import java.net.URI;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,8 @@ import io.hearsay.Hearsay;
 import io.hearsay.HearsayFixture;
 import io.hearsay.internal.core.testing.Await;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -69,6 +72,26 @@ class NearCacheTest extends HearsayFixture
         assertEquals("new", cache.getIfPresent("k"));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldShareANullResultButNotAFailure(final boolean isFailure) throws InterruptedException
+    {
+        final NearCache<String, String> cache = cache(join("a"));
+        CompletableFuture.runAsync(() -> cache.get("k", key ->
+        {
+            block();
+            return isFailure ? Optional.<String>empty().orElseThrow() : null;
+        }));
+        Await.until(() -> blocked.get() == 1, "the load");
+        final Thread second = new Thread(() -> events.add("" + cache.get("k", key -> "own")));
+        second.start();
+        Await.until(() -> second.getState() == Thread.State.WAITING, "the second caller to wait for the load");
+
+        release.countDown();
+
+        assertEquals(isFailure ? "own" : "null", events.take());
+    }
+
     @Test
     void shouldStoreNeitherOfTwoRacingWrites()
     {
@@ -104,8 +127,9 @@ class NearCacheTest extends HearsayFixture
         assertNull(cache.getIfPresent("k"));
     }
 
-    @Test
-    void shouldClearAllMembersAfterARejectedInvalidation()
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldClearAllMembersAfterARejectedInvalidation(final boolean isWriterClosed)
     {
         final Hearsay a = join("a", this::freezable);
         final NearCache<String, String> writer = cache(a);
@@ -116,6 +140,10 @@ class NearCacheTest extends HearsayFixture
         reader.get("k", key -> "old");
 
         assertFails(BackPressureException.class, writer.invalidate("k"));
+        if (isWriterClosed)
+        {
+            writer.close();
+        }
         release.countDown();
 
         Await.until(() -> reader.getIfPresent("k") == null, "the clear");
@@ -126,6 +154,22 @@ class NearCacheTest extends HearsayFixture
     {
         assertEquals("Key[EUROPE,[1,2,3],[4,5]]", KeyText.of(new Key(Region.EUROPE, Set.of(3, 1, 2), new int[]{4, 5})));
         assertEquals("[a=[7],b=[]]", KeyText.of(Map.of("b", Optional.empty(), "a", Optional.of(new Date(7)))));
+        assertEquals("[1,2]=http://host", KeyText.of(Map.entry(Set.of(2, 1), URI.create("http://HOST"))));
         assertThrows(IllegalArgumentException.class, () -> KeyText.of(List.of(new Object())));
+    }
+
+    @Test
+    void shouldPassKeysAndValuesToAWeigher()
+    {
+        final NearCache<Integer, String> cache = NearCache.create(join("a"), "c", Caffeine.newBuilder()
+            .maximumWeight(10).weigher((text, entry) ->
+            {
+                events.add(((Map.Entry<?, ?>)entry).getKey().equals(1) + " " + ((Map.Entry<?, ?>)entry).getValue());
+                return 1;
+            }));
+
+        cache.get(1, key -> "one");
+
+        assertEquals("true one", events.peek());
     }
 }

@@ -61,7 +61,7 @@ class ClientDeathTest
             .option(EngineOption.CLIENT_LIVENESS_TIMEOUT.key(), LIVENESS_TIMEOUT_NS)
             .errorHandler(errors::add));
         observer = GossipClient.connect(engine.directory(), new ClientContext().deliverLocal(true));
-        publisher = GossipClient.connect(engine.directory(), new ClientContext().publishOnly());
+        publisher = GossipClient.connect(engine.directory(), new ClientContext().publishOnly(true));
     }
 
     @AfterEach

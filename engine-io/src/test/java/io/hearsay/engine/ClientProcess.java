@@ -52,7 +52,7 @@ public final class ClientProcess
         {
             case POLL -> context.deliverLocal(true).topics(POLL_TOPIC);
             case TRAFFIC -> context.deliverLocal(true);
-            default -> context.publishOnly();
+            default -> context.publishOnly(true);
         }
         client = GossipClient.connect(Path.of(args[0]), context);
     }

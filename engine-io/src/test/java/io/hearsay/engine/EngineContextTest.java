@@ -53,7 +53,7 @@ class EngineContextTest
     void shouldRequireKeyUnlessInsecure()
     {
         assertRejected(context(Map.of()), "No cluster key", "--key-file", "--insecure", "hearsay.keyFile");
-        assertNotNull(context(Map.of()).insecure().conclude());
+        assertNotNull(context(Map.of()).insecure(true).conclude());
         assertNotNull(context(Map.of("hearsay.insecure", "true")).conclude());
         assertRejected(context(Map.of("hearsay.insecure", "maybe")), "hearsay.insecure=maybe", "true or false");
     }
@@ -61,10 +61,10 @@ class EngineContextTest
     @Test
     void shouldRejectMultipleKeySources()
     {
-        assertRejected(context(Map.of()).insecure().passphrase("secret"), "exactly one");
+        assertRejected(context(Map.of()).insecure(true).passphrase("secret"), "exactly one");
         assertRejected(context(Map.of()).keyFile(Path.of("a")).passphraseFile(Path.of("b")), "exactly one");
         assertRejected(context(Map.of("hearsay.keyFile", "a", "hearsay.insecure", "true")), "exactly one");
-        assertNotNull(context(Map.of("hearsay.keyFile", "a")).insecure().conclude());
+        assertNotNull(context(Map.of("hearsay.keyFile", "a")).insecure(true).conclude());
     }
 
     @Test
@@ -79,13 +79,14 @@ class EngineContextTest
     void shouldRejectIneffectiveAndUnknownOptions()
     {
         assertRejected(
-            context(Map.of()).insecure().option("hearsay.algorithm", "AES-256-GCM"),
+            context(Map.of()).insecure(true).option("hearsay.algorithm", "AES-256-GCM"),
             "hearsay.algorithm=AES-256-GCM", "insecure");
-        assertRejected(context(Map.of("hearsay.journalSync", "batch")).insecure(), "hearsay.journalSync", "no journal");
         assertRejected(
-            context(Map.of("hearsay.journalLength", "1g")).insecure(), "hearsay.journalLength", "no journal");
+            context(Map.of("hearsay.journalSync", "batch")).insecure(true), "hearsay.journalSync", "no journal");
         assertRejected(
-            context(Map.of()).insecure().externalAgent(true).idleStrategy(new BusySpinIdleStrategy()),
+            context(Map.of("hearsay.journalLength", "1g")).insecure(true), "hearsay.journalLength", "no journal");
+        assertRejected(
+            context(Map.of()).insecure(true).externalAgent(true).idleStrategy(new BusySpinIdleStrategy()),
             "idleStrategy", "externalAgent");
 
         final IllegalArgumentException typo = assertThrows(
@@ -103,7 +104,7 @@ class EngineContextTest
     @Test
     void shouldSetOptionsByPropertyName()
     {
-        final EngineInputs inputs = context(Map.of()).insecure()
+        final EngineInputs inputs = context(Map.of()).insecure(true)
             .option("hearsay.fanout", 5).option("hearsay.ackTimeout", "20ms").option("hearsay.cluster", "blue")
             .conclude().inputs();
 
@@ -172,7 +173,7 @@ class EngineContextTest
             context(Map.of()).keyFile(Path.of("a")).option("hearsay.acceptedAlgorithms", "NONE"),
             "hearsay.acceptedAlgorithms=NONE", "plaintext", "AES-256-OCB");
         assertRejected(
-            context(Map.of()).insecure().option("hearsay.acceptedAlgorithms", "AES-256-OCB"),
+            context(Map.of()).insecure(true).option("hearsay.acceptedAlgorithms", "AES-256-OCB"),
             "hearsay.acceptedAlgorithms=AES-256-OCB", "Remove this option, or replace insecure");
     }
 
@@ -185,13 +186,13 @@ class EngineContextTest
         final IllegalArgumentException property = assertThrows(
             IllegalArgumentException.class, () -> context(Map.of("hearsay.ackTimeout", "soon")));
         assertTrue(property.getMessage().contains("hearsay.ackTimeout=soon"), property.getMessage());
-        assertRejected(context(Map.of()).insecure().logLength(100_000), "hearsay.logLength", "power of two");
+        assertRejected(context(Map.of()).insecure(true).logLength(100_000), "hearsay.logLength", "power of two");
         assertRejected(
-            context(Map.of("hearsay.algorithm", "ROT13")).insecure(), "hearsay.algorithm=ROT13", "AES-256-OCB");
+            context(Map.of("hearsay.algorithm", "ROT13")).insecure(true), "hearsay.algorithm=ROT13", "AES-256-OCB");
         assertRejected(
-            context(Map.of("hearsay.idleStrategy", "lazy")).insecure(), "hearsay.idleStrategy=lazy", "backoff");
-        assertRejected(context(Map.of()).insecure().nodeName("../up"), "hearsay.nodeName=../up");
-        assertRejected(context(Map.of()).insecure().nodeName(".hidden"), "hearsay.nodeName");
+            context(Map.of("hearsay.idleStrategy", "lazy")).insecure(true), "hearsay.idleStrategy=lazy", "backoff");
+        assertRejected(context(Map.of()).insecure(true).nodeName("../up"), "hearsay.nodeName=../up");
+        assertRejected(context(Map.of()).insecure(true).nodeName(".hidden"), "hearsay.nodeName");
     }
 
     @Test
@@ -200,7 +201,7 @@ class EngineContextTest
         final GossipEngine.Context context = context(Map.of(
             "hearsay.bind", "127.0.0.1:1", "hearsay.fanout", "5", "hearsay.cluster", "blue",
             "hearsay.nodeName", "left", "hearsay.discovery", "127.0.0.1:2, 127.0.0.1:3,"))
-            .insecure().bind("127.0.0.1:9").option(EngineOption.FANOUT.key(), 7).conclude();
+            .insecure(true).bind("127.0.0.1:9").option(EngineOption.FANOUT.key(), 7).conclude();
 
         assertEquals("127.0.0.1:9", context.inputs().get(EngineProperty.BIND));
         assertEquals(7, context.inputs().settings.get(EngineOption.FANOUT));
@@ -216,29 +217,29 @@ class EngineContextTest
             "hearsay.discovery", "203.0.113.9:7400,203.0.113.8:7400", "hearsay.advertise", "203.0.113.9:7400");
         assertArrayEquals(
             new String[]{"203.0.113.9:7400"},
-            context(properties).insecure().conclude().inputs().advertised.addresses(Assertions::fail));
+            context(properties).insecure(true).conclude().inputs().advertised.addresses(Assertions::fail));
         assertArrayEquals(
             new String[]{"203.0.113.8:7400"},
-            context(properties).insecure().advertise("203.0.113.8:7400").conclude()
+            context(properties).insecure(true).advertise("203.0.113.8:7400").conclude()
                 .inputs().advertised.addresses(Assertions::fail));
-        assertRejected(context(Map.of()).insecure().advertise("here"), "hearsay.advertise=here", "host:port");
+        assertRejected(context(Map.of()).insecure(true).advertise("here"), "hearsay.advertise=here", "host:port");
         assertRejected(
-            context(Map.of("hearsay.discovery", "there")).insecure(), "hearsay.discovery=there", "file:PATH");
+            context(Map.of("hearsay.discovery", "there")).insecure(true), "hearsay.discovery=there", "file:PATH");
     }
 
     @Test
     void shouldDeriveDefaultNodeNameFromPort()
     {
-        final GossipEngine.Context context = context(Map.of()).insecure().bind("[::1]:7401").conclude();
+        final GossipEngine.Context context = context(Map.of()).insecure(true).bind("[::1]:7401").conclude();
 
         assertEquals("node-7401", context.inputs().nodeName);
-        assertTrue(context(Map.of()).insecure().bind("[::1]:0").conclude().inputs().nodeName.length() > 6);
+        assertTrue(context(Map.of()).insecure(true).bind("[::1]:0").conclude().inputs().nodeName.length() > 6);
     }
 
     @Test
     void shouldBeConcludedOnceAndUsedOnce()
     {
-        final GossipEngine.Context context = context(Map.of()).insecure().conclude();
+        final GossipEngine.Context context = context(Map.of()).insecure(true).conclude();
 
         context.conclude();
         assertThrows(IllegalStateException.class, () -> context.fanout(2));

@@ -176,7 +176,7 @@ class EngineControlTest
     void shouldRejectKeyChangesInInsecureMode() throws IOException
     {
         final Path key = newKey("key");
-        final EngineControl control = connect(launch(context("a").insecure()));
+        final EngineControl control = connect(launch(context("a").insecure(true)));
 
         assertEquals("NONE", control.keys().get(0).algorithm());
         assertRejected("sends plaintext", control, target -> target.addKey(key));
@@ -239,7 +239,7 @@ class EngineControlTest
     @Test
     void shouldFailIfEngineIsNotRunning() throws IOException
     {
-        final GossipEngine engine = launch(context("a").insecure());
+        final GossipEngine engine = launch(context("a").insecure(true));
         final EngineControl control = connect(engine);
         control.keys();
         engine.close();

@@ -133,7 +133,7 @@ class EngineDeathTest
         final ChildJvm[] engine = {startEngine()};
         final long[] nodeId = {nodeId(engine[0])};
         final Path directory = parent.resolve("engine");
-        offering = closeable(GossipClient.connect(directory, context().reattach(true).publishOnly()));
+        offering = closeable(GossipClient.connect(directory, context().reattach(true).publishOnly(true)));
         polling = closeable(GossipClient.connect(
             directory, context().reattach(true).deliverLocal(true).history(History.inMemory())));
         nonReattaching = closeable(GossipClient.connect(directory, context()));

@@ -40,7 +40,7 @@ public final class EngineProcess
             .bind("127.0.0.1:0")
             .directory(Path.of(args[0]))
             .option(EngineOption.CLIENT_LIVENESS_TIMEOUT.key(), Long.parseLong(args[1]))
-            .insecure()
+            .insecure(true)
             .discovery(peers)
             .errorHandler(error -> System.out.println("error " + error)));
         System.out.println("ready " + engine.nodeId());

@@ -23,8 +23,8 @@ final class FlaglessProcess
     public static void main(final String[] args)
     {
         final List<EntryPoint> entryPoints = List.of(
-            () -> GossipEngine.launch(new GossipEngine.Context().insecure()),
-            () -> GossipEngine.launch(new GossipEngine.Context().insecure()),
+            () -> GossipEngine.launch(new GossipEngine.Context().insecure(true)),
+            () -> GossipEngine.launch(new GossipEngine.Context().insecure(true)),
             () -> GossipClient.connect(Path.of(args[0])),
             () -> EngineControl.connect(Path.of(args[0])),
             () -> EngineStatus.open(Path.of(args[0])));

@@ -51,7 +51,7 @@ class FragmentationTest
             launch(context("b").discovery(first.localAddress()));
         assertTrue(second.awaitMembers(2, 10_000_000_000L));
         assertTrue(first.awaitMembers(2, 10_000_000_000L));
-        final GossipClient from = connect(first, new ClientContext().publicationRingLength(32 * MIB).publishOnly());
+        final GossipClient from = connect(first, new ClientContext().publicationRingLength(32 * MIB).publishOnly(true));
         final GossipClient to = connect(second, new ClientContext());
 
         assertEquals(16 * MIB, from.maxMessageLength());
@@ -71,7 +71,7 @@ class FragmentationTest
     void shouldReplayFragmentedMessages()
     {
         final GossipEngine engine = launch(context("a").journal(directory.resolve("journal")));
-        final GossipClient publisher = connect(engine, new ClientContext().publishOnly());
+        final GossipClient publisher = connect(engine, new ClientContext().publishOnly(true));
         for (int i = 0; i < 20; i++)
         {
             offer(publisher, i % 2 == 0 ? 10 + i : MIB - i, publisher);
@@ -92,7 +92,7 @@ class FragmentationTest
     void shouldResumeReplayBeforePartiallyReadMessage()
     {
         final GossipEngine engine = launch(context("a").journal(directory.resolve("journal")));
-        final GossipClient publisher = connect(engine, new ClientContext().publishOnly());
+        final GossipClient publisher = connect(engine, new ClientContext().publishOnly(true));
         for (int i = 0; i < 10; i++)
         {
             offer(publisher, MIB / 2, publisher);

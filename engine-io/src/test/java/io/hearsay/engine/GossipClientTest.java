@@ -386,7 +386,7 @@ class GossipClientTest
     @Test
     void shouldDeliverNothingToPublishOnlyClient()
     {
-        try (GossipClient client = connect(new ClientContext().publishOnly()))
+        try (GossipClient client = connect(new ClientContext().publishOnly(true)))
         {
             assertEquals(0, engine.ports.get(0).topics().length);
             assertEquals(64 * 1024, engine.ports.get(0).delivery().capacity());
@@ -401,13 +401,13 @@ class GossipClientTest
     void shouldRejectDeliveryOptionsWithPublishOnly()
     {
         for (final ClientContext context : List.of(
-            new ClientContext().publishOnly().unordered(),
-            new ClientContext().publishOnly().deliverLocal(true),
-            new ClientContext().publishOnly().history(History.inMemory()),
-            new ClientContext().publishOnly().observer(true),
-            new ClientContext().publishOnly().requestHandler((buffer, offset, length, header) -> {}),
-            new ClientContext().publishOnly().deliveryRingLength(1 << 20),
-            new ClientContext().publishOnly().gapHandler((origin, first, last, cause) -> {})))
+            new ClientContext().publishOnly(true).unordered(true),
+            new ClientContext().publishOnly(true).deliverLocal(true),
+            new ClientContext().publishOnly(true).history(History.inMemory()),
+            new ClientContext().publishOnly(true).observer(true),
+            new ClientContext().publishOnly(true).requestHandler((buffer, offset, length, header) -> {}),
+            new ClientContext().publishOnly(true).deliveryRingLength(1 << 20),
+            new ClientContext().publishOnly(true).gapHandler((origin, first, last, cause) -> {})))
         {
             final String message =
                 assertThrows(IllegalArgumentException.class, () -> connect(context)).getMessage();
@@ -470,7 +470,7 @@ class GossipClientTest
     {
         try (GossipClient plain = connect(new ClientContext());
             GossipClient all = connect(new ClientContext()
-                .unordered().deliverLocal(true).history(History.inMemory())
+                .unordered(true).deliverLocal(true).history(History.inMemory())
                 .publicationRingLength(128 * 1024).deliveryRingLength(256 * 1024)))
         {
             final ClientPort first = engine.ports.get(0);

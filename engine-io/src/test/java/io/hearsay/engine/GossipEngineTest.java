@@ -127,7 +127,8 @@ class GossipEngineTest
             await(() -> !received.isEmpty(), () -> poll(first));
             received.clear();
             try (GossipClient late = there.newClient(new ClientContext().history(History.inMemory()));
-                GossipClient unordered = there.newClient(new ClientContext().history(History.inMemory()).unordered()))
+                GossipClient unordered =
+                    there.newClient(new ClientContext().history(History.inMemory()).unordered(true)))
             {
                 offer(sender, "new");
                 await(() -> received.size() == 6, () -> List.of(sender, late, unordered).forEach(client -> client.poll(
@@ -247,7 +248,7 @@ class GossipEngineTest
                 });
             try (GossipClient observer = GossipClient.connect(engine.directory(), context);
                 GossipClient publisher = GossipClient.connect(
-                    engine.directory(), new ClientContext().engineInvoker(invoker).publishOnly()))
+                    engine.directory(), new ClientContext().engineInvoker(invoker).publishOnly(true)))
             {
                 for (int i = 1; i <= 10_000; i++)
                 {

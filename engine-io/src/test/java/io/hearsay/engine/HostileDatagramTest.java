@@ -269,7 +269,7 @@ class HostileDatagramTest
             .externalAgent(true);
         if (key == null)
         {
-            context.insecure().option("hearsay.algorithm", "NONE");
+            context.insecure(true).option("hearsay.algorithm", "NONE");
         }
         else
         {

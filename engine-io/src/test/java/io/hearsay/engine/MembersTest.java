@@ -184,7 +184,7 @@ class MembersTest
 
     private void publish(final GossipEngine engine, final String text)
     {
-        try (GossipClient publisher = engine.newClient(new ClientContext().publishOnly()))
+        try (GossipClient publisher = engine.newClient(new ClientContext().publishOnly(true)))
         {
             assertTrue(publisher.offer(new UnsafeBuffer(text.getBytes(StandardCharsets.US_ASCII)), 0, 1) > 0);
         }

@@ -100,7 +100,7 @@ class MulticastTest
         return new GossipEngine.Context()
             .bind("127.0.0.1:0")
             .directory(parent.resolve("node-" + number))
-            .insecure()
+            .insecure(true)
             .option(EngineOption.PROBE_INTERVAL.key(), 10_000_000)
             .errorHandler(errors::add)
             .externalAgent(true)

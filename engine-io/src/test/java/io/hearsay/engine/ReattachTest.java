@@ -348,7 +348,7 @@ class ReattachTest
     @Test
     void shouldReattachPublishOnlyClientWithoutPoll() throws IOException
     {
-        try (GossipClient client = connect(context().publishOnly()))
+        try (GossipClient client = connect(context().publishOnly(true)))
         {
             for (int i = 2; i < 5; i++)
             {

@@ -61,7 +61,8 @@ class ReceiptTest
     private GossipClient connect(final GossipEngine engine)
     {
         return opened(GossipClient.connect(
-            engine.directory(), new ClientContext().publishOnly().reattach(true).publicationRingLength(RING_LENGTH)));
+            engine.directory(),
+            new ClientContext().publishOnly(true).reattach(true).publicationRingLength(RING_LENGTH)));
     }
 
     private long offer(final GossipClient client, final int length)

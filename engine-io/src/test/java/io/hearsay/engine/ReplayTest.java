@@ -189,7 +189,7 @@ class ReplayTest
             message);
         assertThrows(
             IllegalArgumentException.class,
-            () -> connect(new ClientContext().history(History.inJournal()).publishOnly()));
+            () -> connect(new ClientContext().history(History.inJournal()).publishOnly(true)));
         assertThrows(IllegalArgumentException.class, () -> History.inJournalFrom(-1));
     }
 
@@ -368,7 +368,7 @@ class ReplayTest
     private GossipEngine.Context context()
     {
         return new GossipEngine.Context()
-            .bind("127.0.0.1:0").directory(directory.resolve("node")).insecure().errorHandler(errors::add);
+            .bind("127.0.0.1:0").directory(directory.resolve("node")).insecure(true).errorHandler(errors::add);
     }
 
     private GossipClient connect(final ClientContext context)
@@ -385,7 +385,7 @@ class ReplayTest
 
     private void publish(final int count)
     {
-        try (GossipClient client = GossipClient.connect(engine.directory(), new ClientContext().publishOnly()))
+        try (GossipClient client = GossipClient.connect(engine.directory(), new ClientContext().publishOnly(true)))
         {
             for (int i = 0; i < count; i++)
             {

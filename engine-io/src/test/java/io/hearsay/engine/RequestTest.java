@@ -282,9 +282,9 @@ class RequestTest
         engines.get(2).close();
         sendRequest(requester, 2, "undeliverable", LONG_NS);
         await(() -> events.equals(List.of("TIMED_OUT ", "UNDELIVERABLE ")));
-        assertEquals(List.of(engines.get(2).nodeId()), lost);
+        await(() -> lost.equals(List.of(engines.get(2).nodeId())));
 
-        final GossipClient publishOnly = connect(0, new ClientContext().publishOnly());
+        final GossipClient publishOnly = connect(0, new ClientContext().publishOnly(true));
         assertThrows(IllegalStateException.class, () -> publishOnly.request(1, message, 0, 0, 0, 0, null));
         assertThrows(IllegalStateException.class, () -> publishOnly.offerTo(1, message, 0, 0));
     }

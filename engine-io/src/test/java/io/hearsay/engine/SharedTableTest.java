@@ -57,7 +57,7 @@ class SharedTableTest
 
     private SharedTable table(final GossipEngine engine, final String name)
     {
-        return opened(GossipClient.connect(engine.directory(), new ClientContext().publishOnly())).table(name);
+        return opened(GossipClient.connect(engine.directory(), new ClientContext().publishOnly(true))).table(name);
     }
 
     @Test
@@ -173,7 +173,7 @@ class SharedTableTest
     {
         final GossipEngine first = GossipEngine.launch(TestEngines.context(parent.resolve("a"))
             .journal(journal.resolve("journal")).errorHandler(errors::add));
-        try (GossipClient client = GossipClient.connect(first.directory(), new ClientContext().publishOnly()))
+        try (GossipClient client = GossipClient.connect(first.directory(), new ClientContext().publishOnly(true)))
         {
             final SharedTable table = client.table("limits");
             table.put("EURUSD", "1000000");
@@ -186,7 +186,7 @@ class SharedTableTest
             final GossipEngine next = GossipEngine.launch(TestEngines.context(parent.resolve("a"))
                 .option(EngineOption.TABLE_LENGTH.key(), 128 * 1024 * 1024)
                 .journal(journal.resolve("journal")).errorHandler(errors::add));
-            try (GossipClient client = GossipClient.connect(next.directory(), new ClientContext().publishOnly()))
+            try (GossipClient client = GossipClient.connect(next.directory(), new ClientContext().publishOnly(true)))
             {
                 assertEquals("1000000", client.table("limits").get("EURUSD"));
             }

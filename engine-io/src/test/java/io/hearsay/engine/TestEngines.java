@@ -34,13 +34,13 @@ public final class TestEngines
     public static GossipEngine.Context context(final Path directory)
     {
         return new GossipEngine.Context(key -> null)
-            .bind("127.0.0.1:0").directory(directory).insecure().discovery();
+            .bind("127.0.0.1:0").directory(directory).insecure(true).discovery();
     }
 
     /** Returns a builder for a node on the loopback interface, without encryption or seed addresses. */
     public static HearsayBuilder builder(final Path directory)
     {
-        return Hearsay.builder().bind("127.0.0.1:0").directory(directory).insecure();
+        return Hearsay.builder().bind("127.0.0.1:0").directory(directory).insecure(true);
     }
 
     /** Makes an engine run an action in each duty cycle. */

@@ -68,7 +68,7 @@ class ThreadFailureTest
     private void publish(final GossipEngine engine, final int count)
     {
         final long goal = engine.counter("messages-published") + count;
-        try (GossipClient client = GossipClient.connect(engine.directory(), new ClientContext().publishOnly()))
+        try (GossipClient client = GossipClient.connect(engine.directory(), new ClientContext().publishOnly(true)))
         {
             for (int i = 0; i < count; i++)
             {

@@ -48,7 +48,7 @@ public final class CloseEngineStress
         Launched()
         {
             engine = GossipEngine.launch(new GossipEngine.Context(key -> null)
-                .bind("127.0.0.1:0").directory(parent.resolve("node")).nodeName("node").insecure().seed(1)
+                .bind("127.0.0.1:0").directory(parent.resolve("node")).nodeName("node").insecure(true).seed(1)
                 .option(EngineOption.LOG_LENGTH.key(), SMALLEST)
                 .option(EngineOption.PUBLICATION_RING_LENGTH.key(), SMALLEST)
                 .option(EngineOption.DELIVERY_RING_LENGTH.key(), SMALLEST)

@@ -472,7 +472,7 @@ public final class AeronBridge implements Agent, AutoCloseable
         {
             final ClientContext chosen = client != null ? client :
                 new ClientContext().reattach(true).errorHandler(errorHandler);
-            return outputs.isEmpty() ? chosen.publishOnly() :
+            return outputs.isEmpty() ? chosen.publishOnly(true) :
                 chosen.deliverLocal(origins != Origins.REMOTE)
                     .topics(outputs.stream().mapToInt(Mapping::topic).toArray());
         }

@@ -91,7 +91,7 @@ class BridgeArchiveTest
 
     private static void publish(final BridgeFixture fixture)
     {
-        final GossipClient client = fixture.client(1, new ClientContext().publishOnly());
+        final GossipClient client = fixture.client(1, new ClientContext().publishOnly(true));
         final NumberedMessages outgoing = new NumberedMessages();
         for (int i = 0; i < MESSAGES; i++)
         {

@@ -37,7 +37,7 @@ final class ExampleCluster implements AutoCloseable
         {
             builder.seeds(nodes.getLast().self().address());
         }
-        nodes.push(builder.insecure().build());
+        nodes.push(builder.insecure(true).build());
         return nodes.getFirst();
     }
 

@@ -57,7 +57,7 @@ public final class PriceFeed
             trader.start();
 
             final GossipEngine engine = GossipEngine.launch(new GossipEngine.Context()
-                .bind("127.0.0.1:0").directory(cluster.directory("feed")).insecure()
+                .bind("127.0.0.1:0").directory(cluster.directory("feed")).insecure(true)
                 .discovery(trader.self().address()).externalAgent(true));
             try (AgentRunner runner =
                 new AgentRunner(new YieldingIdleStrategy(), Throwable::printStackTrace, null, engine.agent()))
@@ -76,7 +76,7 @@ public final class PriceFeed
         final MessageClaim claim = new MessageClaim();
         final IdleStrategy idleStrategy = new YieldingIdleStrategy();
         final int length = PRICES.prefixLength() + Long.BYTES;
-        try (GossipClient client = GossipClient.connect(directory, new ClientContext().publishOnly()))
+        try (GossipClient client = GossipClient.connect(directory, new ClientContext().publishOnly(true)))
         {
             for (long price = 1; price <= COUNT; price++)
             {

@@ -5,15 +5,13 @@ import java.util.Arrays;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 import io.hearsay.cache.NearCache;
 import org.springframework.cache.Cache;
 import org.springframework.cache.interceptor.SimpleKey;
 import org.springframework.cache.support.AbstractValueAdaptingCache;
-import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -26,12 +24,9 @@ import org.springframework.util.ReflectionUtils;
  */
 final class HearsayCache extends AbstractValueAdaptingCache
 {
-    private static final boolean HAS_TRANSACTIONS = ClassUtils.isPresent(
-        "org.springframework.transaction.support.TransactionSynchronizationManager",
-        HearsayCache.class.getClassLoader());
-
     private final String name;
     private final NearCache<Object, Object> cache;
+    private final CacheTransactions transactions;
     private final Invocation invocation;
 
     /** The latest miss of each thread that uses this cache without {@link HearsayCacheManager#cacheResolver()}. */
@@ -71,42 +66,28 @@ final class HearsayCache extends AbstractValueAdaptingCache
         }
     }
 
-    /** Confines the optional dependency on spring-tx. */
-    private static final class Transactions
+    HearsayCache(final String name, final NearCache<Object, Object> cache, final CacheTransactions transactions)
     {
-        static void afterCompletion(final Runnable action)
-        {
-            if (TransactionSynchronizationManager.isSynchronizationActive())
-            {
-                TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization()
-                {
-                    @Override
-                    public void afterCompletion(final int status)
-                    {
-                        action.run();
-                    }
-                });
-            }
-        }
+        this(name, cache, transactions, null);
     }
 
-    HearsayCache(final String name, final NearCache<Object, Object> cache)
-    {
-        this(name, cache, null);
-    }
-
-    private HearsayCache(final String name, final NearCache<Object, Object> cache, final Invocation invocation)
+    private HearsayCache(
+        final String name,
+        final NearCache<Object, Object> cache,
+        final CacheTransactions transactions,
+        final Invocation invocation)
     {
         super(true);
         this.name = name;
         this.cache = cache;
+        this.transactions = transactions;
         this.invocation = invocation;
         misses = invocation == null ? new ThreadLocal<>() : null;
     }
 
     Cache forInvocation(final boolean isLoad)
     {
-        return new HearsayCache(name, cache, new Invocation(isLoad, cache.stamp()));
+        return new HearsayCache(name, cache, transactions, new Invocation(isLoad, cache.stamp()));
     }
 
     @Override
@@ -116,7 +97,7 @@ final class HearsayCache extends AbstractValueAdaptingCache
     }
 
     @Override
-    public Object getNativeCache()
+    public NearCache<Object, Object> getNativeCache()
     {
         return cache;
     }
@@ -138,7 +119,7 @@ final class HearsayCache extends AbstractValueAdaptingCache
     @SuppressWarnings("unchecked")
     public <T> T get(final Object key, final Callable<T> loader)
     {
-        return (T)fromStoreValue(cache.get(unwrap(key), ignore ->
+        final Function<Object, Object> load = ignore ->
         {
             try
             {
@@ -148,7 +129,21 @@ final class HearsayCache extends AbstractValueAdaptingCache
             {
                 throw new ValueRetrievalException(key, loader, ex);
             }
-        }));
+        };
+        if (!transactions.isActive())
+        {
+            return (T)fromStoreValue(cache.get(unwrap(key), load));
+        }
+
+        // A transaction must not share its load with other threads.
+        final long stamp = cache.stamp();
+        Object value = cache.getIfPresent(unwrap(key));
+        if (value == null)
+        {
+            value = load.apply(key);
+            transactions.putLoaded(cache, unwrap(key), value, stamp);
+        }
+        return (T)fromStoreValue(value);
     }
 
     @Override
@@ -170,7 +165,7 @@ final class HearsayCache extends AbstractValueAdaptingCache
         }
         return loader.get().thenApply(value ->
         {
-            cache.putLoaded(unwrap(key), toStoreValue(value), stamp);
+            transactions.putLoaded(cache, unwrap(key), toStoreValue(value), stamp);
             return value;
         });
     }
@@ -180,26 +175,45 @@ final class HearsayCache extends AbstractValueAdaptingCache
     {
         if (invocation != null && invocation.isLoad)
         {
-            cache.putLoaded(unwrap(key), toStoreValue(value), invocation.stamp);
+            transactions.putLoaded(cache, unwrap(key), toStoreValue(value), invocation.stamp);
             return;
         }
 
-        cache.putWritten(unwrap(key), toStoreValue(value), invocation == null ? stampOfMiss(key) : invocation.stamp);
-        afterTransaction(() -> cache.invalidate(unwrap(key)));
+        final long stamp = invocation == null ? stampOfMiss(key) : invocation.stamp;
+        if (transactions.isActive())
+        {
+            evict(key);
+        }
+        else
+        {
+            cache.putWritten(unwrap(key), toStoreValue(value), stamp);
+        }
+    }
+
+    @Override
+    public ValueWrapper putIfAbsent(final Object key, final Object value)
+    {
+        // The inherited method would record a new miss, whose stamp is later than the caller's load.
+        final Object existing = cache.getIfPresent(unwrap(key));
+        if (existing == null)
+        {
+            put(key, value);
+        }
+        return toValueWrapper(existing);
     }
 
     @Override
     public void evict(final Object key)
     {
         cache.invalidate(unwrap(key));
-        afterTransaction(() -> cache.invalidate(unwrap(key)));
+        transactions.afterCompletion(() -> cache.invalidate(unwrap(key)));
     }
 
     @Override
     public void clear()
     {
         cache.invalidateAll();
-        afterTransaction(cache::invalidateAll);
+        transactions.afterCompletion(cache::invalidateAll);
     }
 
     private long stampOfMiss(final Object key)
@@ -207,14 +221,6 @@ final class HearsayCache extends AbstractValueAdaptingCache
         final Miss miss = misses.get();
         misses.remove();
         return miss != null && miss.key.equals(key) ? miss.stamp : Math.min(firstMissStamp.get(), cache.stamp());
-    }
-
-    private static void afterTransaction(final Runnable action)
-    {
-        if (HAS_TRANSACTIONS)
-        {
-            Transactions.afterCompletion(action);
-        }
     }
 
     private static Object unwrap(final Object key)

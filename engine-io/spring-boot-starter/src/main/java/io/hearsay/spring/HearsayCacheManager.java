@@ -9,6 +9,10 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.CaffeineSpec;
 import io.hearsay.Hearsay;
 import io.hearsay.cache.NearCache;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.BeanFactoryAware;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.interceptor.CacheResolver;
@@ -21,7 +25,7 @@ import org.springframework.cache.interceptor.CacheableOperation;
  * The starter creates this manager if caching is enabled. An application that defines a <code>CachingConfigurer</code>
  * should return {@link #cacheResolver()} from it.
  */
-public final class HearsayCacheManager implements CacheManager
+public final class HearsayCacheManager implements CacheManager, BeanFactoryAware, SmartInitializingSingleton
 {
     /** The Caffeine specification that applies unless <code>hearsay.cache.spec</code> is set. */
     public static final String DEFAULT_SPEC = "maximumSize=10000,expireAfterWrite=10m";
@@ -29,6 +33,9 @@ public final class HearsayCacheManager implements CacheManager
     private final Hearsay node;
     private final CaffeineSpec spec;
     private final Map<String, HearsayCache> caches = new ConcurrentHashMap<>();
+    private final CacheTransactions transactions =
+        CacheTransactions.create(() -> caches.values().stream().map(HearsayCache::getNativeCache));
+    private BeanFactory beans;
 
     /**
      * Creates a manager that creates each cache on first use.
@@ -46,6 +53,22 @@ public final class HearsayCacheManager implements CacheManager
         this.node = node;
         this.spec = CaffeineSpec.parse(spec);
         Caffeine.from(this.spec).build(); // Reports conflicting settings at startup instead of on first use.
+    }
+
+    @Override
+    public void setBeanFactory(final BeanFactory beanFactory)
+    {
+        beans = beanFactory;
+    }
+
+    /** Registers with the application's transaction managers, so that loads within transactions can be cached. */
+    @Override
+    public void afterSingletonsInstantiated()
+    {
+        if (beans instanceof ListableBeanFactory listable)
+        {
+            transactions.observe(listable);
+        }
     }
 
     @Override
@@ -75,6 +98,6 @@ public final class HearsayCacheManager implements CacheManager
     private HearsayCache cache(final String name)
     {
         return caches.computeIfAbsent(
-            name, ignore -> new HearsayCache(name, NearCache.create(node, name, Caffeine.from(spec))));
+            name, ignore -> new HearsayCache(name, NearCache.create(node, name, Caffeine.from(spec)), transactions));
     }
 }

@@ -9,6 +9,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 import io.hearsay.Codec;
@@ -33,8 +34,13 @@ import org.springframework.cache.support.NoOpCacheManager;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
+import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -92,6 +98,11 @@ class CachingTest
         IntStream.range(0, applications.size())
             .forEach(i -> assertTrue(node(i).awaitMembers(applications.size(), Duration.ofSeconds(30))));
         return prices;
+    }
+
+    private void transaction(final Consumer<TransactionStatus> body)
+    {
+        new TransactionTemplate(applications.get(0).getBean(Transactions.class)).executeWithoutResult(body);
     }
 
     /** Waits until the second application has processed everything that the first has published. */
@@ -183,6 +194,76 @@ class CachingTest
     }
 
     @Test
+    void shouldCacheALoadOnlyIfItsTransactionCommits()
+    {
+        final Prices prices = startPrices("spring.main.lazy-initialization=true");
+        final Product product = new Product(1, Size.LARGE);
+        for (final String value : List.of("rolled back", "committed"))
+        {
+            prices.clear();
+            prices.evict(1, Size.LARGE);
+            transaction(status ->
+            {
+                DATABASE.putAll(Map.of(1L, value, product, value));
+                assertEquals(value + value, prices.price(1, Size.LARGE, () -> {}) + prices.name(product));
+                if (value.equals("rolled back"))
+                {
+                    status.setRollbackOnly();
+                }
+            });
+
+            DATABASE.putAll(Map.of(1L, "reloaded", product, "reloaded"));
+            final String expected = value.equals("committed") ? value : "reloaded";
+            assertEquals(expected + expected, prices.price(1, Size.LARGE, () -> {}) + prices.name(product));
+        }
+    }
+
+    @Test
+    void shouldNotCacheALoadFromASnapshotThatPrecedesAnInvalidation()
+    {
+        final Prices prices = startPrices();
+        prices.update(2, Size.LARGE, "creates the cache");
+        DATABASE.put(1L, "snapshot");
+
+        transaction(status ->
+        {
+            CompletableFuture.runAsync(() -> prices.evict(1, Size.LARGE)).join();
+            assertEquals("snapshot", prices.price(1, Size.LARGE, () -> {}));
+        });
+
+        DATABASE.put(1L, "current");
+        assertEquals("current", prices.price(1, Size.LARGE, () -> {}));
+    }
+
+    @Test
+    void shouldNotExposeAnUncommittedPut()
+    {
+        final Prices prices = startPrices();
+
+        transaction(status ->
+        {
+            prices.update(1, Size.LARGE, "uncommitted");
+            DATABASE.put(1L, "committed");
+            assertEquals(
+                "committed", CompletableFuture.supplyAsync(() -> prices.price(1, Size.LARGE, () -> {})).join());
+        });
+    }
+
+    @Test
+    void shouldNotStoreARacingValueWithPutIfAbsent()
+    {
+        final Cache cache = start().getBean(CacheManager.class).getCache("manual");
+        assertNull(cache.get("key"));
+
+        cache.evict("key");
+        assertNull(cache.putIfAbsent("key", "old"));
+
+        assertNull(cache.get("key"));
+        assertNull(cache.putIfAbsent("key", "new"));
+        assertEquals("new", cache.putIfAbsent("key", "ignored").get());
+    }
+
+    @Test
     void shouldCallALazyListenerWithARecordOnAConfiguredTopic() throws InterruptedException
     {
         final ConfigurableApplicationContext shop = start("spring.main.lazy-initialization=true", "shop.topic=new");
@@ -229,9 +310,35 @@ class CachingTest
     @Configuration
     @EnableAutoConfiguration
     @EnableCaching
-    @Import({Prices.class, Catalog.class})
+    @Import({Prices.class, Catalog.class, Transactions.class})
     static class Shop
     {
+    }
+
+    /** Runs Spring's transaction lifecycle without a database. */
+    @SuppressWarnings("serial")
+    static class Transactions extends AbstractPlatformTransactionManager
+    {
+        @Override
+        protected Object doGetTransaction()
+        {
+            return new Object();
+        }
+
+        @Override
+        protected void doBegin(final Object transaction, final TransactionDefinition definition)
+        {
+        }
+
+        @Override
+        protected void doCommit(final DefaultTransactionStatus status)
+        {
+        }
+
+        @Override
+        protected void doRollback(final DefaultTransactionStatus status)
+        {
+        }
     }
 
     static class Catalog

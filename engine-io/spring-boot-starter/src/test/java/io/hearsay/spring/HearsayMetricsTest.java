@@ -65,6 +65,19 @@ class HearsayMetricsTest
         }
     }
 
+    @Test
+    void shouldNotReportTheCountersOfAnEngineThatTheNodeDoesNotOwn()
+    {
+        try (Hearsay owner = TestEngines.builder(directory.resolve("node")).build().start();
+            Hearsay attached = Hearsay.builder().attach(owner.engine().directory()).build().start())
+        {
+            final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+            new HearsayMetrics(attached).bindTo(registry);
+
+            assertEquals(Set.of("0.0"), names(Pattern.compile("(?m)(?<=^hearsay_\\S{1,99} )\\S+"), registry.scrape()));
+        }
+    }
+
     private static Set<String> names(final Pattern pattern, final String text)
     {
         return pattern.matcher(text).results().map(MatchResult::group).collect(Collectors.toCollection(TreeSet::new));

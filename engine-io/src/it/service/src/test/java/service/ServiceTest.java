@@ -82,7 +82,7 @@ class ServiceTest
 
     private Hearsay join(final String name, final String... seeds)
     {
-        return Hearsay.builder().bind("127.0.0.1:0").directory(directory.resolve(name)).insecure().seeds(seeds)
+        return Hearsay.builder().bind("127.0.0.1:0").directory(directory.resolve(name)).insecure(true).seeds(seeds)
             .build().start();
     }
 
@@ -112,7 +112,7 @@ class ServiceTest
             {
                 public static void main(String[] args)
                 {
-                    try (var node = io.hearsay.Hearsay.builder().bind("127.0.0.1:0").insecure().build().start())
+                    try (var node = io.hearsay.Hearsay.builder().bind("127.0.0.1:0").insecure(true).build().start())
                     {
                         node.table("t").put("version", node.self().version()).join();
                         System.out.println("version " + node.table("t").get("version"));

@@ -106,6 +106,12 @@ final class AttachedClient implements ClientPort
     }
 
     @Override
+    public int readAheadLength()
+    {
+        return file.readAheadLength();
+    }
+
+    @Override
     public String label()
     {
         return "pid " + file.pid();

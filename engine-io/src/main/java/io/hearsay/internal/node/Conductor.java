@@ -17,6 +17,7 @@ import io.hearsay.NodeClosedException;
 import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.host.HeapExhaustion;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.status.Amounts;
@@ -44,15 +45,6 @@ final class Conductor
     /** The maximum time that each shutdown step waits for application callbacks. */
     private static final long CALLBACK_GRACE_NS = TimeUnit.SECONDS.toNanos(1);
 
-    /**
-     * The multiplier that derives two larger limits from the normal capacity of the callback queue:
-     * <ul>
-     * <li>The capacity of the queue while the application awaits a response or a delivery confirmation.</li>
-     * <li>The space for callbacks that are set aside because their listeners are blocked.</li>
-     * </ul>
-     */
-    private static final int BACKLOG_FACTOR = 8;
-
     final ConnectionReference connection = new ConnectionReference();
     final Operations operations;
     final Registrations registrations;
@@ -75,16 +67,16 @@ final class Conductor
     private final ExecutorMailboxes executors;
     private final FutureCompleter completer;
     private final EndpointDirectory directory;
-    private final long queueCapacity;
+    private final CallbackQueueLimit queueLimit;
     private final long closeTimeoutNs;
     private final Thread thread = new Thread(this::run, "hearsay-conductor");
 
     /** Is set by the first call to {@link #start()} or {@link #close()}. */
     private final AtomicBoolean isClaimed = new AtomicBoolean();
-    private long queueLimit;
-    private long polledLength;
     private long timerDeadlineNs;
     private boolean hasFailedSinceTimer;
+    private boolean hasJournal;
+    private boolean isCaughtUp;
     private String lastFailure;
     /**
      * The out-of-memory error that interrupted delivery, or null. The node shuts down once this field is set, because a
@@ -101,10 +93,10 @@ final class Conductor
     {
         this.options = options;
         host = options.host();
-        queueCapacity = options.settings().get(EngineOption.DELIVERY_RING_LENGTH);
+        final long queueCapacity = options.settings().get(EngineOption.DELIVERY_RING_LENGTH);
         closeTimeoutNs = options.settings().get(EngineOption.CLOSE_TIMEOUT) + ENGINE_GRACE_NS;
         final long nowNs = host.nanoTime();
-        final long backlogCapacity = BACKLOG_FACTOR * queueCapacity;
+        final long backlogCapacity = CallbackQueueLimit.BACKLOG_FACTOR * queueCapacity;
         timerDeadlineNs = nowNs;
         workers = new Workers(host);
         errors = new ErrorQueue(options.errorHandler(), host, workers);
@@ -117,6 +109,8 @@ final class Conductor
         states = new StateListeners(registrations);
         subscriptions = new Subscriptions(registrations, gaps);
         operations = new Operations(options, connection, completer, errors);
+        queueLimit = new CallbackQueueLimit(
+            queueCapacity, () -> dispatcher.queuedLength() + executors.queuedLength(), operations::hasPending);
         directory = new EndpointDirectory(host, connection, operations, completer);
         responders = new Responders(host, connection, operations, registrations, directory, errors::onCallbackError);
         requester = new Requester(host, connection, operations, completer, directory, members);
@@ -187,7 +181,8 @@ final class Conductor
     {
         if (isClosing())
         {
-            return new HealthReport(List.of(isCloseRequested ? "the node is closed" : "the engine has stopped"));
+            return new HealthReport(List.of(isCloseRequested ? "the node is closed" :
+                connection.isSet() ? "the engine has stopped" : "the node has failed to start"));
         }
         return connection.isSet() ? monitor.health() : new HealthReport(List.of("the node has not been started"));
     }
@@ -306,13 +301,14 @@ final class Conductor
         int work = 0;
         try
         {
-            lowerQueueLimit();
             // If the callback queue is full, poll the client with a message limit of 0. The poll is still needed,
             // because it also detects requests that have timed out.
-            final int limit = fatalError == null && hasQueueCapacity() ? POLL_LIMIT : 0;
+            final int limit = fatalError == null && queueLimit.beforePoll() ? POLL_LIMIT : 0;
             work += connection.client().poll(subscriptions, limit);
-            polledLength = queuedLength();
-            queueLimit = operations.hasPending() ? Math.max(queueLimit, polledLength) : queueLimit;
+            isCaughtUp = work < limit;
+            queueLimit.afterPoll();
+            // A response needs an open receive window.
+            connection.get().readAheadLength(connection.get().hasPendingRequests() ? 0 : queueLimit.excessLength());
             work += responders.sendFailures();
             work += subscriptions.pollTables(limit);
         }
@@ -344,43 +340,19 @@ final class Conductor
         return work;
     }
 
-    /**
-     * Returns true if the callback queue can accept more messages.
-     * <p>
-     * The queue's limit is raised while the application awaits a response or a delivery confirmation. A response can be
-     * read only after all earlier messages have been queued. With a full queue, a callback that blocks waiting for a
-     * response could therefore not receive it.
-     */
-    private boolean hasQueueCapacity()
-    {
-        final long length = queuedLength();
-        return length < BACKLOG_FACTOR * queueCapacity && (length < queueLimit || operations.hasPending());
-    }
-
-    /**
-     * Returns a raised limit to normal more slowly than the callbacks drain the queue. The client would otherwise stop
-     * reading for so long that the engine disconnects it.
-     */
-    private void lowerQueueLimit()
-    {
-        final long drained = Math.max(0, polledLength - queuedLength());
-        queueLimit = Math.max(queueCapacity, queueLimit - drained / BACKLOG_FACTOR);
-    }
-
-    private long queuedLength()
-    {
-        return dispatcher.queuedLength() + executors.queuedLength();
-    }
-
     private void runTimers(final long nowNs)
     {
         connection.get().keepAlive();
-        directory.doWork(nowNs);
+        directory.doWork(nowNs, isCaughtUp);
         if (nowNs - timerDeadlineNs >= 0)
         {
             timerDeadlineNs = nowNs + TIMER_INTERVAL_NS;
             dispatcher.checkProgress(nowNs);
             executors.checkProgress();
+            if (queueLimit.isMostlyUsedBy(executors.queuedLength()) && connection.get().isAboutToBeEvicted())
+            {
+                executors.isolateSlowest(); // An eviction would cost every listener its messages.
+            }
             errors.checkProgress(nowNs);
             subscriptions.onTimer();
             operations.onTimer(nowNs);
@@ -437,6 +409,7 @@ final class Conductor
         states.update(this::state);
 
         final GossipEngine engine = connection.get().engine();
+        hasJournal |= engine != null && connection.get().counter(CounterDescriptor.JOURNAL_APPENDED) > 0;
         if (engine == null)
         {
             CloseHelper.close(errors, directory::removeAll);
@@ -449,12 +422,18 @@ final class Conductor
             pollUntil(engine::isClosed, closeTimeoutNs);
             pollUntil(connection.get()::isDrained, CALLBACK_GRACE_NS);
         }
+        final boolean isDrained = connection.get().isDrained();
         directory.close();
         CloseHelper.close(errors, operations::close);
         registrations.close(completer::fail);
         pollUntil(completer::areAllDone, closeTimeoutNs);
         areFuturesDone = true;
         pollUntil(() -> dispatcher.isIdle() && executors.isIdle() && completer.isIdle(), CALLBACK_GRACE_NS);
+        if (hasJournal && !(isDrained && dispatcher.isEmpty() && executors.isEmpty()))
+        {
+            errors.onError(new IllegalStateException("The node closed before its listeners had received all " +
+                "messages. The journal does not deliver them again after a restart, so replay it to read them."));
+        }
 
         errors.log("Closed node " + Amounts.nodeId(connection.client().nodeId()) + ".");
         stopWorkers();

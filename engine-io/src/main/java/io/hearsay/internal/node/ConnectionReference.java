@@ -1,17 +1,41 @@
 package io.hearsay.internal.node;
 
+import java.util.concurrent.atomic.AtomicLong;
+
 import io.hearsay.NodeClosedException;
 import io.hearsay.engine.GossipClient;
 
 /** Holds the connection of a node, whose components exist before the node is started. Thread-safe. */
 final class ConnectionReference
 {
+    /** Result of {@link #tableGeneration()}: changes cannot be detected without accessing shared memory. */
+    static final long NO_GENERATION = -1;
+
     private volatile EngineConnection connection;
+    private volatile AtomicLong tableGeneration;
     private volatile boolean isClosed;
 
     void set(final EngineConnection newConnection)
     {
+        tableGeneration = newConnection.tableGeneration();
         connection = newConnection;
+    }
+
+    /** Returns a number that changes whenever a value that was read from a table may have become outdated. */
+    long tableGeneration()
+    {
+        final AtomicLong generation = tableGeneration;
+        return generation == null ? NO_GENERATION : generation.get();
+    }
+
+    /** Records that the node has submitted a write, which its reads must reflect before the engine has applied it. */
+    void onTableWrite()
+    {
+        final AtomicLong generation = tableGeneration;
+        if (generation != null)
+        {
+            generation.incrementAndGet();
+        }
     }
 
     boolean isSet()
@@ -23,6 +47,7 @@ final class ConnectionReference
     void onClosed()
     {
         isClosed = true;
+        tableGeneration = null;
     }
 
     /** Returns the connection, whose client may have been closed. */

@@ -151,6 +151,12 @@ final class Dispatcher
         return !queue.isEmpty() && checkCount - queue.element().queuedAtCheck >= LAG_CHECKS;
     }
 
+    /** Returns true if no callback is waiting, not even for a blocked listener. */
+    synchronized boolean isEmpty()
+    {
+        return queue.isEmpty() && totalBacklogLength == 0;
+    }
+
     /** Returns true if no callback is queued or running, ignoring listeners that are known to be blocked. */
     synchronized boolean isIdle()
     {

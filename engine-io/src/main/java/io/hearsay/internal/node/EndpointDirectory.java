@@ -1,5 +1,7 @@
 package io.hearsay.internal.node;
 
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -25,7 +27,10 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Records which members serve which endpoints, as ephemeral entries of a reserved table. The key is the node ID in 16
- * hexadecimal digits followed by the endpoint's name, and the value is empty.
+ * hexadecimal digits followed by the endpoint's name, and the value is the ID of the client that serves it.
+ * <p>
+ * Nodes that share an engine all receive its requests. If several of them serve an endpoint, the client in the entry
+ * executes the requests. The others are on <em>standby</em>, and take over once that client has gone.
  * <p>
  * The conductor periodically compares the table with the endpoints that this node serves. This restores an entry after
  * a rejected write, a change of the node ID, a restart of the engine, or its removal by another node that shares the
@@ -35,12 +40,15 @@ final class EndpointDirectory
 {
     private static final String TABLE_NAME = TableLimits.RESERVED_PREFIX + "endpoints";
     private static final long CHECK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final Codec<Long> CLIENT_ID = Codec.of(
+        id -> ByteBuffer.allocate(Long.BYTES).putLong(id).array(),
+        bytes -> bytes.length == Long.BYTES ? ByteBuffer.wrap(bytes).getLong() : 0);
 
     private final Host host;
     private final ConnectionReference connection;
     private final Operations operations;
     private final FutureCompleter completer;
-    private final TableReads<byte[]> reads;
+    private final TableReads<Long> reads;
     private final Map<String, Advertisement> served = new LinkedHashMap<>();
     private final Set<String> obsoleteKeys = new LinkedHashSet<>();
     private final List<Waiter> waiters = new ArrayList<>();
@@ -54,6 +62,7 @@ final class EndpointDirectory
         /** Receives null or the failure once the first write has been settled. Null after that write. */
         private Consumer<Throwable> onSettled;
         private String key;
+        private boolean isStandby;
     }
 
     private record Waiter(long deadlineNs, CompletableFuture<Void> future)
@@ -70,7 +79,7 @@ final class EndpointDirectory
         this.connection = connection;
         this.operations = operations;
         this.completer = completer;
-        reads = new TableReads<>(TABLE_NAME, new Encoding<>(Codec.bytes(), () -> "an advertisement"), connection);
+        reads = new TableReads<>(TABLE_NAME, new Encoding<>(CLIENT_ID, () -> "an advertisement"), connection);
         checkDeadlineNs = host.nanoTime();
     }
 
@@ -85,7 +94,7 @@ final class EndpointDirectory
     synchronized void remove(final String name)
     {
         final Advertisement advertisement = served.remove(name);
-        if (advertisement != null && advertisement.key != null)
+        if (advertisement != null && advertisement.key != null && !advertisement.isStandby)
         {
             obsoleteKeys.add(advertisement.key);
             isChanged = true;
@@ -96,7 +105,24 @@ final class EndpointDirectory
     synchronized void removeAll()
     {
         List.copyOf(served.keySet()).forEach(this::remove);
-        update();
+        update(false);
+    }
+
+    /** Returns true if another node that shares the engine executes the requests to an endpoint of this node. */
+    synchronized boolean isStandby(final String name)
+    {
+        final Advertisement advertisement = served.get(name);
+        if (advertisement == null)
+        {
+            return false;
+        }
+        advertisement.isStandby |= advertisement.key != null && isServedByOther(reads.get(advertisement.key));
+        return advertisement.isStandby;
+    }
+
+    private boolean isServedByOther(final Long clientId)
+    {
+        return clientId != null && clientId != connection.client().id() && connection.get().isAttached(clientId);
     }
 
     /** Returns true if a member advertises an endpoint. The local member does so as soon as it has a handler. */
@@ -132,8 +158,12 @@ final class EndpointDirectory
         return future;
     }
 
-    /** Writes the missing advertisements and releases the waiters that are due. Never blocks. */
-    void doWork(final long nowNs)
+    /**
+     * Writes the missing advertisements and releases the waiters that are due. Never blocks.
+     *
+     * @param isCaughtUp true if the node has read all requests so far, some of which another node may have executed.
+     */
+    void doWork(final long nowNs, final boolean isCaughtUp)
     {
         if (isChanged || nowNs - checkDeadlineNs >= 0)
         {
@@ -141,7 +171,7 @@ final class EndpointDirectory
             {
                 isChanged = false;
                 checkDeadlineNs = nowNs + CHECK_INTERVAL_NS;
-                update();
+                update(isCaughtUp);
                 final boolean isSynced = !waiters.isEmpty() && isSynced();
                 releaseIf(waiter -> isSynced || nowNs - waiter.deadlineNs >= 0);
                 isChanged |= !waiters.isEmpty();
@@ -162,14 +192,17 @@ final class EndpointDirectory
         waiters.removeIf(condition);
     }
 
-    private void update()
+    private void update(final boolean mayTakeOver)
     {
         if (isClosed || !connection.client().isConnected())
         {
             return;
         }
 
-        obsoleteKeys.removeIf(key -> table().remove(key) > 0);
+        if (obsoleteKeys.removeIf(key -> isServedByOther(reads.get(key)) || table().remove(key) > 0))
+        {
+            connection.onTableWrite();
+        }
         final long nodeId = connection.client().nodeId();
         served.forEach((name, advertisement) ->
         {
@@ -180,7 +213,15 @@ final class EndpointDirectory
             }
             advertisement.key = key;
             obsoleteKeys.remove(key);
-            if (advertisement.onSettled != null || !reads.contains(key))
+            final Long clientId = reads.get(key);
+            advertisement.isStandby = isServedByOther(clientId) || advertisement.isStandby && !mayTakeOver;
+            if (advertisement.isStandby && advertisement.onSettled != null)
+            {
+                advertisement.onSettled.accept(null);
+                advertisement.onSettled = null;
+            }
+            else if (!advertisement.isStandby &&
+                (advertisement.onSettled != null || clientId == null || clientId != connection.client().id()))
             {
                 advertise(advertisement);
             }
@@ -190,7 +231,10 @@ final class EndpointDirectory
     private void advertise(final Advertisement advertisement)
     {
         final DirectBuffer key = new UnsafeBuffer(advertisement.key.getBytes(StandardCharsets.UTF_8));
-        final long result = table().putEphemeral(key, 0, key.capacity(), key, 0, 0);
+        final UnsafeBuffer value = new UnsafeBuffer(new byte[Long.BYTES]);
+        value.putLong(0, connection.client().id(), ByteOrder.BIG_ENDIAN);
+        final long result = table().putEphemeral(key, 0, key.capacity(), value, 0, Long.BYTES);
+        connection.onTableWrite();
         final Consumer<Throwable> onSettled = advertisement.onSettled;
         if (onSettled != null && result > 0)
         {

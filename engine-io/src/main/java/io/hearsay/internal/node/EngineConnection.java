@@ -1,5 +1,7 @@
 package io.hearsay.internal.node;
 
+import java.util.concurrent.atomic.AtomicLong;
+
 import io.hearsay.engine.CloseReason;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.GossipEngine;
@@ -10,9 +12,6 @@ import io.hearsay.internal.shm.ReceiptOutcome;
 /** A node's client, together with the operations on it and on its engine that the polling API does not expose. */
 public interface EngineConnection
 {
-    /** Result of {@link #tableVersion()}: reads must not be cached at present. */
-    long NO_VERSION = -1;
-
     GossipClient client();
 
     /** Returns the engine that the node owns, or null if the node is attached to another engine. */
@@ -21,11 +20,11 @@ public interface EngineConnection
     /** Opens a table, even if its name is reserved. */
     SharedTable table(String name);
 
-    /**
-     * Returns a number that changes whenever the result of any table read through the client may change, or
-     * {@link #NO_VERSION}. Any thread may call this method.
-     */
-    long tableVersion();
+    /** Returns a counter that the engine increments whenever it replaces a value, or null if it is another process. */
+    AtomicLong tableGeneration();
+
+    /** Returns the stamp of the value that the latest <code>get</code> on a table has found. */
+    ReadStamp lastRead(SharedTable table);
 
     /** Returns the {@link ReceiptOutcome} of the message that ends at a position. */
     int outcome(long position);
@@ -39,6 +38,15 @@ public interface EngineConnection
     boolean hasPendingRequests();
 
     void failPendingRequests();
+
+    /** Makes the engine reduce its receive window by the bytes that are queued beyond the normal capacity. */
+    void readAheadLength(int length);
+
+    /** Returns true if a client is attached to the same engine. Accesses the file system. */
+    boolean isAttached(long clientId);
+
+    /** Returns true if the engine will soon disconnect the client for reading too slowly. Allocates. */
+    boolean isAboutToBeEvicted();
 
     /** Returns the reason why the engine has disconnected the client, or null if it has not. */
     CloseReason evictionReason();

@@ -1,6 +1,7 @@
 package io.hearsay.internal.node;
 
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Queue;
@@ -10,7 +11,9 @@ import java.util.concurrent.Executor;
 /**
  * Runs the calls to listeners that have their own executors, under the same rules as the {@link Dispatcher}: the calls
  * that wait for a working listener count toward back pressure, and those that wait for a stalled listener form a
- * bounded backlog. An executor is application code, so it is invoked only from the dispatcher's thread. Thread-safe.
+ * bounded backlog. So do the calls to a listener that has been {@linkplain #isolateSlowest() isolated}.
+ * <p>
+ * An executor is application code, so it is invoked only from the dispatcher's thread. Thread-safe.
  */
 final class ExecutorMailboxes
 {
@@ -38,6 +41,7 @@ final class ExecutorMailboxes
         private long length;
         private int checksWithoutProgress;
         private boolean isStalled;
+        private boolean isIsolated;
         private boolean needsRetry;
         private boolean isUnsubscribed;
 
@@ -72,7 +76,7 @@ final class ExecutorMailboxes
         {
             synchronized (ExecutorMailboxes.this)
             {
-                return isStalled && Dispatcher.isBacklogFull(length, backlogLength, backlogCapacity);
+                return hasBacklog() && Dispatcher.isBacklogFull(length, backlogLength, backlogCapacity);
             }
         }
 
@@ -131,7 +135,7 @@ final class ExecutorMailboxes
             synchronized (ExecutorMailboxes.this)
             {
                 checksWithoutProgress = 0;
-                setStalled(false);
+                setState(false, isIsolated && !calls.isEmpty());
                 final Call call = calls.poll();
                 if (call == null)
                 {
@@ -147,7 +151,7 @@ final class ExecutorMailboxes
 
         private void checkProgress()
         {
-            setStalled(isStalled || ++checksWithoutProgress > stallChecks);
+            setState(isStalled || ++checksWithoutProgress > stallChecks, isIsolated);
             if (needsRetry)
             {
                 needsRetry = false;
@@ -155,13 +159,19 @@ final class ExecutorMailboxes
             }
         }
 
-        private void setStalled(final boolean value)
+        private boolean hasBacklog()
         {
-            if (value != isStalled)
+            return isStalled || isIsolated;
+        }
+
+        private void setState(final boolean stalled, final boolean isolated)
+        {
+            if (stalled != isStalled || isolated != isIsolated)
             {
                 final long moved = length;
                 account(-moved);
-                isStalled = value;
+                isStalled = stalled;
+                isIsolated = isolated;
                 account(moved);
             }
         }
@@ -169,7 +179,7 @@ final class ExecutorMailboxes
         private void account(final long change)
         {
             length += change;
-            if (isStalled)
+            if (hasBacklog())
             {
                 backlogLength += change;
             }
@@ -198,7 +208,7 @@ final class ExecutorMailboxes
         return new ExecutorMailbox(description, executor);
     }
 
-    /** Returns the estimated size in bytes of the calls that wait for listeners that are not stalled. */
+    /** Returns the estimated size in bytes of the calls that wait for listeners without a backlog. */
     long queuedLength()
     {
         return queuedLength;
@@ -211,6 +221,13 @@ final class ExecutorMailboxes
         busy.forEach(ExecutorMailbox::checkProgress);
     }
 
+    /** Stops the listener with the longest queue from applying back pressure, until it has caught up. */
+    synchronized void isolateSlowest()
+    {
+        busy.stream().filter(mailbox -> !mailbox.hasBacklog()).max(Comparator.comparingLong(mailbox -> mailbox.length))
+            .ifPresent(mailbox -> mailbox.setState(false, true));
+    }
+
     /** Returns true if a call has waited too long for a listener that is slow, but not stalled. */
     synchronized boolean isLagging()
     {
@@ -221,6 +238,12 @@ final class ExecutorMailboxes
     synchronized List<String> stalledListeners()
     {
         return busy.stream().filter(mailbox -> mailbox.isStalled).map(mailbox -> mailbox.description).toList();
+    }
+
+    /** Returns true if no call is waiting, not even for a stalled listener. */
+    synchronized boolean isEmpty()
+    {
+        return queuedLength == 0 && backlogLength == 0;
     }
 
     /** Returns true if no call is queued or running, ignoring stalled listeners. */

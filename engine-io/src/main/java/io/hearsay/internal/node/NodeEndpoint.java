@@ -1,8 +1,6 @@
 package io.hearsay.internal.node;
 
 import java.time.Duration;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -82,10 +80,7 @@ final class NodeEndpoint<Q, R> implements Endpoint<Q, R>
     @Override
     public Map<Member, CompletableFuture<R>> requestAll(final Q request, final Duration timeout)
     {
-        final Requester.Request<R> prepared = prepare(request, timeout);
-        final Map<Member, CompletableFuture<R>> results = new LinkedHashMap<>();
-        servers().forEach(server -> results.put(server, requester.send(server, prepared)));
-        return Collections.unmodifiableMap(results);
+        return requester.sendToAll(prepare(request, timeout));
     }
 
     private Requester.Request<R> prepare(final Q request, final Duration timeout)

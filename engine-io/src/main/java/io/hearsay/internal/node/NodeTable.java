@@ -143,14 +143,14 @@ final class NodeTable<V> implements Table<V>
 
     private CompletableFuture<Receipt> write(final String key, final byte[] value, final Write write)
     {
-        final byte[] keyBytes = key.getBytes(StandardCharsets.UTF_8);
+        final byte[] keyBytes = keyBytes(key);
         return operations.publish(
             action(keyBytes, value, write), () -> TableLimits.explain(keyBytes.length, value.length));
     }
 
     private void writeOrThrow(final String key, final byte[] value, final Write write)
     {
-        final byte[] keyBytes = key.getBytes(StandardCharsets.UTF_8);
+        final byte[] keyBytes = keyBytes(key);
         final long result = operations.offer(action(keyBytes, value, write), Long.MAX_VALUE);
         if (result < 0)
         {
@@ -163,6 +163,15 @@ final class NodeTable<V> implements Table<V>
         });
     }
 
+    private static byte[] keyBytes(final String key)
+    {
+        if (!TableReads.isValidKey(key))
+        {
+            throw new IllegalArgumentException("The table key \"" + key + "\" contains an unpaired surrogate.");
+        }
+        return key.getBytes(StandardCharsets.UTF_8);
+    }
+
     private LongSupplier action(final byte[] key, final byte[] value, final Write write)
     {
         final DirectBuffer keyBuffer = new UnsafeBuffer(key);
@@ -172,7 +181,9 @@ final class NodeTable<V> implements Table<V>
             synchronized (reads)
             {
                 writer = writer == null ? connection.get().table(name) : writer;
-                return write.offer(writer, keyBuffer, valueBuffer);
+                final long result = write.offer(writer, keyBuffer, valueBuffer);
+                connection.onTableWrite();
+                return result;
             }
         };
     }

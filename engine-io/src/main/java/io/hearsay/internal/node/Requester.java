@@ -4,7 +4,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -110,6 +112,19 @@ final class Requester
                 Operations.rejection(result, () -> "The request is too long for the restarted engine."));
         }
         return future;
+    }
+
+    <R> Map<Member, CompletableFuture<R>> sendToAll(final Request<R> request)
+    {
+        final List<Member> servers = servers(request.name);
+        if (!operations.isAccepting())
+        {
+            throw new NodeClosedException("The node is closed.");
+        }
+
+        final Map<Member, CompletableFuture<R>> results = new LinkedHashMap<>();
+        servers.forEach(server -> results.put(server, send(server, request)));
+        return Collections.unmodifiableMap(results);
     }
 
     <R> CompletableFuture<R> sendToAny(final Request<R> request)

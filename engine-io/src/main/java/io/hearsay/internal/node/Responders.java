@@ -97,7 +97,7 @@ final class Responders implements MessageHandler
         final TopicName name = TopicName.read(header.topic(), buffer, offset, length);
         final Responder<?, ?> responder = name == null ? null : responders.get(name.toString());
         final MessageHeader request = header.copy();
-        if (responder == null)
+        if (responder == null || directory.isStandby(name.toString()))
         {
             decline(request);
         }

@@ -18,9 +18,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * Reads one table for any number of threads, and caches the decoded values.
  * <p>
- * A cached value carries the {@linkplain EngineConnection#tableVersion() version} that was read before the value, and
- * is current as long as that version is. After any change to any table, the next read copies the bytes again, but
- * decodes them only if they differ.
+ * A cached value carries a {@link ReadStamp}, which changes to other keys rarely invalidate. Once the stamp is not
+ * current, the next read copies the bytes again, but decodes them only if they differ. If the engine runs in this
+ * process and no value has changed at all, a counter on the heap saves checking the stamp in shared memory.
  */
 final class TableReads<V>
 {
@@ -29,11 +29,42 @@ final class TableReads<V>
     private final String name;
     private final Encoding<V> encoding;
     private final ConnectionReference connection;
-    private final Map<String, Cached<V>> cache = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<String, Cached<V>> cache = new ConcurrentHashMap<>();
     private final Queue<Reader> idleReaders = new ConcurrentLinkedQueue<>();
     private final AtomicInteger sweepSize = new AtomicInteger(MIN_SWEEP_SIZE);
 
-    private record Cached<V>(long version, byte[] bytes, V value)
+    private static final class Cached<V>
+    {
+        private final ReadStamp stamp;
+        private final byte[] bytes;
+        private final V value;
+
+        /** A table generation that was read before the stamp was found to be current. */
+        private volatile long generation = ConnectionReference.NO_GENERATION;
+
+        Cached(final ReadStamp stamp, final byte[] bytes, final V value)
+        {
+            this.stamp = stamp;
+            this.bytes = bytes;
+            this.value = value;
+        }
+
+        boolean isCurrent(final long currentGeneration)
+        {
+            if (generation == currentGeneration)
+            {
+                return currentGeneration != ConnectionReference.NO_GENERATION || stamp.isCurrent();
+            }
+            if (!stamp.isCurrent())
+            {
+                return false;
+            }
+            generation = currentGeneration;
+            return true;
+        }
+    }
+
+    private record Copy(ReadStamp stamp, byte[] bytes)
     {
     }
 
@@ -48,12 +79,24 @@ final class TableReads<V>
         this.connection = connection;
     }
 
+    /** Returns false if a key has an unpaired surrogate, which UTF-8 would turn into a different key. */
+    static boolean isValidKey(final String key)
+    {
+        for (int i = 0; i < key.length(); i++)
+        {
+            if (Character.isSurrogate(key.charAt(i)))
+            {
+                return StandardCharsets.UTF_8.newEncoder().canEncode(key);
+            }
+        }
+        return true;
+    }
+
     V get(final String key)
     {
-        final long version = connection.get().tableVersion();
         final Cached<V> cached = cache.get(key);
-        return cached != null && cached.version == version && version != EngineConnection.NO_VERSION ?
-            cached.value : refresh(key, cached, version);
+        return cached != null && cached.isCurrent(connection.tableGeneration()) ?
+            cached.value : refresh(key, cached);
     }
 
     boolean contains(final String key)
@@ -83,10 +126,10 @@ final class TableReads<V>
             cached.value : encoding.decode(bytes.clone(), "key " + key);
     }
 
-    private V refresh(final String key, final Cached<V> stale, final long version)
+    private V refresh(final String key, final Cached<V> stale)
     {
-        final byte[] bytes = copy(key);
-        if (bytes == null)
+        final Copy copy = copy(key);
+        if (copy == null)
         {
             if (stale != null)
             {
@@ -95,9 +138,9 @@ final class TableReads<V>
             return null;
         }
 
-        final V value = decode(key, bytes);
+        final V value = decode(key, copy.bytes);
         // An array is mutable, so callers must not share it.
-        if (!(value instanceof byte[]) && cache.put(key, new Cached<>(version, bytes, value)) == null)
+        if (!(value instanceof byte[]) && cache.put(key, new Cached<>(copy.stamp, copy.bytes, value)) == null)
         {
             sweepIfDue();
         }
@@ -121,13 +164,19 @@ final class TableReads<V>
         }
     }
 
-    private byte[] copy(final String key)
+    private Copy copy(final String key)
     {
+        if (!isValidKey(key))
+        {
+            return null;
+        }
+
         final DirectBuffer keyBytes = new UnsafeBuffer(key.getBytes(StandardCharsets.UTF_8));
         return read(reader ->
         {
             final int length = reader.table.get(keyBytes, 0, keyBytes.capacity(), reader.buffer, 0);
-            return length == SharedTable.NO_VALUE ? null : Encoding.copy(reader.buffer, 0, length);
+            return length == SharedTable.NO_VALUE ? null :
+                new Copy(connection.get().lastRead(reader.table), Encoding.copy(reader.buffer, 0, length));
         });
     }
 

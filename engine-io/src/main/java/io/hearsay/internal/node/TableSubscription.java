@@ -36,6 +36,12 @@ final class TableSubscription<V> implements ChangeHandler
 
     /** The delivered entries that the current snapshot has not contained so far. */
     private Map<String, byte[]> unconfirmed = new HashMap<>();
+
+    /**
+     * The keys whose current values cannot be decoded, each with the value that the listener received last, or null.
+     * Only the listener's calls use this map.
+     */
+    private final Map<String, byte[]> lastDecodable = new HashMap<>();
     private SharedTable table;
     private boolean isSnapshotComplete;
 
@@ -43,7 +49,8 @@ final class TableSubscription<V> implements ChangeHandler
     private boolean mayRepeat;
     private boolean hasSnapshotEvent;
 
-    private record TableChange<V>(String key, V oldValue, V newValue, Cause cause) implements Change<V>
+    private record TableChange<V>(String key, V oldValue, V newValue, Cause cause, long writerId)
+        implements Change<V>
     {
     }
 
@@ -70,7 +77,7 @@ final class TableSubscription<V> implements ChangeHandler
         for (; count < limit && !missing.isEmpty(); count++)
         {
             final Map.Entry<String, byte[]> entry = missing.remove();
-            submitChange(entry.getKey(), entry.getValue(), null, Change.Cause.REMOVED);
+            submitChange(entry.getKey(), entry.getValue(), null, Change.Cause.REMOVED, 0);
         }
         if (count == 0 && isSnapshotComplete)
         {
@@ -95,13 +102,21 @@ final class TableSubscription<V> implements ChangeHandler
         final DirectBuffer buffer, final int keyOffset, final int keyLength, final int valueOffset,
         final int valueLength)
     {
+        throw new UnsupportedOperationException("Tables call onPut and onRemove.");
+    }
+
+    @Override
+    public void onPut(
+        final DirectBuffer buffer, final int keyOffset, final int keyLength, final int valueOffset,
+        final int valueLength, final long writerId)
+    {
         final String key = buffer.getStringWithoutLengthUtf8(keyOffset, keyLength);
         final byte[] value = Encoding.copy(buffer, valueOffset, valueLength);
         final byte[] beforeSnapshot = unconfirmed.remove(key);
         final byte[] replaced = delivered.put(key, value);
         if (!Arrays.equals(value, beforeSnapshot) && !(mayRepeat && Arrays.equals(value, replaced)))
         {
-            submitChange(key, replaced == null ? beforeSnapshot : replaced, value, Change.Cause.PUT);
+            submitChange(key, replaced == null ? beforeSnapshot : replaced, value, Change.Cause.PUT, writerId);
         }
     }
 
@@ -117,7 +132,7 @@ final class TableSubscription<V> implements ChangeHandler
                 case REMOVED -> Change.Cause.REMOVED;
                 case EXPIRED -> Change.Cause.EXPIRED;
                 case OWNER_ABSENT -> Change.Cause.OWNER_ABSENT;
-            });
+            }, 0);
         }
     }
 
@@ -143,25 +158,32 @@ final class TableSubscription<V> implements ChangeHandler
         isSnapshotComplete = true;
     }
 
-    private void submitChange(final String key, final byte[] before, final byte[] after, final Change.Cause cause)
+    private void submitChange(
+        final String key, final byte[] before, final byte[] after, final Change.Cause cause, final long writerId)
     {
         submit(key.length() + (after == null ? 0 : after.length), () ->
         {
-            final V newValue = after == null ? null : encoding.decode(after.clone(), "key " + key);
-            listener.accept(new TableChange<>(key, decodeOld(before), newValue, cause));
+            final byte[] old = lastDecodable.containsKey(key) ? lastDecodable.remove(key) : before;
+            final V newValue;
+            try
+            {
+                newValue = decode(key, after);
+            }
+            catch (final CodecException ex)
+            {
+                lastDecodable.put(key, old);
+                throw ex;
+            }
+            if (old != null || after != null)
+            {
+                listener.accept(new TableChange<>(key, decode(key, old), newValue, cause, writerId));
+            }
         });
     }
 
-    private V decodeOld(final byte[] bytes)
+    private V decode(final String key, final byte[] bytes)
     {
-        try
-        {
-            return bytes == null ? null : encoding.decode(bytes, "");
-        }
-        catch (final CodecException ignore) // The failure was reported when this value was new.
-        {
-            return null;
-        }
+        return bytes == null ? null : encoding.decode(bytes.clone(), "key " + key);
     }
 
     private void submit(final int length, final Runnable call)

@@ -15,7 +15,6 @@ import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 
 import static io.hearsay.internal.shm.ClientFileDescriptor.ALL_TOPICS;
-import static io.hearsay.internal.shm.ClientFileDescriptor.LIVE_REQUESTED_OFFSET;
 import static io.hearsay.internal.shm.ClientFileDescriptor.CLIENT_ID_OFFSET;
 import static io.hearsay.internal.shm.ClientFileDescriptor.DELIVERY_RING_LENGTH_OFFSET;
 import static io.hearsay.internal.shm.ClientFileDescriptor.DROPPED_OFFSET;
@@ -23,6 +22,7 @@ import static io.hearsay.internal.shm.ClientFileDescriptor.FLAGS_OFFSET;
 import static io.hearsay.internal.shm.ClientFileDescriptor.HEARTBEAT_OFFSET;
 import static io.hearsay.internal.shm.ClientFileDescriptor.LAYOUT_VERSION;
 import static io.hearsay.internal.shm.ClientFileDescriptor.LIVE_POSITION_OFFSET;
+import static io.hearsay.internal.shm.ClientFileDescriptor.LIVE_REQUESTED_OFFSET;
 import static io.hearsay.internal.shm.ClientFileDescriptor.MAGIC;
 import static io.hearsay.internal.shm.ClientFileDescriptor.MAX_TOPICS;
 import static io.hearsay.internal.shm.ClientFileDescriptor.MIN_MEMBERS_OFFSET;
@@ -314,6 +314,17 @@ public final class ClientFile implements AutoCloseable
     public void requestLive()
     {
         header.putIntRelease(LIVE_REQUESTED_OFFSET, 1);
+    }
+
+    /** Returns the number of bytes that the client has read, but has not passed to its application yet. */
+    public int readAheadLength()
+    {
+        return header.getIntVolatile(ClientFileDescriptor.READ_AHEAD_OFFSET);
+    }
+
+    public void readAheadLength(final int length)
+    {
+        header.putIntRelease(ClientFileDescriptor.READ_AHEAD_OFFSET, length);
     }
 
     public ReceiptHistory receipts()

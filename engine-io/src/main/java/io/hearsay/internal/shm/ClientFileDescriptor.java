@@ -56,6 +56,8 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  *  +---------------------------------------------------------------+
  *  |          1 = replay finished, live delivery requested         |
  *  +---------------------------------------------------------------+
+ *  |              bytes read ahead of the application              |
+ *  +---------------------------------------------------------------+
  *  |                              ...  to offset 640               |
  *  +---------------------------------------------------------------+
  *  |           confirmed position in the publication ring          |
@@ -92,7 +94,7 @@ public final class ClientFileDescriptor
 {
     /** The magic number that identifies a client's shared memory file: "HEARSAYC" in ASCII, as a big-endian long. */
     public static final long MAGIC = 0x4845_4152_5341_5943L;
-    public static final int LAYOUT_VERSION = 8;
+    public static final int LAYOUT_VERSION = 9;
     public static final int MAGIC_OFFSET = 0;
     public static final int VERSION_OFFSET = MAGIC_OFFSET + Long.BYTES;
     public static final int FLAGS_OFFSET = VERSION_OFFSET + Integer.BYTES;
@@ -107,6 +109,7 @@ public final class ClientFileDescriptor
     public static final int HEARTBEAT_OFFSET = 4 * BitUtil.CACHE_LINE_LENGTH;
     public static final int DROPPED_OFFSET = 6 * BitUtil.CACHE_LINE_LENGTH;
     public static final int LIVE_REQUESTED_OFFSET = 8 * BitUtil.CACHE_LINE_LENGTH;
+    public static final int READ_AHEAD_OFFSET = LIVE_REQUESTED_OFFSET + Integer.BYTES;
     public static final int CONFIRMED_OFFSET = 10 * BitUtil.CACHE_LINE_LENGTH;
     public static final int UNCONFIRMED_OFFSET = CONFIRMED_OFFSET + Long.BYTES;
     public static final int RECEIPT_ENTRY_COUNT_OFFSET = UNCONFIRMED_OFFSET + Long.BYTES;

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.concurrent.atomic.AtomicLong;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.spi.TableMemory;
@@ -63,6 +64,7 @@ public final class TableFile implements TableMemory, AutoCloseable
     private static final int BLOCK_LENGTH = 64 * 1024;
     private static final int CLIENT_HEADROOM = 8 * 1024 * 1024;
 
+    private final AtomicLong generation = new AtomicLong();
     private final MappedByteBuffer mapped;
     private final UnsafeBuffer memory;
     private final int tableLength;
@@ -236,6 +238,18 @@ public final class TableFile implements TableMemory, AutoCloseable
     private static long fileLength(final int tableLength)
     {
         return MEMORY_OFFSET + PageAlignment.align(new TableLayout(tableLength).memoryLength());
+    }
+
+    /** Returns a counter with which readers in the engine's process can detect changes without accessing the file. */
+    public AtomicLong generation()
+    {
+        return generation;
+    }
+
+    @Override
+    public void onRecordReplaced()
+    {
+        generation.incrementAndGet();
     }
 
     @Override

@@ -213,7 +213,7 @@ class TestClusterTest
         TestCluster.testSeed(SEED, cluster ->
         {
             final GossipClient a = cluster.join("a").engine().newClient();
-            final GossipClient b = cluster.join("b").engine().newClient(new ClientContext().unordered());
+            final GossipClient b = cluster.join("b").engine().newClient(new ClientContext().unordered(true));
             assertTrue(a.awaitMembers(2, SECOND.toNanos()));
 
             final long position = a.offer(new UnsafeBuffer(new byte[3]), 0, 3);

@@ -106,7 +106,7 @@ final class HearsaySystem implements LoadSystem
         {
             return members.addTo(context, number);
         }
-        return isEncrypted ? context.passphrase("shared passphrase for loopback benchmarks") : context.insecure();
+        return isEncrypted ? context.passphrase("shared passphrase for loopback benchmarks") : context.insecure(true);
     }
 
     private static Path newJournals()
@@ -155,7 +155,7 @@ final class HearsaySystem implements LoadSystem
                 invoker.start();
                 context.engineInvoker(invoker);
             }
-            client = GossipClient.connect(engine.directory(), isReceiver ? context : context.publishOnly());
+            client = GossipClient.connect(engine.directory(), isReceiver ? context : context.publishOnly(true));
             handler = (payload, offset, length, header) -> deliveryHandler.onMessage(number, payload, offset);
         }
 

@@ -52,7 +52,7 @@ final class HearsayTransport implements Transport
     @Override
     public Channel openChannel()
     {
-        final GossipClient client = engine.newClient(new ClientContext().publishOnly());
+        final GossipClient client = engine.newClient(new ClientContext().publishOnly(true));
         return (message) -> send(client, message);
     }
 

@@ -1,5 +1,8 @@
 package io.hearsay.internal.core.clients;
 
+import java.util.ArrayList;
+import java.util.List;
+
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
@@ -19,9 +22,6 @@ import io.hearsay.internal.core.spi.MessageJournal;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.ControlledMessageHandler;
 import org.agrona.concurrent.ControlledMessageHandler.Action;
-
-import java.util.ArrayList;
-import java.util.List;
 
 /**
  * Manages one attached client. The session publishes the client's messages through a {@link ClientPublication} and
@@ -82,6 +82,10 @@ final class ClientSession
     private MemberFeed memberFeed;
 
     private Delivery delivery;
+
+    /** Is set while the engine is shutting down and still delivers messages to the client. */
+    private FinalDelivery finalDelivery;
+    private boolean isPublished;
     private long claimTimeoutNs;
     private boolean isDetaching;
     private int detachReason;
@@ -191,7 +195,11 @@ final class ClientSession
     int deliver()
     {
         receipts.onCycle();
-        if (isDetaching || closeReason != OPEN)
+        if (finalDelivery != null && !finalDelivery.onCycle())
+        {
+            detach(detachReason);
+        }
+        if (isDetaching && finalDelivery == null || closeReason != OPEN)
         {
             return 0;
         }
@@ -253,6 +261,12 @@ final class ClientSession
             detachReason = reason;
             delivery.close();
         }
+        else if (finalDelivery != null)
+        {
+            finalDelivery.end(reason == ClientPort.CLOSED_BY_ENGINE ? errorHandler : error -> {});
+            finalDelivery = null;
+            delivery.close();
+        }
     }
 
     /** Detaches the client at engine shutdown. The client is immediately notified that it must stop publishing. */
@@ -261,10 +275,35 @@ final class ClientSession
         if (!isDetaching)
         {
             port.onClosing(ClientPort.CLOSED_BY_ENGINE);
+            if (journal == null || ring == null || followsJournal || port.isObserver())
+            {
+                detach(ClientPort.CLOSED_BY_ENGINE);
+            }
+            else
+            {
+                isDetaching = true;
+                detachReason = ClientPort.CLOSED_BY_ENGINE;
+                finalDelivery = new FinalDelivery(clock, log, delivery.cursor());
+            }
         }
         claimTimeoutNs = SHUTDOWN_CLAIM_TIMEOUT_NS;
         claimPosition = NO_POSITION;
-        detach(ClientPort.CLOSED_BY_ENGINE);
+    }
+
+    /** Returns true if the session remains open only to deliver messages during the shutdown. */
+    boolean isPublished()
+    {
+        return isPublished;
+    }
+
+    int readAheadLength()
+    {
+        return isDetaching || ring == null || port.isObserver() ? 0 : Math.max(0, port.readAheadLength());
+    }
+
+    boolean hasFinalBacklog()
+    {
+        return finalDelivery != null && finalDelivery.hasBacklog();
     }
 
     /**
@@ -423,8 +462,11 @@ final class ClientSession
 
     private void checkProgress()
     {
-        final long position = delivery.cursor().position();
-        if (stall.onCycle(store.isBlockedBy(delivery.cursor()), position, log.head(), clock.nowNs()))
+        final int readAhead = readAheadLength();
+        final long position = delivery.cursor().position() - readAhead;
+        final boolean isBlocking = store.isBlockedBy(delivery.cursor()) ||
+            store.isShort() && readAhead > log.capacity() / 4;
+        if (stall.onCycle(isBlocking, position, log.head(), clock.nowNs()))
         {
             // The messages that the client has already offered are still published.
             port.onClosing(ClientPort.CLOSED_TOO_SLOW);
@@ -459,7 +501,8 @@ final class ClientSession
             // client's messages.
             final boolean isWaiting = detachReason == ClientPort.CLOSED_BY_ENGINE && receipts.hasPending() &&
                 peers.livePeerCount() > 0;
-            closeReason = isWaiting ? OPEN : detachReason;
+            isPublished = !isWaiting;
+            closeReason = isWaiting || finalDelivery != null ? OPEN : detachReason;
             return 0;
         }
         if (!reader.isClaimOpen() || !isClaimOverdue())

@@ -1,5 +1,7 @@
 package io.hearsay.internal.core.clients;
 
+import java.util.ArrayList;
+
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.EngineCounters;
@@ -13,8 +15,6 @@ import io.hearsay.internal.core.push.Publisher;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.spi.MessageJournal;
 import org.agrona.ErrorHandler;
-
-import java.util.ArrayList;
 
 /**
  * Manages the sessions of up to {@code maxClients} clients. Publication rings are drained round-robin, so that no
@@ -85,10 +85,16 @@ public final class ClientSessions implements OriginHandler
         return sessions.size() - (internal == null ? 0 : 1);
     }
 
-    /** Returns true if all client sessions are closed and all messages from those clients have been sent to peers. */
+    /** Returns true if all clients have stopped publishing, and all their messages have been sent to peers. */
     public boolean isPublished()
     {
-        return sessions.isEmpty() && publisher.streams().isSent();
+        return sessions.stream().allMatch(ClientSession::isPublished) && publisher.streams().isSent();
+    }
+
+    /** Returns true unless a client is still reading the messages that the journal of a leaving node contains. */
+    public boolean isDelivered()
+    {
+        return sessions.stream().noneMatch(ClientSession::hasFinalBacklog);
     }
 
     public boolean attach(final ClientPort port)
@@ -208,10 +214,12 @@ public final class ClientSessions implements OriginHandler
     public int deliver()
     {
         int work = 0;
+        int readAhead = 0;
         for (int i = sessions.size() - 1; i >= 0; i--)
         {
             final ClientSession session = sessions.get(i);
             work += session.deliver();
+            readAhead = Math.max(readAhead, session.readAheadLength());
             if (session.closeReason() >= 0)
             {
                 sessions.remove(i);
@@ -220,6 +228,7 @@ public final class ClientSessions implements OriginHandler
                 session.close(session.closeReason());
             }
         }
+        store.budget().readAhead(readAhead);
         store.clearShortage();
 
         return work;

@@ -84,7 +84,7 @@ public final class Departure
 
     public boolean isComplete()
     {
-        return phase == LEFT;
+        return phase == LEFT && (isExpired() || clients.isDelivered());
     }
 
     public int onCycle()

@@ -27,6 +27,7 @@ public final class LogBudget
     private long catchUpLimit;
     private long pointToPoint;
     private long reordered;
+    private long readAhead;
 
     LogBudget(final MessageLog log)
     {
@@ -77,7 +78,7 @@ public final class LogBudget
     /** Returns the space for messages that arrive in order, assuming that no client reads any further. */
     public long receiveSpace()
     {
-        final long unread = log.head() - log.slowestPosition();
+        final long unread = log.head() - log.slowestPosition() + readAhead;
         return Math.max(
             0, log.usableLength() - MessageLog.MAX_RECORD_LENGTH - Math.min(pinnable, outbound() + reordered) - unread);
     }
@@ -98,6 +99,12 @@ public final class LogBudget
     {
         onOutbound(stream, footprint);
         catchUpLimit = Math.max(catchUpLimit, broadcast);
+    }
+
+    /** Sets the largest number of bytes that any client has read from the log, but has not processed yet. */
+    public void readAhead(final long length)
+    {
+        readAhead = length;
     }
 
     void onReordered(final int change)

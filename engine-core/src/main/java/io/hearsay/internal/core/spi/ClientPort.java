@@ -173,4 +173,13 @@ public interface ClientPort
 
     /** Signals that the engine will no longer access the client's rings, so their memory can be released. */
     void onClosed(int reason);
+
+    /**
+     * Returns the number of bytes that the client has read ahead of its application. They reduce the receive window as
+     * if they were still in the log, but local publishers can use their space. The value is not trusted.
+     */
+    default int readAheadLength()
+    {
+        return 0;
+    }
 }

@@ -23,4 +23,9 @@ public interface TableMemory
 
     /** Returns a secret random number, which prevents an attacker from choosing keys that collide in the index. */
     long hashSeed();
+
+    /** Called when a record has been flagged as no longer current, before readers can see its replacement. */
+    default void onRecordReplaced()
+    {
+    }
 }

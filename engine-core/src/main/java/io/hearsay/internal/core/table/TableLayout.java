@@ -92,6 +92,12 @@ public final class TableLayout
         return tableLength / 2;
     }
 
+    /** Returns the limit for local entries of reserved tables, which is halfway between the other two limits. */
+    int reservedLimit()
+    {
+        return (clientLimit() + replicaLimit()) / 2;
+    }
+
     /** Returns the limit for entries from peers. It is higher because several nodes can add entries concurrently. */
     int replicaLimit()
     {

@@ -1,5 +1,7 @@
 package io.hearsay.internal.core.table;
 
+import org.agrona.DirectBuffer;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** Checks table names, and explains which length limit a table write exceeds. */
@@ -10,6 +12,13 @@ public final class TableLimits
 
     private TableLimits()
     {
+    }
+
+    /** Returns true if an entry belongs to one of the tables that Hearsay uses itself. */
+    static boolean isReserved(final DirectBuffer buffer, final int entry)
+    {
+        return EntryFlyweight.nameLength(buffer, entry) >= RESERVED_PREFIX.length() && RESERVED_PREFIX.equals(
+            buffer.getStringWithoutLengthAscii(entry + EntryFlyweight.HEADER_LENGTH, RESERVED_PREFIX.length()));
     }
 
     /** Throws an {@link IllegalArgumentException} unless an application may use the table name. */

@@ -22,6 +22,8 @@ public final class TableReader
     private final UnsafeBuffer memory;
     private final TableLayout layout;
     private final ExpandableArrayBuffer valueBuffer = new ExpandableArrayBuffer();
+    private int lastRecord;
+    private long lastEpoch;
 
     /**
      * Creates a reader.
@@ -35,10 +37,26 @@ public final class TableReader
         layout = new TableLayout(tableLength);
     }
 
-    /** Returns the end of the log, which advances with every change. Any thread may call this method. */
-    public long head()
+    /** Returns the record from which the latest successful {@link #get} has copied its value. */
+    public int lastRecord()
     {
-        return memory.getLongVolatile(TableLayout.HEAD_OFFSET);
+        return lastRecord;
+    }
+
+    /** Returns the epoch in which {@link #lastRecord()} was valid. */
+    public long lastEpoch()
+    {
+        return lastEpoch;
+    }
+
+    /**
+     * Returns true if a record still has the visible value of its key. The engine flags a record before it links the
+     * replacement, and changes the epoch before it reuses the memory. Any thread may call this method.
+     */
+    public boolean isCurrent(final int record, final long epoch)
+    {
+        final int flags = memory.getIntVolatile(record);
+        return (flags & (TableRecord.REPLACED | TableRecord.RELOCATED | TableRecord.HIDDEN)) == 0 && epoch() == epoch;
     }
 
     /** Returns the number of bytes that the table's values occupy. */
@@ -49,11 +67,14 @@ public final class TableReader
 
     /**
      * Returns true if the table has capacity for a client's write. Removals and updates that do not enlarge an entry
-     * are always allowed. Any other write must leave the table at most half full.
+     * are always allowed. Any other write must leave the table at most half full. Hearsay's own tables may use a
+     * little more, so that application data cannot displace their entries.
      */
     public boolean hasCapacity(final DirectBuffer entry, final int offset, final int length)
     {
-        if (usedLength() + storedLength(length) <= layout.clientLimit() || EntryFlyweight.isRemoved(entry, offset))
+        final long required = usedLength() + storedLength(length);
+        if (required <= layout.clientLimit() || EntryFlyweight.isRemoved(entry, offset) ||
+            required <= layout.reservedLimit() && TableLimits.isReserved(entry, offset))
         {
             return true;
         }
@@ -66,7 +87,7 @@ public final class TableReader
     /** Returns true if the pending writes could fill the table halfway from the clients' limit to the engine's. */
     public boolean mayOverflow(final long pendingLength)
     {
-        return pendingLength > 0 && usedLength() + pendingLength > (layout.clientLimit() + layout.replicaLimit()) / 2;
+        return pendingLength > 0 && usedLength() + pendingLength > layout.reservedLimit();
     }
 
     /** Returns the table space in bytes that an entry occupies. */
@@ -119,6 +140,8 @@ public final class TableReader
                 {
                     throw corrupt();
                 }
+                lastRecord = record;
+                lastEpoch = epoch;
                 return result;
             }
         }

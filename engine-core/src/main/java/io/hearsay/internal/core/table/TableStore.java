@@ -196,6 +196,7 @@ final class TableStore
         if (old != TableRecord.NONE)
         {
             TableRecord.addFlag(memory, old, flagOfOld);
+            tableMemory.onRecordReplaced();
             account(old, false);
         }
         index.replace(link, record);

@@ -233,7 +233,7 @@ final class NodeCommand implements Callable<Integer>
         {
             ifGiven(secret.keyFiles, context::keyFile);
             ifGiven(secret.passphraseFile, context::passphraseFile);
-            ifGiven(secret.isInsecure ? true : null, given -> context.insecure());
+            ifGiven(secret.isInsecure ? true : null, given -> context.insecure(true));
         }
         return context.errorHandler(new ErrorPrinter(spec.commandLine().getErr())).conclude();
     }

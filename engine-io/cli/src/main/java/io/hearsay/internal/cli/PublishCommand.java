@@ -62,7 +62,7 @@ final class PublishCommand implements Callable<Integer>
         final PrintWriter err = spec.commandLine().getErr();
         final ClientConsole console = new ClientConsole(StandardOutput.INSTANCE.buffered(), err);
         final StopSignal signal = new StopSignal(console::stop);
-        try (GossipClient client = GossipClient.connect(target.running(), new ClientContext().publishOnly()))
+        try (GossipClient client = GossipClient.connect(target.running(), new ClientContext().publishOnly(true)))
         {
             final int flags = isBestEffort ? GossipClient.BEST_EFFORT : GossipClient.RELIABLE;
             final LinePublisher publisher = new LinePublisher(

@@ -275,7 +275,7 @@ final class TableCommand implements Runnable
 
     private int withTable(final String name, final TableTask task) throws IOException
     {
-        try (GossipClient client = GossipClient.connect(target.running(), new ClientContext().publishOnly()))
+        try (GossipClient client = GossipClient.connect(target.running(), new ClientContext().publishOnly(true)))
         {
             return task.run(client, client.table(name));
         }

@@ -88,7 +88,7 @@ final class TailCommand implements Callable<Integer>
         final ClientContext context = new ClientContext().deliverLocal(deliversLocal).observer(true);
         if (isUnordered)
         {
-            context.unordered();
+            context.unordered(true);
         }
         if (from != null)
         {

@@ -171,7 +171,7 @@ class ClientConsoleTest
     {
         final GossipEngine a = GossipEngine.launch(context("a"));
         try (GossipEngine b = GossipEngine.launch(context("b", a.localAddress()));
-            GossipClient client = GossipClient.connect(b.directory(), new ClientContext().publishOnly()))
+            GossipClient client = GossipClient.connect(b.directory(), new ClientContext().publishOnly(true)))
         {
             final LinePublisher publisher = publisher(client, "x\n".repeat(1_000), false);
             publisher.run();
@@ -195,7 +195,7 @@ class ClientConsoleTest
     void shouldPrintMemberCountUnlessInputIsEmpty()
     {
         try (GossipEngine engine = GossipEngine.launch(context("a"));
-            GossipClient client = GossipClient.connect(engine.directory(), new ClientContext().publishOnly()))
+            GossipClient client = GossipClient.connect(engine.directory(), new ClientContext().publishOnly(true)))
         {
             for (final String input : List.of("", "one\ntwo\n"))
             {
@@ -213,7 +213,7 @@ class ClientConsoleTest
     void shouldReportBothNumbersWhenTooFewMembersAcknowledge()
     {
         try (GossipEngine engine = GossipEngine.launch(context("a").minMembers(2).errorHandler(error -> {}));
-            GossipClient client = GossipClient.connect(engine.directory(), new ClientContext().publishOnly()))
+            GossipClient client = GossipClient.connect(engine.directory(), new ClientContext().publishOnly(true)))
         {
             final LinePublisher publisher = publisher(client, "x", false);
             publisher.run();
@@ -230,7 +230,7 @@ class ClientConsoleTest
         try (GossipEngine engine = GossipEngine.launch(context("a", "127.0.0.1:9")
             .option(EngineOption.DELIVERY_TIMEOUT.key(), EngineOption.DELIVERY_TIMEOUT.min())
             .errorHandler(error -> {}));
-            GossipClient client = GossipClient.connect(engine.directory(), new ClientContext().publishOnly()))
+            GossipClient client = GossipClient.connect(engine.directory(), new ClientContext().publishOnly(true)))
         {
             final LinePublisher isolated = publisher(client, "lost", false);
             isolated.run();

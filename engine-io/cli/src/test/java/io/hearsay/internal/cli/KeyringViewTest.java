@@ -15,13 +15,18 @@ class KeyringViewTest
 {
     private static final long NOW_MS = 1_800_000_000_000L;
     private static final List<KeyStatus> ENTRIES = List.of(
-        new KeyStatus("957bcabe", "AES-256-OCB", false, 1_234_567, NOW_MS - 95_000),
-        new KeyStatus("957bcabe", "NONE", false, 0, 0),
-        new KeyStatus("00c0ffee", "AES-256-OCB", true, 42, NOW_MS - 450));
+        new Key("957bcabe", "AES-256-OCB", false, 1_234_567, NOW_MS - 95_000),
+        new Key("957bcabe", "NONE", false, 0, 0),
+        new Key("00c0ffee", "AES-256-OCB", true, 42, NOW_MS - 450));
 
     private static String text(final boolean isJson)
     {
         return String.join("\n", KeyringView.lines(ENTRIES, isJson, NOW_MS));
+    }
+
+    private record Key(String keyId, String algorithm, boolean isSending, long acceptedCount, long lastAcceptedMs)
+        implements KeyStatus
+    {
     }
 
     @Test
@@ -53,7 +58,7 @@ class KeyringViewTest
         for (final Algorithm algorithm : Algorithm.values())
         {
             final List<KeyStatus> entries =
-                List.of(new KeyStatus(
+                List.of(new Key(
                     "ffffffff", algorithm.label(), true, 99_999_999_999_999L, NOW_MS - 864_000_000_000L));
             for (final String line : KeyringView.lines(entries, false, NOW_MS))
             {
@@ -83,9 +88,9 @@ class KeyringViewTest
     void shouldRejectRemovalOfRecentlyUsedKey()
     {
         final List<KeyStatus> entries = List.of(
-            new KeyStatus("1", "AES-256-OCB", false, 5, NOW_MS - 9_999),
-            new KeyStatus("2", "AES-256-OCB", false, 5, NOW_MS - 10_000),
-            new KeyStatus("3", "AES-256-OCB", true, 0, 0));
+            new Key("1", "AES-256-OCB", false, 5, NOW_MS - 9_999),
+            new Key("2", "AES-256-OCB", false, 5, NOW_MS - 10_000),
+            new Key("3", "AES-256-OCB", true, 0, 0));
 
         final IllegalStateException rejection = assertThrows(
             IllegalStateException.class,

@@ -8,8 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
+import io.hearsay.Hearsay;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.TestEngines;
@@ -81,6 +84,31 @@ class ToolProcessTest
             assertEquals(0, tail.exitValue());
             assertEquals("", new String(tail.getErrorStream().readAllBytes(), UTF_8));
         }
+    }
+
+    @Test
+    void shouldExchangeMessagesWithAnApplicationByTopicName() throws IOException, InterruptedException
+    {
+        final String journal = directory.resolve("journal").toString();
+        final BlockingQueue<String> received = new LinkedBlockingQueue<>();
+        try (Hearsay node = TestEngines.builder(Path.of(node())).journal(Path.of(journal)).build().start())
+        {
+            node.topic("orders").subscribe(message -> received.add(message.value()));
+            node.topic("other").publish("ignored").join();
+            final Process publish = processes.start("publish", "--dir", node(), "--topic", "orders");
+            try (OutputStream in = publish.getOutputStream())
+            {
+                in.write("one\n".getBytes(UTF_8));
+            }
+            assertEquals("one", received.take());
+
+            final String json = processes.run(
+                0, "tail", "--dir", node(), "--local", "--from", "memory", "--topic", "orders", "--count=1", "--json");
+            assertTrue(json.contains("\"topic\":\"orders\"") && json.contains("\"text\":\"one\""), json);
+        }
+
+        final String printed = processes.run(0, "journal", "print", journal);
+        assertTrue(printed.contains("topic orders: one\n"), printed);
     }
 
     @Test

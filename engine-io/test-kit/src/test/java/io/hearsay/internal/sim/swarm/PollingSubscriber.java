@@ -43,7 +43,7 @@ final class PollingSubscriber
             .errorHandler(error -> node.errors.add(new NodeHistory.ErrorReport(cluster.nowNs(), error)))
             .gapHandler(this::onGap)
             .memberHandler(this::onMember);
-        client = application.hearsay().engine().newClient(mode == Mode.UNORDERED ? context.unordered() : context);
+        client = application.hearsay().engine().newClient(mode == Mode.UNORDERED ? context.unordered(true) : context);
         subscriber = node.subscribe("the " + mode + " client", mode != Mode.UNORDERED, cluster.nowNs());
         application.host().tryRun(this::doWork, client::close);
     }

@@ -1,0 +1,9 @@
+package io.hearsay.internal.node;
+
+/** Checks whether a value that was read from a table has changed since, without reading it again. Thread-safe. */
+@FunctionalInterface
+public interface ReadStamp
+{
+    /** Returns true if a new read would return the same value. A false result does not imply a change. */
+    boolean isCurrent();
+}

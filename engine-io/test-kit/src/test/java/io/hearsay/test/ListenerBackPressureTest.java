@@ -1,0 +1,79 @@
+package io.hearsay.test;
+
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+
+import io.hearsay.Codec;
+import io.hearsay.GapCause;
+import io.hearsay.Hearsay;
+import io.hearsay.Topic;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** Checks in virtual time, with default options, how listeners that cannot keep up affect delivery. */
+@Timeout(120)
+class ListenerBackPressureTest
+{
+    private static final int COUNT = 10_000;
+
+    @Test
+    void shouldDropOnlyTheMessagesOfTheSlowSubscription()
+    {
+        TestCluster.test(1, cluster ->
+        {
+            final Hearsay a = cluster.join("a");
+            final Hearsay b = cluster.join("b");
+            assertTrue(a.awaitMembers(2, Duration.ofSeconds(10)));
+            final AtomicInteger received = new AtomicInteger();
+            final Set<GapCause> gaps = EnumSet.noneOf(GapCause.class);
+            final Topic<byte[]> topic = b.topic("x", Codec.bytes());
+            b.onGap(gap -> gaps.add(gap.cause()));
+            topic.subscribe(message -> received.incrementAndGet());
+            // No third member joins, so each call takes 100 ms.
+            topic.subscribe(message -> b.awaitMembers(3, Duration.ofMillis(100)), cluster.executor("b"));
+
+            flood(cluster, a.topic("x", Codec.bytes()));
+            cluster.run(Duration.ofSeconds(2));
+
+            assertEquals(Set.of(GapCause.LISTENER_OVERFLOW), gaps);
+            assertEquals(COUNT, received.get());
+        });
+    }
+
+    @Test
+    void shouldLoseNothingIfAListenerPublishesMoreThanItReceives()
+    {
+        TestCluster.test(1, cluster ->
+        {
+            final Hearsay a = cluster.join("a");
+            final Hearsay b = cluster.join("b");
+            assertTrue(a.awaitMembers(2, Duration.ofSeconds(10)));
+            final AtomicInteger received = new AtomicInteger();
+            a.topic("out", Codec.bytes()).subscribe(message -> received.incrementAndGet());
+            b.topic("in", Codec.bytes()).subscribe(message ->
+                IntStream.range(0, 3).forEach(i -> b.topic("out", Codec.bytes()).publish(message.value())));
+
+            flood(cluster, a.topic("in", Codec.bytes()));
+            cluster.run(Duration.ofSeconds(30));
+
+            assertEquals(3 * COUNT, received.get());
+        });
+    }
+
+    private static void flood(final TestCluster cluster, final Topic<byte[]> topic)
+    {
+        for (int i = 0; i < COUNT; i++)
+        {
+            while (!topic.tryPublish(new byte[8_000]))
+            {
+                cluster.run(Duration.ofMillis(10));
+            }
+        }
+    }
+}
