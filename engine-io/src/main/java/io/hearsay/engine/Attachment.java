@@ -2,6 +2,9 @@ package io.hearsay.engine;
 
 import io.hearsay.GapCause;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.host.Signal;
+import io.hearsay.internal.host.Wait;
+import io.hearsay.internal.shm.ClientEvents;
 import org.agrona.DirectBuffer;
 
 /**
@@ -65,6 +68,23 @@ final class Attachment
     ClientConnection polled()
     {
         return polled;
+    }
+
+    Signal signal()
+    {
+        return connector.signal;
+    }
+
+    /** Creates a way to wait for any of the given {@link ClientEvents}. */
+    Wait newWait(final int events)
+    {
+        return new Wait(host, connector.context.engineInvoker, new ClientEventSource(this, connector.signal, events));
+    }
+
+    /** Returns true if a poll may find messages or events. */
+    boolean hasDeliveries()
+    {
+        return polled != current || current.hasDeliveries();
     }
 
     /**
@@ -237,6 +257,15 @@ final class Attachment
         return isClosed ? Host.TERMINATED : maintainIfDue();
     }
 
+    /**
+     * Returns the nanoseconds until {@link #doWork()} must be called. A heartbeat can wait longer than its interval.
+     */
+    long idleNs()
+    {
+        final long slackNs = current.isConnected() ? current.heartbeatSlackNs : 0;
+        return heartbeatDeadlineNs + slackNs - host.nanoTime();
+    }
+
     private int maintainIfDue()
     {
         final long nowNs = host.nanoTime();
@@ -301,6 +330,7 @@ final class Attachment
         {
             unused.close();
         }
+        connector.signal.signal();
     }
 
     /** Returns true if the application or the engine has closed the client. */
@@ -339,5 +369,6 @@ final class Attachment
         }
         current.close();
         polled.close();
+        connector.signal.signal();
     }
 }

@@ -8,9 +8,11 @@ import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.shm.ClientEvents;
 import io.hearsay.internal.shm.ClientFile;
 import io.hearsay.internal.shm.ClientFileDescriptor;
 import io.hearsay.internal.shm.CommandDescriptor;
+import io.hearsay.internal.shm.DoorbellLink;
 import io.hearsay.internal.shm.EngineFile;
 import io.hearsay.internal.shm.EngineFileDescriptor;
 import io.hearsay.internal.shm.HeartbeatMonitor;
@@ -43,6 +45,7 @@ final class ClientConnection
     private final HeartbeatMonitor engineHeartbeat;
     private final boolean reattaches;
     final long heartbeatIntervalNs;
+    final long heartbeatSlackNs;
     private final UseCount uses = new UseCount(this::free);
     private volatile boolean isEngineAlive = true;
     private volatile int lastReason;
@@ -61,7 +64,8 @@ final class ClientConnection
         host = connector.host;
         this.file = file;
         this.engine = engine;
-        link = new EngineLink(host, engine, file.id());
+        link = new EngineLink(
+            host, engine, new DoorbellLink(connector.directory, file.id(), connector.signal), file.id());
         publication = file.publication();
         pendingWrites = new PendingWrites(() -> firstPosition + publication.consumerPosition());
         view = new EngineView(connector.directory, engine, uses, this::isConnected);
@@ -70,6 +74,7 @@ final class ClientConnection
         nodeId = engine.nodeId();
         final long timeoutNs = engine.info().livenessTimeoutNs();
         heartbeatIntervalNs = HeartbeatTiming.intervalNs(timeoutNs);
+        heartbeatSlackNs = HeartbeatTiming.slackNs(timeoutNs);
         engineHeartbeat =
             new HeartbeatMonitor(HeartbeatTiming.engineTimeoutNs(timeoutNs), engine.activityMs(), host.nanoTime());
     }
@@ -166,6 +171,7 @@ final class ClientConnection
             return onRingFull(flags);
         }
 
+        link.wakeEngine();
         return file.state() == ClientFileDescriptor.STATE_ATTACHED ? firstPosition + end : disconnectedResult();
     }
 
@@ -322,6 +328,22 @@ final class ClientConnection
         }
     }
 
+    /** Asks the engine for a wake-up after any of the given {@link ClientEvents}. */
+    void awaitEvents(final int events)
+    {
+        if (enter())
+        {
+            file.awaited().request(events);
+            exit();
+        }
+    }
+
+    /** Returns true if the delivery ring has records. */
+    boolean hasDeliveries()
+    {
+        return readField(mapped -> mapped.delivery().size(), 0) > 0;
+    }
+
     int minMembers()
     {
         return (int)readField(ClientFile::minMembers, 0);
@@ -355,6 +377,7 @@ final class ClientConnection
             {
                 publication.abort(index);
             }
+            link.wakeEngine();
             return file.state() == ClientFileDescriptor.STATE_ATTACHED;
         }
         catch (final IllegalStateException ignore)
@@ -400,7 +423,12 @@ final class ClientConnection
 
         try
         {
-            return reader.poll(handler, limit);
+            final int count = reader.poll(handler, limit);
+            if (reader.isReplaying() && file.isLiveRequested() && file.livePosition() < 0)
+            {
+                link.wakeEngine();
+            }
+            return count;
         }
         finally
         {
@@ -545,7 +573,7 @@ final class ClientConnection
         {
             file.close();
             engine.close();
-            CloseHelper.closeAll(reader, view);
+            CloseHelper.closeAll(link.doorbell(), reader, view);
         }
     }
 }

@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.hearsay.MemberHandler;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.member.MemberView;
 import io.hearsay.internal.shm.ClientFile;
 import io.hearsay.internal.shm.ClientFileDescriptor;
@@ -33,6 +34,9 @@ final class Connector
     final Host host;
     final ClientContext context;
     final Requests requests;
+
+    /** Wakes the threads that wait for any connection of the client. */
+    final Signal signal;
     /**
      * The membership handler that all of this client's connections share, or null if the application set no handler.
      */
@@ -46,7 +50,8 @@ final class Connector
         this.directory = directory;
         this.context = context;
         this.host = host;
-        requests = new Requests(context.requestHandler, host);
+        signal = new Signal(host);
+        requests = new Requests(context.requestHandler, host, signal);
         memberHandler = context.memberHandler == null ? null : new MemberView(context.memberHandler);
     }
 

@@ -71,6 +71,7 @@ final class EngineInputs
     Discovery customDiscovery;
     List<AddressSource> discovery;
     AddressSource advertised;
+    /** The idle strategy of the engine thread, or null if that thread blocks. */
     IdleStrategy idleStrategy;
     ThreadFactory threadFactory;
     ErrorHandler errorHandler;
@@ -197,13 +198,14 @@ final class EngineInputs
     {
         return switch (name)
         {
+            case "blocking" -> null;
             case "backoff" -> new BackoffIdleStrategy(SPINS, YIELDS, MIN_PARK_NS, MAX_PARK_NS);
             case "sleeping" -> new SleepingIdleStrategy(SLEEP_NS);
             case "yielding" -> YieldingIdleStrategy.INSTANCE;
             case "spinning" -> BusySpinIdleStrategy.INSTANCE;
             default -> throw new IllegalArgumentException(
                 "Invalid " + EngineProperty.IDLE_STRATEGY.key() + "=" + name +
-                ": expected backoff, sleeping, yielding or spinning.");
+                ": expected blocking, backoff, sleeping, yielding or spinning.");
         };
     }
 

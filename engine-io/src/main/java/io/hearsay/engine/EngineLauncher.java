@@ -27,6 +27,8 @@ import io.hearsay.internal.engine.EngineClock;
 import io.hearsay.internal.engine.EngineErrors;
 import io.hearsay.internal.engine.EngineResources;
 import io.hearsay.internal.engine.LogMemory;
+import io.hearsay.internal.engine.Wakeups;
+import io.hearsay.internal.host.ChannelSelector;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.journal.Journal;
 import io.hearsay.internal.keys.KeyringCommands;
@@ -54,6 +56,9 @@ final class EngineLauncher
     private final Deque<AutoCloseable> undo = new ArrayDeque<>();
     private final EngineInputs inputs;
     private final Consumer<EngineResources> beforeFirstCycle;
+
+    /** The selector of the sockets, or null if the network is simulated. */
+    private ChannelSelector selector;
 
     /**
      * Creates a launcher for one engine.
@@ -162,11 +167,14 @@ final class EngineLauncher
             authenticator), self);
         final KeyringCommands keys = new KeyringCommands(
             protection, inputs.secret.origin(cluster), resources.file().responses(), resources.errors());
-        final EngineAgent agent = new EngineAgent(resources, gossip, keys, "hearsay-" + inputs.nodeName);
+        final Wakeups wakeups =
+            undoable(new Wakeups(resources, selector, resources.table().newReader()::version, inputs.host));
+        final EngineAgent agent = new EngineAgent(resources, gossip, keys, wakeups, "hearsay-" + inputs.nodeName);
         undo.clear();
         undo.push(agent::onClose);
 
-        final LocalMember member = new LocalMember(self, port, gossip::describe, gossip::discovered);
+        final LocalMember member = new LocalMember(
+            self, port, thenWake(gossip::describe, wakeups), thenWake(gossip::discovered, wakeups));
         final DiscoveryRefresh discovery = startDiscovery(member, resources, agent);
         // Refresh the engine's heartbeat timestamp. After a slow startup, the timestamp could be so old that clients
         // would consider the engine dead.
@@ -184,6 +192,11 @@ final class EngineLauncher
             port.address());
     }
 
+    private static <T> Consumer<T> thenWake(final Consumer<T> input, final Wakeups wakeups)
+    {
+        return input.andThen(ignore -> wakeups.wakeEngine());
+    }
+
     private Host.Endpoint open(final EngineResources resources, final long seed)
     {
         final String address = inputs.get(EngineProperty.BIND);
@@ -195,6 +208,7 @@ final class EngineLauncher
 
         final UdpTransport udp =
             undoable(UdpTransport.bind(address, inputs.settings, resources.counters(), resources.errors()));
+        selector = udp;
         joinMulticastGroup(udp, inputs.get(EngineProperty.MULTICAST));
         return new Host.Endpoint(
             inputs.transportDecorator.apply(lossy(udp, seed, resources.counters())),

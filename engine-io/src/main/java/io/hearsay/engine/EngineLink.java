@@ -4,6 +4,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.shm.CommandDescriptor;
+import io.hearsay.internal.shm.DoorbellLink;
 import io.hearsay.internal.shm.EngineFile;
 import io.hearsay.internal.shm.EngineFileDescriptor;
 import org.agrona.concurrent.AgentInvoker;
@@ -12,7 +13,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * Sends a client's attach and detach commands to its engine. Thread-safe.
  */
-record EngineLink(Host host, EngineFile engine, long clientId)
+record EngineLink(Host host, EngineFile engine, DoorbellLink doorbell, long clientId)
 {
     private static final long COMMAND_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long PARK_NS = TimeUnit.MICROSECONDS.toNanos(50);
@@ -22,7 +23,18 @@ record EngineLink(Host host, EngineFile engine, long clientId)
     {
         final UnsafeBuffer command = new UnsafeBuffer(new byte[CommandDescriptor.LENGTH]);
         command.putLong(CommandDescriptor.CLIENT_ID_OFFSET, clientId);
-        return engine.commands().write(typeId, command, 0, CommandDescriptor.LENGTH);
+        final boolean isWritten = engine.commands().write(typeId, command, 0, CommandDescriptor.LENGTH);
+        wakeEngine();
+        return isWritten;
+    }
+
+    /** Wakes the engine if it is asleep. Costs one read otherwise. See {@link EngineFile#takeAsleep()}. */
+    void wakeEngine()
+    {
+        if (engine.takeAsleep())
+        {
+            doorbell.wakeEngine();
+        }
     }
 
     /** Sends a command, retrying while the command ring is full. Returns false on timeout or if the engine closes. */

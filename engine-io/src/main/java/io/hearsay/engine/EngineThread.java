@@ -36,13 +36,14 @@ final class EngineThread implements AutoCloseable
         this.host = host;
         this.agent = agent;
         this.errorHandler = errorHandler;
-        if (host.tryRun(this::cycle, agent::abort))
+        if (host.tryRun(this::cycle, agent::idleNs, agent::abort))
         {
             runner = null;
             return;
         }
 
-        runner = new AgentRunner(idleStrategy, this::onFailedCycle, null, agent);
+        runner = new AgentRunner(
+            idleStrategy == null ? new BlockingIdleStrategy(agent) : idleStrategy, this::onFailedCycle, null, agent);
         AgentRunner.startOnThread(runner, task -> threadFactory.newThread(new ServiceTask(
             () -> run(task), () -> {}, "the node and its clients are closing. Restart the node.", this::onTerminated)));
     }
@@ -108,7 +109,7 @@ final class EngineThread implements AutoCloseable
     {
         if (runner == null)
         {
-            new Wait(host, null).await(
+            new Wait(host, null, agent.wakeups().stateSignal()).await(
                 1, TimeUnit.MILLISECONDS.toNanos(agent.closeTimeoutMs()), () -> isReleased() ? 1 : 0);
             return;
         }

@@ -10,7 +10,9 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.table.TableLimits;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.host.Wait;
+import io.hearsay.internal.shm.ClientEvents;
 import io.hearsay.internal.shm.JvmFlags;
 import io.hearsay.internal.shm.ReceiptOutcome;
 import org.agrona.DirectBuffer;
@@ -89,7 +91,9 @@ public final class GossipClient implements AutoCloseable
 
     final Attachment attachment;
     final Requests requests;
-    private final Wait wait;
+    final Wait spaceWait;
+    private final Wait receiptWait;
+    private final Wait deliveryWait;
     private final LongSupplier settledPosition = this::settledPosition;
     /**
      * The handler most recently passed to {@link #poll}. Its {@link ControlledMessageHandler} wrapper is reused until a
@@ -104,7 +108,9 @@ public final class GossipClient implements AutoCloseable
         attachment = new Attachment(connector);
         requests = connector.requests;
         requests.bind(attachment::offerTo, () -> attachment.current().view.counter(CounterDescriptor.REQUEST_HANDLERS));
-        wait = new Wait(connector.host, connector.context.engineInvoker);
+        spaceWait = attachment.newWait(ClientEvents.SPACE);
+        receiptWait = attachment.newWait(ClientEvents.RECEIPT);
+        deliveryWait = attachment.newWait(ClientEvents.DELIVERY);
     }
 
     /**
@@ -217,10 +223,12 @@ public final class GossipClient implements AutoCloseable
         final int flags,
         final long timeoutNs)
     {
-        final long startNs = wait.host().nanoTime();
+        final long startNs = spaceWait.host().nanoTime();
+        long token = Wait.FIRST;
         long result = offer(buffer, offset, length, topic, flags);
-        while ((result == BACK_PRESSURED || result == NOT_CONNECTED) && wait.pause(startNs, timeoutNs))
+        while ((result == BACK_PRESSURED || result == NOT_CONNECTED) && token != Wait.EXPIRED)
         {
+            token = spaceWait.pause(token, startNs, timeoutNs);
             attachment.keepAlive();
             result = offer(buffer, offset, length, topic, flags);
         }
@@ -286,7 +294,7 @@ public final class GossipClient implements AutoCloseable
      */
     public boolean awaitConfirmed(final long position, final long timeoutNs)
     {
-        wait.await(position, timeoutNs, settledPosition);
+        receiptWait.await(position, timeoutNs, settledPosition);
         return isConfirmed(position);
     }
 
@@ -406,7 +414,7 @@ public final class GossipClient implements AutoCloseable
 
     SharedTable reservedTable(final String name)
     {
-        return new SharedTable(attachment, name, wait);
+        return new SharedTable(attachment, name, attachment.newWait(ClientEvents.TABLE));
     }
 
     /**
@@ -594,6 +602,46 @@ public final class GossipClient implements AutoCloseable
     }
 
     /**
+     * Blocks the polling thread until {@link #poll} may have something to do, so that an idle client uses no CPU. This
+     * also works if the engine runs in another process. The method does not allocate.
+     * <pre>{@code
+     * while (!client.isClosed())
+     * {
+     *     if (client.poll(handler, 256) == 0)
+     *     {
+     *         client.awaitDelivery(timeoutNs);
+     *     }
+     * }
+     * }</pre>
+     * A client that reads the journal waits for at most a millisecond at a time.
+     *
+     * @param timeoutNs the maximum time to wait in nanoseconds.
+     * @return true if the caller should poll, or false on timeout, interrupt or close. The interrupt flag is preserved.
+     */
+    public boolean awaitDelivery(final long timeoutNs)
+    {
+        final long startNs = deliveryWait.host().nanoTime();
+        long token = Wait.FIRST;
+        while (!attachment.hasDeliveries() && requests.idleNs() > 0)
+        {
+            final long elapsedNs = deliveryWait.host().nanoTime() - startNs;
+            final boolean isReplaying = isReplaying();
+            if (token == Wait.EXPIRED || attachment.isTerminated() ||
+                isReplaying && elapsedNs >= Signal.POLL_INTERVAL_NS)
+            {
+                return isReplaying && !attachment.isTerminated();
+            }
+            final long idleNs = Math.min(isReplaying ? Signal.POLL_INTERVAL_NS : HeartbeatTiming.MAX_SLEEP_NS,
+                requests.idleNs());
+            final long result = deliveryWait.pause(token, startNs, Math.min(timeoutNs, elapsedNs + idleNs));
+            final boolean isOver = elapsedNs >= timeoutNs || Thread.currentThread().isInterrupted();
+            token = result == Wait.EXPIRED && !isOver ? Wait.FIRST : result;
+            attachment.keepAlive();
+        }
+        return true;
+    }
+
+    /**
      * Returns a journal position from which {@link History#inJournalFrom} can resume without missing a message.
      * Resuming may repeat some messages. The position stops advancing once {@link #isReplaying()} is false. Only the
      * polling thread may call this method.
@@ -661,7 +709,7 @@ public final class GossipClient implements AutoCloseable
      */
     public boolean awaitMembers(final int count, final long timeoutNs)
     {
-        return wait.await(count, timeoutNs, this::memberCount);
+        return attachment.newWait(ClientEvents.MEMBERS).await(count, timeoutNs, this::memberCount);
     }
 
     private long memberCount()

@@ -108,6 +108,19 @@ public final class GossipEngine implements AutoCloseable
     }
 
     /**
+     * Returns an idle strategy that blocks until this engine has work, for an <code>AgentRunner</code> that runs only
+     * {@link #agent()}. It delays any other agent on the same thread by up to 250 ms.
+     *
+     * @return the idle strategy, which only the thread that runs the agent may call.
+     * @throws IllegalStateException if {@link Context#externalAgent} is not enabled.
+     */
+    public IdleStrategy blockingIdleStrategy()
+    {
+        agent();
+        return new BlockingIdleStrategy(agent);
+    }
+
+    /**
      * Attaches a client with the default options.
      *
      * @return a new client, which the caller must close.
@@ -205,7 +218,7 @@ public final class GossipEngine implements AutoCloseable
      */
     public boolean awaitMembers(final int count, final long timeoutNs)
     {
-        return new Wait(host, null).await(
+        return new Wait(host, null, agent.wakeups().stateSignal()).await(
             count,
             timeoutNs,
             () -> isClosing || isClosed() ? Wait.CLOSED : counters.get(CounterDescriptor.MEMBERS));

@@ -12,6 +12,9 @@ final class HeartbeatTiming
     private static final long MAX_HEARTBEAT_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final int HEARTBEATS_PER_TIMEOUT = 10;
 
+    /** A stalled or crashed engine reports nothing, so no client sleeps for longer than this. */
+    static final long MAX_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(250);
+
     private HeartbeatTiming()
     {
     }
@@ -20,6 +23,13 @@ final class HeartbeatTiming
     {
         return Math.min(
             MAX_HEARTBEAT_INTERVAL_NS, Math.max(MIN_HEARTBEAT_INTERVAL_NS, livenessTimeoutNs / HEARTBEATS_PER_TIMEOUT));
+    }
+
+    /** Returns the time by which an idle client may delay a heartbeat. */
+    static long slackNs(final long livenessTimeoutNs)
+    {
+        final long longestNs = Math.min(MAX_SLEEP_NS, livenessTimeoutNs / HEARTBEATS_PER_TIMEOUT);
+        return Math.max(0, longestNs - intervalNs(livenessTimeoutNs));
     }
 
     static long engineTimeoutNs(final long livenessTimeoutNs)

@@ -5,10 +5,13 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import io.hearsay.Hearsay;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.host.EventSource;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.host.Signal;
+import io.hearsay.internal.host.Wait;
 import io.hearsay.internal.node.EngineAccess;
 import io.hearsay.internal.node.EngineConnection;
-import io.hearsay.internal.node.ReadStamp;
+import io.hearsay.internal.shm.ReadStamp;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 
@@ -131,6 +134,30 @@ final class NodeConnection implements EngineConnection
     public void keepAlive()
     {
         client.attachment.doWork();
+    }
+
+    @Override
+    public Signal signal()
+    {
+        return client.attachment.signal();
+    }
+
+    @Override
+    public EventSource events(final int events)
+    {
+        return client.attachment.newWait(events).source();
+    }
+
+    @Override
+    public Wait spaceWait()
+    {
+        return client.spaceWait;
+    }
+
+    @Override
+    public long idleNs()
+    {
+        return Math.min(client.requests.idleNs(), client.attachment.idleNs());
     }
 
     @Override

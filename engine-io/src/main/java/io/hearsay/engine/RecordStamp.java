@@ -1,7 +1,7 @@
 package io.hearsay.engine;
 
 import io.hearsay.internal.core.table.TableReader;
-import io.hearsay.internal.node.ReadStamp;
+import io.hearsay.internal.shm.ReadStamp;
 
 /**
  * Identifies the table record from which a client has read a value. The value is current until the engine replaces,

@@ -12,6 +12,7 @@ import java.util.function.Predicate;
 
 import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.host.Signal;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -49,9 +50,16 @@ final class Requests
 
     static final DirectBuffer EMPTY = new UnsafeBuffer(0, 0);
 
+    /** Requests with a longer timeout are found by the periodic scan before they expire. */
+    private static final long MAX_SCAN_INTERVAL_NS = HeartbeatTiming.MAX_SLEEP_NS;
+
     /** The application's request handler, or null if this client does not serve requests. */
     private final MessageHandler handler;
     private final Host host;
+    private final Signal signal;
+
+    /** No pending request expires before this time. The value may be too early, which causes a needless scan. */
+    private final AtomicLong earliestDeadlineNs;
     private final Map<Long, PendingRequest> pending = new ConcurrentHashMap<>();
     /**
      * The most recently assigned request ID. Each client starts counting at a random value, because the engine delivers
@@ -74,11 +82,13 @@ final class Requests
     {
     }
 
-    Requests(final MessageHandler handler, final Host host)
+    Requests(final MessageHandler handler, final Host host, final Signal signal)
     {
+        this.signal = signal;
         this.handler = handler;
         this.host = host;
         lastId = new AtomicLong(host.random());
+        earliestDeadlineNs = new AtomicLong(host.nanoTime());
     }
 
     /**
@@ -105,9 +115,13 @@ final class Requests
     long register(final long destinationId, final long timeoutNs, final ResponseHandler responseHandler)
     {
         final long id = lastId.incrementAndGet();
-        pending.put(
-            id, new PendingRequest(
-                id, destinationId, host.nanoTime() + timeoutNs, responseHandler, new AtomicInteger()));
+        final long deadlineNs = host.nanoTime() + timeoutNs;
+        pending.put(id, new PendingRequest(id, destinationId, deadlineNs, responseHandler, new AtomicInteger()));
+        if (timeoutNs < MAX_SCAN_INTERVAL_NS)
+        {
+            expireBy(deadlineNs);
+            signal.signal(); // The polling thread may be sleeping for longer.
+        }
         return id;
     }
 
@@ -258,11 +272,30 @@ final class Requests
     /** Fails the pending requests whose timeout has expired. */
     void onPoll()
     {
-        if (!pending.isEmpty())
+        if (idleNs() <= 0)
         {
             final long nowNs = host.nanoTime();
-            completeMatching(ResponseHandler.Outcome.TIMED_OUT, (request) -> request.deadlineNs - nowNs <= 0);
+            earliestDeadlineNs.set(nowNs + MAX_SCAN_INTERVAL_NS);
+            try
+            {
+                completeMatching(ResponseHandler.Outcome.TIMED_OUT, (request) -> request.deadlineNs - nowNs <= 0);
+            }
+            finally
+            {
+                pending.values().forEach(request -> expireBy(request.deadlineNs));
+            }
         }
+    }
+
+    /** Returns the nanoseconds until {@link #onPoll()} must be called. */
+    long idleNs()
+    {
+        return pending.isEmpty() ? Long.MAX_VALUE : earliestDeadlineNs.get() - host.nanoTime();
+    }
+
+    private void expireBy(final long deadlineNs)
+    {
+        earliestDeadlineNs.accumulateAndGet(deadlineNs, (earliest, other) -> other - earliest < 0 ? other : earliest);
     }
 
     private void completeMatching(final ResponseHandler.Outcome outcome, final Predicate<PendingRequest> condition)

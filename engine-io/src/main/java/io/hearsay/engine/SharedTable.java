@@ -1,6 +1,7 @@
 package io.hearsay.engine;
 
 import java.nio.charset.StandardCharsets;
+import java.util.function.LongSupplier;
 
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.table.EntryFlyweight;
@@ -9,7 +10,7 @@ import io.hearsay.internal.core.table.TableReader;
 import io.hearsay.internal.core.table.TableWatcher;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.host.Wait;
-import io.hearsay.internal.node.ReadStamp;
+import io.hearsay.internal.shm.ReadStamp;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * other read-modify-write operations.
  * <p>
  * This class is not thread-safe, so obtain a separate instance for each thread from {@link GossipClient#table}. Only
- * {@link #awaitInitialSync} blocks. The methods that take keys in buffers do not allocate in the steady state.
+ * the <code>await</code> methods block. The methods that take keys in buffers do not allocate in the steady state.
  */
 public final class SharedTable
 {
@@ -47,6 +48,7 @@ public final class SharedTable
     private final ExpandableArrayBuffer pendingValue = new ExpandableArrayBuffer();
     private final TableChanges changes = new TableChanges();
     private final TableWatcher watcher;
+    private final LongSupplier changeState = () -> state(true);
 
     /**
      * The engine connection whose shared memory the table reader uses. When the client reattaches with a new
@@ -311,6 +313,17 @@ public final class SharedTable
     }
 
     /**
+     * Blocks until {@link #poll} may have something to deliver. A change to any table ends the wait.
+     *
+     * @param timeoutNs the maximum time to wait in nanoseconds.
+     * @return true if the caller should poll, or false on timeout, interrupt or close. The interrupt flag is preserved.
+     */
+    public boolean awaitChange(final long timeoutNs)
+    {
+        return wait.await(1, timeoutNs, changeState);
+    }
+
+    /**
      * Visits the entries of the local replica in no particular order, including this client's earlier writes. A key
      * that exists during the whole call is visited exactly once, and any other key at most once. The time taken is
      * proportional to the size of all tables.
@@ -359,10 +372,11 @@ public final class SharedTable
      */
     public boolean awaitInitialSync(final long timeoutNs)
     {
-        return wait.await(1, timeoutNs, this::initialSyncState);
+        return wait.await(1, timeoutNs, () -> state(false));
     }
 
-    private long initialSyncState()
+    /** Returns 1 if the table has changes or has finished its initial sync, depending on the argument. */
+    private long state(final boolean isForChange)
     {
         attachment.keepAlive();
         if (!enter())
@@ -372,7 +386,7 @@ public final class SharedTable
 
         try
         {
-            return reader.isComplete() ? 1 : 0;
+            return (isForChange ? watcher.hasChanges() : reader.isComplete()) ? 1 : 0;
         }
         finally
         {

@@ -3,6 +3,7 @@ package io.hearsay.internal.engine;
 import java.lang.invoke.VarHandle;
 
 import io.hearsay.internal.core.spi.ClientPort;
+import io.hearsay.internal.shm.ClientEvents;
 import io.hearsay.internal.shm.ClientFile;
 import io.hearsay.internal.shm.ClientFileDescriptor;
 import io.hearsay.internal.shm.HeartbeatMonitor;
@@ -15,14 +16,24 @@ import org.agrona.concurrent.ringbuffer.RingBuffer;
 final class AttachedClient implements ClientPort
 {
     final ClientFile file;
+    private final Wakeups wakeups;
     private final HeartbeatMonitor heartbeat;
     private long lastDroppedCount;
     private boolean isLeaving;
     private boolean isAbandoned;
     private boolean isClosed;
+    private boolean hasDoorbell;
 
-    AttachedClient(final ClientFile file, final long livenessTimeoutNs, final long nowNs)
+    // The state about which the client has been notified.
+    private long deliveryPosition;
+    private long publicationPosition;
+    private long tableVersion;
+    private long memberCount;
+    private boolean hasNewReceipts;
+
+    AttachedClient(final ClientFile file, final Wakeups wakeups, final long livenessTimeoutNs, final long nowNs)
     {
+        this.wakeups = wakeups;
         this.file = file;
         heartbeat = new HeartbeatMonitor(livenessTimeoutNs, file.heartbeatMs(), nowNs);
     }
@@ -103,6 +114,46 @@ final class AttachedClient implements ClientPort
     public void onSettled(final long confirmed, final long unconfirmed, final int memberCount)
     {
         file.receipts().onSettled(confirmed, unconfirmed, memberCount);
+        hasNewReceipts = true;
+    }
+
+    @Override
+    public void flush()
+    {
+        final long delivered = file.delivery().producerPosition();
+        final long published = file.publication().consumerPosition();
+        final long version = wakeups.tableVersion();
+        final long members = wakeups.memberCount();
+        final int events = (delivered == deliveryPosition ? 0 : ClientEvents.DELIVERY) |
+            (published == publicationPosition ? 0 : ClientEvents.SPACE) |
+            (version == tableVersion ? 0 : ClientEvents.TABLE) |
+            (members == memberCount ? 0 : ClientEvents.MEMBERS) |
+            (hasNewReceipts ? ClientEvents.RECEIPT : 0);
+        if (events != 0)
+        {
+            deliveryPosition = delivered;
+            publicationPosition = published;
+            tableVersion = version;
+            memberCount = members;
+            hasNewReceipts = false;
+            wake(events);
+        }
+    }
+
+    /** Wakes the client if it is waiting for any of the given {@link ClientEvents}. */
+    void wake(final int events)
+    {
+        if (file.awaited().fenceAndTake(events))
+        {
+            wakeups.doorbell().wakeClient(id());
+        }
+    }
+
+    /** Returns true if the client can wake the engine. A doorbell disconnects only when its client has ended. */
+    boolean hasDoorbell()
+    {
+        hasDoorbell = hasDoorbell || wakeups.doorbell().isConnected(id());
+        return hasDoorbell;
     }
 
     @Override
@@ -144,6 +195,7 @@ final class AttachedClient implements ClientPort
     private void setClosed(final int reason)
     {
         file.state(ClientFileDescriptor.STATE_CLOSED, reason);
+        wake(ClientEvents.ALL);
     }
 
     /** Returns true if the client is still attached and its heartbeat has timed out. */

@@ -7,7 +7,9 @@ import java.util.ArrayList;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.spi.ClientPort;
+import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.journal.Journal;
+import io.hearsay.internal.shm.ClientEvents;
 import io.hearsay.internal.shm.ClientFile;
 import io.hearsay.internal.shm.ClientFileDescriptor;
 import io.hearsay.internal.shm.CommandDescriptor;
@@ -39,6 +41,7 @@ final class ClientRegistry implements MessageHandler
     private final ArrayList<AttachedClient> clients = new ArrayList<>();
     private final Path directory;
     private final ProtocolAgent protocol;
+    private final Wakeups wakeups;
     private final EngineCounters counters;
     private final ErrorHandler errorHandler;
     private final NanoClock clock;
@@ -49,8 +52,9 @@ final class ClientRegistry implements MessageHandler
     private int detailedCount;
     private boolean isLeaving;
 
-    ClientRegistry(final EngineResources resources, final ProtocolAgent protocol)
+    ClientRegistry(final EngineResources resources, final ProtocolAgent protocol, final Wakeups wakeups)
     {
+        this.wakeups = wakeups;
         this.protocol = protocol;
         directory = resources.directory().path();
         counters = resources.counters();
@@ -86,6 +90,11 @@ final class ClientRegistry implements MessageHandler
         protocol.leave().run();
     }
 
+    boolean isLeaving()
+    {
+        return isLeaving;
+    }
+
     private void reject(final String cause)
     {
         counters.increment(CounterDescriptor.COMMANDS_REJECTED);
@@ -106,13 +115,14 @@ final class ClientRegistry implements MessageHandler
             return;
         }
 
-        final AttachedClient client = new AttachedClient(file, livenessTimeoutNs, clock.nanoTime());
+        final AttachedClient client = new AttachedClient(file, wakeups, livenessTimeoutNs, clock.nanoTime());
         if (protocol.attach().test(client))
         {
             clients.add(client);
             countRequestHandler(client, 1);
             file.minMembers(minMembers);
             file.state(ClientFileDescriptor.STATE_ATTACHED, 0);
+            client.wake(ClientEvents.ALL);
         }
         else
         {
@@ -121,6 +131,7 @@ final class ClientRegistry implements MessageHandler
             file.state(ClientFileDescriptor.STATE_REJECTED, isLeaving ? ClientFileDescriptor.REJECTED_CLOSING :
                 client.replays() && !isReadable ? ClientFileDescriptor.REJECTED_NO_JOURNAL :
                 ClientFileDescriptor.REJECTED_TOO_MANY);
+            client.wake(ClientEvents.ALL);
             release(client);
         }
     }
@@ -214,6 +225,18 @@ final class ClientRegistry implements MessageHandler
         }
 
         return count;
+    }
+
+    /** Returns the nanoseconds for which the clients allow the engine to sleep. */
+    long idleNs()
+    {
+        long idleNs = Long.MAX_VALUE;
+        for (int i = 0; i < clients.size(); i++)
+        {
+            final AttachedClient client = clients.get(i);
+            idleNs = Math.min(idleNs, client.isClosed() ? 0 : client.hasDoorbell() ? idleNs : Signal.POLL_INTERVAL_NS);
+        }
+        return idleNs;
     }
 
     void checkHeartbeats(final long nowNs)

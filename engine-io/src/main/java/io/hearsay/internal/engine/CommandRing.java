@@ -1,6 +1,7 @@
 package io.hearsay.internal.engine;
 
 import io.hearsay.internal.core.rings.RingReader;
+import io.hearsay.internal.host.Signal;
 import org.agrona.ErrorHandler;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.ControlledMessageHandler;
@@ -82,6 +83,12 @@ final class CommandRing implements ControlledMessageHandler
                 reset();
             }
         }
+    }
+
+    /** Returns the nanoseconds for which the ring allows the engine to sleep. */
+    long idleNs()
+    {
+        return reader.isEmpty() ? Long.MAX_VALUE : reader.isRecordCommitted() ? 0 : Signal.POLL_INTERVAL_NS;
     }
 
     private void reset()

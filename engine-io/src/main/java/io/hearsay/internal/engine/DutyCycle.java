@@ -23,6 +23,18 @@ final class DutyCycle
     void onCycle(final long nowNs)
     {
         counters.increment(CounterDescriptor.DUTY_CYCLES);
+        measure(nowNs);
+    }
+
+    /** Ends the current cycle. A sleep counts toward the next cycle only if it lasts longer than intended. */
+    void onSleep(final long nowNs, final long durationNs)
+    {
+        measure(nowNs);
+        lastNs = nowNs + durationNs;
+    }
+
+    private void measure(final long nowNs)
+    {
         final long cycleNs = nowNs - lastNs;
         lastNs = nowNs;
         if (!isStarted)

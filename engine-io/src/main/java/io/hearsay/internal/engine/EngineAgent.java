@@ -2,10 +2,13 @@ package io.hearsay.internal.engine;
 
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 import io.hearsay.internal.core.agent.GossipAgent;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.journal.Journal;
 import io.hearsay.internal.keys.KeyringCommands;
 import io.hearsay.internal.shm.CommandDescriptor;
@@ -35,6 +38,9 @@ public final class EngineAgent implements Agent
      */
     private static final long CLOSE_MARGIN_NS = 1_000_000_000L;
 
+    /** A deadline that is closer than this is awaited by running cycles, because a sleep takes a millisecond. */
+    private static final long MIN_SLEEP_NS = TimeUnit.MICROSECONDS.toNanos(50);
+
     private final EngineResources resources;
     private final EngineFile file;
     private final EngineCounters counters;
@@ -43,6 +49,10 @@ public final class EngineAgent implements Agent
     private final ProtocolAgent protocol;
     private final ClientRegistry clients;
     private final KeyringCommands keys;
+    private final Wakeups wakeups;
+
+    /** The time by which an idle engine may delay its heartbeat, so that the heartbeat rarely needs a wake-up. */
+    private final long heartbeatSlackNs;
     private final CommandRing commands;
     private final DutyCycle dutyCycle;
     private final MessageHandler onCommand = this::onCommand;
@@ -63,13 +73,20 @@ public final class EngineAgent implements Agent
      * Creates the agent that runs an engine. The agent is responsible for closing {@code resources} and {@code keys}.
      */
     public EngineAgent(
-        final EngineResources resources, final GossipAgent agent, final KeyringCommands keys, final String roleName)
+        final EngineResources resources,
+        final GossipAgent agent,
+        final KeyringCommands keys,
+        final Wakeups wakeups,
+        final String roleName)
     {
-        this(resources, ProtocolAgent.of(agent), keys, roleName);
+        this(resources, ProtocolAgent.of(agent), keys, wakeups, roleName);
     }
 
     EngineAgent(
-        final EngineResources resources, final ProtocolAgent protocol, final KeyringCommands keys,
+        final EngineResources resources,
+        final ProtocolAgent protocol,
+        final KeyringCommands keys,
+        final Wakeups wakeups,
         final String roleName)
     {
         this.resources = resources;
@@ -81,8 +98,11 @@ public final class EngineAgent implements Agent
         this.protocol = protocol;
         nodeId = protocol.nodeId().getAsLong();
         this.keys = keys;
+        this.wakeups = wakeups;
+        heartbeatSlackNs = Math.max(0, Math.min(
+            CycleClock.HOUSEKEEPING_NS, resources.file().info().livenessTimeoutNs() / 10) - HEARTBEAT_INTERVAL_NS);
         this.roleName = roleName;
-        clients = new ClientRegistry(resources, protocol);
+        clients = new ClientRegistry(resources, protocol, wakeups);
         commands = new CommandRing(file.commands(), errors);
         dutyCycle = new DutyCycle(counters, SLOW_CYCLE_THRESHOLD_NS);
     }
@@ -144,7 +164,49 @@ public final class EngineAgent implements Agent
             updateJournalCounters();
         }
 
-        return work + protocol.agent().doWork();
+        work += protocol.agent().doWork();
+        wakeups.onCycle();
+        return work;
+    }
+
+    /** Blocks until the engine has input or a deadline. Call this method after a cycle that has done no work. */
+    public void sleep()
+    {
+        if (isReleased)
+        {
+            LockSupport.parkNanos(Signal.POLL_INTERVAL_NS);
+            return;
+        }
+
+        file.onSleep();
+        final long idleNs = idleNs();
+        if (idleNs >= MIN_SLEEP_NS)
+        {
+            wakeups.select(idleNs);
+        }
+        file.onAwake();
+    }
+
+    /** Returns the nanoseconds until the next cycle must run unless input arrives, or 0 if input has arrived. */
+    public long idleNs()
+    {
+        if (isReleased)
+        {
+            return 0;
+        }
+
+        final long nowNs = resources.clock().nanoTime();
+        final long pollNs = isCloseRequested || keys.isLoading() ? Signal.POLL_INTERVAL_NS : Long.MAX_VALUE;
+        final long idleNs = Math.max(0, Math.min(
+            Math.min(protocol.prepareSleep().getAsLong(), heartbeatDeadlineNs + heartbeatSlackNs - nowNs),
+            Math.min(pollNs, Math.min(clients.idleNs(), commands.idleNs()))));
+        dutyCycle.onSleep(nowNs, idleNs);
+        return isCloseRequested && !clients.isLeaving() ? 0 : idleNs;
+    }
+
+    public Wakeups wakeups()
+    {
+        return wakeups;
     }
 
     private void updateJournalCounters()
@@ -230,6 +292,7 @@ public final class EngineAgent implements Agent
             close(journal);
             close(clients::close);
             close(keys);
+            close(wakeups);
             close(() -> file.activityMs(EngineFileDescriptor.ACTIVITY_CLOSED));
             close(resources.counterReader());
             close(counters);
@@ -242,6 +305,7 @@ public final class EngineAgent implements Agent
         finally
         {
             released.countDown();
+            wakeups.stateSignal().signal();
         }
     }
 
@@ -262,6 +326,8 @@ public final class EngineAgent implements Agent
     public void requestClose()
     {
         isCloseRequested = true;
+        wakeups.wakeEngine();
+        wakeups.stateSignal().signal();
     }
 
     /** Returns true if the calling thread ran the most recent duty cycle. */

@@ -27,11 +27,13 @@ record ProtocolAgent(
     LongPredicate detach,
     LongPredicate abandon,
     Runnable leave,
-    BooleanSupplier hasLeft)
+    BooleanSupplier hasLeft,
+    LongSupplier prepareSleep)
 {
     static ProtocolAgent of(final GossipAgent agent)
     {
         return new ProtocolAgent(
-            agent, agent::nodeId, agent::attach, agent::detach, agent::abandon, agent::leave, agent::hasLeft);
+            agent, agent::nodeId, agent::attach, agent::detach, agent::abandon, agent::leave, agent::hasLeft,
+            agent::prepareSleep);
     }
 }

@@ -9,6 +9,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
 
 import io.hearsay.internal.core.config.EngineProperty;
 import io.hearsay.internal.core.spi.PacketTransport;
@@ -102,6 +103,21 @@ public interface Host extends NanoClock, EpochClock
     default boolean tryRun(final IntSupplier cycle, final Runnable abort)
     {
         return false;
+    }
+
+    /**
+     * Works like {@link #tryRun(IntSupplier, Runnable)} for a thread that sleeps when it is idle.
+     *
+     * @param idleNs returns the nanoseconds until the cycle must run again, or 0 if it has input other than datagrams.
+     */
+    default boolean tryRun(final IntSupplier cycle, final LongSupplier idleNs, final Runnable abort)
+    {
+        return tryRun(cycle, abort);
+    }
+
+    /** Makes the threads that {@link #tryRun} has accepted check for input. */
+    default void wake()
+    {
     }
 
     /** Creates a scheduler with one daemon thread of the given name. The caller shuts it down. */

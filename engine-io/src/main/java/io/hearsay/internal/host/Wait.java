@@ -6,56 +6,67 @@ import java.util.function.LongSupplier;
 import org.agrona.concurrent.AgentInvoker;
 
 /**
- * Waits for the engine to make progress, first by spinning and then by parking for increasing intervals.
+ * Waits for a condition that another thread or process changes. The caller spins briefly, and then sleeps until the
+ * event source wakes it. It polls with a growing interval if there is no source, or if the host is simulated.
  *
- * @param host the source of time and pauses.
- * @param engineInvoker the invoker that runs the engine during the wait, or null if another thread runs the engine.
+ * @param host the host that provides the time.
+ * @param engineInvoker runs the engine during the wait, or is null if another thread runs the engine.
+ * @param source reports that the condition may have changed, or is null.
  */
-public record Wait(Host host, AgentInvoker engineInvoker)
+public record Wait(Host host, AgentInvoker engineInvoker, EventSource source)
 {
-    /**
-     * The sentinel value that the supplier passed to {@link #await} returns if the engine or client is closed. This
-     * value ends the wait.
-     */
+    /** The value that ends {@link #await} unsuccessfully. */
     public static final long CLOSED = -1;
 
+    /** The token for the first call of {@link #pause}. */
+    public static final long FIRST = -1;
+
+    /** Result of {@link #pause}: the wait has timed out, or the thread is interrupted. */
+    public static final long EXPIRED = -2;
+
     private static final long SPIN_NS = TimeUnit.MICROSECONDS.toNanos(20);
-    private static final long MAX_PARK_NS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final int PARKS_PER_WAIT = 8;
 
-    /**
-     * Waits until the supplier returns at least the target value. Returns false if the wait times out, the thread is
-     * interrupted, or the supplier returns {@link #CLOSED}.
-     */
+    /** Waits until a value reaches a target. Returns false on timeout or interrupt, or if it is {@link #CLOSED}. */
     public boolean await(final long target, final long timeoutNs, final LongSupplier value)
     {
         final long startNs = host.nanoTime();
+        long token = FIRST;
         long now = value.getAsLong();
-        while (now < target && now != CLOSED && pause(startNs, timeoutNs))
+        while (now < target && now != CLOSED && token != EXPIRED)
         {
+            token = pause(token, startNs, timeoutNs);
             now = value.getAsLong();
         }
-
         return now != CLOSED && now >= target;
     }
 
     /**
-     * Pauses briefly between two checks of an awaited condition. If the calling thread is responsible for running the
-     * engine, first runs one engine duty cycle, and skips the pause if the cycle did any work. Returns false on timeout
-     * or interrupt.
+     * Pauses once between two checks of a condition. The interrupt flag is preserved.
+     *
+     * @param token {@link #FIRST}, or the result of the previous call.
+     * @return the token for the next call, or {@link #EXPIRED}.
      */
-    public boolean pause(final long startNs, final long timeoutNs)
+    public long pause(final long token, final long startNs, final long timeoutNs)
     {
         final long elapsedNs = host.nanoTime() - startNs;
         if (elapsedNs >= timeoutNs || Thread.currentThread().isInterrupted())
         {
-            return false;
+            return EXPIRED;
         }
 
+        if (source != null && engineInvoker == null && host == Host.REAL && elapsedNs >= SPIN_NS)
+        {
+            if (token != FIRST)
+            {
+                source.await(token, timeoutNs - elapsedNs);
+            }
+            return source.prepare();
+        }
         if (engineInvoker == null || engineInvoker.invoke() == 0)
         {
-            host.pause(elapsedNs < SPIN_NS ? 0 : Math.min(MAX_PARK_NS, elapsedNs / PARKS_PER_WAIT));
+            host.pause(elapsedNs < SPIN_NS ? 0 : Math.min(Signal.POLL_INTERVAL_NS, elapsedNs / PARKS_PER_WAIT));
         }
-        return true;
+        return FIRST;
     }
 }

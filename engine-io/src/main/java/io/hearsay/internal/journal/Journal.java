@@ -5,16 +5,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 import io.hearsay.internal.core.spi.MessageJournal;
+import io.hearsay.internal.core.spi.MessageJournal.RangeHandler;
+import io.hearsay.internal.core.spi.MessageJournal.ReadHandler;
+import io.hearsay.internal.core.spi.MessageJournal.StartHandler;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.ServiceTask;
+import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.shm.DirectoryLock;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;
-import org.agrona.concurrent.BackoffIdleStrategy;
-import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -27,8 +29,6 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class Journal implements MessageJournal, AutoCloseable
 {
-    private static final long MIN_PARK_NS = TimeUnit.MICROSECONDS.toNanos(50);
-    private static final long MAX_PARK_NS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long CLOSE_TIMEOUT_S = 30;
 
     private final DirectoryLock directory;
@@ -48,6 +48,8 @@ public final class Journal implements MessageJournal, AutoCloseable
     private Thread thread;
     private volatile boolean isFailed;
     private volatile boolean isClosed;
+    private final Signal signal;
+    private final boolean isSyncedPerBatch;
 
     private Journal(final JournalContext context, final DirectoryLock directory) throws IOException
     {
@@ -72,6 +74,8 @@ public final class Journal implements MessageJournal, AutoCloseable
             new RangeScan(readRequests, catalog, damage),
             recovery.nextFirst());
         errorHandler = context.errorHandler();
+        signal = new Signal(context.host());
+        isSyncedPerBatch = context.syncPolicy() == SyncPolicy.EACH_BATCH;
     }
 
     /**
@@ -127,10 +131,13 @@ public final class Journal implements MessageJournal, AutoCloseable
 
     private void runMaintenance()
     {
-        final IdleStrategy idleStrategy = new BackoffIdleStrategy(1, 1, MIN_PARK_NS, MAX_PARK_NS);
-        while (!isClosed)
+        for (long token = signal.prepare(); !isClosed; token = signal.prepare())
         {
-            idleStrategy.idle(maintenance.doWork());
+            if (maintenance.doWork() == 0)
+            {
+                Thread.interrupted();
+                signal.await(token, maintenance.idleNs());
+            }
         }
         maintenance.onClose();
     }
@@ -197,6 +204,10 @@ public final class Journal implements MessageJournal, AutoCloseable
 
         final long position = writer.append(
             RecordDescriptor.BATCH, isLocal ? RecordDescriptor.LOCAL : 0, timeMs, buffer, offset, length);
+        if (isSyncedPerBatch || writer.wantsNext())
+        {
+            signal.signal();
+        }
         if (position != FULL)
         {
             final long first = BatchFlyweight.firstSequence(buffer, offset);
@@ -242,7 +253,9 @@ public final class Journal implements MessageJournal, AutoCloseable
     @Override
     public boolean requestRead(final long token, final long origin, final long first, final long last)
     {
-        return !isFailed && readRequests.offer(token, origin, first, last);
+        final boolean isAccepted = !isFailed && readRequests.offer(token, origin, first, last);
+        signal.signal();
+        return isAccepted;
     }
 
     @Override
@@ -325,6 +338,7 @@ public final class Journal implements MessageJournal, AutoCloseable
         }
 
         isClosed = true;
+        signal.signal();
         try
         {
             if (thread == null)

@@ -3,7 +3,9 @@ package io.hearsay.internal.journal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
+import java.util.concurrent.TimeUnit;
 
+import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.shm.FileFailure;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
@@ -24,6 +26,9 @@ final class JournalMaintenance implements Agent
      * created, so appends are rejected once the existing segments are full.
      */
     private static final int MAX_PENDING = 6;
+
+    /** The interval at which an idle thread scans new records, and checks the files and the retention limits. */
+    private static final long IDLE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final SegmentWriter writer;
     private final SegmentCatalog catalog;
@@ -87,6 +92,21 @@ final class JournalMaintenance implements Agent
     {
         uninterrupted(cycle);
         return workCount;
+    }
+
+    /**
+     * Returns the nanoseconds for which the thread may sleep after a cycle without work. The writer wakes it for a
+     * read, for the next segment, and for a sync per batch.
+     */
+    long idleNs()
+    {
+        if (rangeScan.isOpen())
+        {
+            return Signal.POLL_INTERVAL_NS; // The engine has yet to make space for the response.
+        }
+        final long intervalNs = Math.min(IDLE_INTERVAL_NS, context.retryIntervalNs());
+        return context.syncPolicy() != SyncPolicy.INTERVAL ? intervalNs :
+            Math.max(Signal.POLL_INTERVAL_NS, Math.min(intervalNs, sync.nextNs() - context.nanoClock().nanoTime()));
     }
 
     private void cycle()

@@ -47,6 +47,12 @@ final class JournalSync
         return failureCount;
     }
 
+    /** Returns the time of the next periodic sync. */
+    long nextNs()
+    {
+        return nextNs;
+    }
+
     /**
      * Syncs journal segments to disk, oldest first, if the {@link SyncPolicy} requires a sync at this time. Returns the
      * number of segments synced.

@@ -140,6 +140,12 @@ public final class KeyringCommands implements AutoCloseable
         return 1;
     }
 
+    /** Returns true while {@link #doWork()} is waiting for keys that another thread loads. */
+    public boolean isLoading()
+    {
+        return loader.isBusy();
+    }
+
     /** Writes a command response to the shared broadcast buffer without blocking. A slow reader may miss it. */
     private void send(final int length)
     {

@@ -65,6 +65,9 @@ final class UdpChannels
     private UdpChannel directPollChannel;
     private long selectedNs;
 
+    /** Is true if the ready channels are the result of {@link #await}, which the next poll has yet to use. */
+    private boolean isSelected;
+
     private UdpChannels(
         final UdpChannel unconnected,
         final Selector selector,
@@ -226,6 +229,12 @@ final class UdpChannels
      */
     void select() throws IOException
     {
+        if (isSelected)
+        {
+            isSelected = false;
+            return;
+        }
+
         Arrays.fill(ready, 0, readyCount, null);
         readyIndex = 0;
         final long nowNs = clock.nanoTime();
@@ -237,9 +246,36 @@ final class UdpChannels
         }
 
         selectedNs = nowNs;
+        select(0);
+    }
+
+    /** Blocks until a channel is ready or the timeout ends. The next poll reads the ready channels directly. */
+    void await(final long timeoutMs) throws IOException
+    {
+        Arrays.fill(ready, 0, readyCount, null);
+        readyIndex = 0;
+        select(timeoutMs);
+        selectedNs = clock.nanoTime();
+        isSelected = true;
+    }
+
+    Selector selector()
+    {
+        return selector;
+    }
+
+    private void select(final long timeoutMs) throws IOException
+    {
         readyCount = 0;
         selectCount++;
-        selector.selectNow(onReadyConsumer);
+        if (timeoutMs == 0)
+        {
+            selector.selectNow(onReadyConsumer);
+        }
+        else
+        {
+            selector.select(onReadyConsumer, timeoutMs);
+        }
         if (readyCount > 0)
         {
             final UdpChannel candidate = readyCount == 1 && !ready[0].isBusy() ? ready[0] : null;
@@ -310,6 +346,12 @@ final class UdpChannels
 
     private void onReady(final SelectionKey key)
     {
+        if (key.attachment() instanceof Runnable handler)
+        {
+            handler.run();
+            return;
+        }
+
         // The array of ready channels cannot overflow. It has an element for every channel that can be open, and the
         // selector reports only open channels.
         final UdpChannel channel = (UdpChannel)key.attachment();

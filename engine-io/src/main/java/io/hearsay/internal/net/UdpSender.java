@@ -1,10 +1,5 @@
 package io.hearsay.internal.net;
 
-import static io.hearsay.internal.core.counters.CounterDescriptor.GSO_DATAGRAMS;
-import static io.hearsay.internal.core.counters.CounterDescriptor.TRANSPORT_UNSENT;
-import static io.hearsay.internal.core.spi.PacketTransport.BACK_PRESSURED;
-import static io.hearsay.internal.core.spi.PacketTransport.FAILED;
-
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.PortUnreachableException;
@@ -13,6 +8,11 @@ import java.util.Arrays;
 
 import io.hearsay.internal.core.counters.EngineCounters;
 import org.agrona.DirectBuffer;
+
+import static io.hearsay.internal.core.counters.CounterDescriptor.GSO_DATAGRAMS;
+import static io.hearsay.internal.core.counters.CounterDescriptor.TRANSPORT_UNSENT;
+import static io.hearsay.internal.core.spi.PacketTransport.BACK_PRESSURED;
+import static io.hearsay.internal.core.spi.PacketTransport.FAILED;
 
 /**
  * Sends UDP datagrams. If GSO is available, datagrams for connected channels are queued in a {@link DatagramBatch}
@@ -98,6 +98,12 @@ final class UdpSender
         }
         Arrays.fill(queuedChannels, count, queuedCount, null);
         queuedCount = count;
+    }
+
+    /** Returns true if the latest flush has left datagrams for which the socket had no space. */
+    boolean hasUnsent()
+    {
+        return queuedCount > 0;
     }
 
     /** Flushes a channel that is about to be closed. Datagrams that cannot be sent are counted and dropped. */

@@ -3,13 +3,16 @@ package io.hearsay.internal.net;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.nio.channels.SelectableChannel;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.spi.PacketHandler;
 import io.hearsay.internal.core.spi.PacketTransport;
+import io.hearsay.internal.host.ChannelSelector;
 import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.SystemNanoClock;
@@ -31,7 +34,7 @@ import static io.hearsay.internal.core.counters.CounterDescriptor.TRANSPORT_UNRE
  * The transport stores at most <code>2 × maxPeers</code> addresses. Datagrams from further senders are dropped and
  * counted.
  */
-public final class UdpTransport implements PacketTransport
+public final class UdpTransport implements PacketTransport, ChannelSelector
 {
     /**
      * The number of consecutive ICMP "port unreachable" errors after which this node closes the UDP channel that is
@@ -303,6 +306,35 @@ public final class UdpTransport implements PacketTransport
         {
             sender.flush();
         }
+    }
+
+    @Override
+    public void select(final long timeoutNs)
+    {
+        try
+        {
+            if (!isClosed)
+            {
+                channels.await(sender.hasUnsent() ? 1 : Math.max(1, TimeUnit.NANOSECONDS.toMillis(timeoutNs - 1) + 1));
+            }
+        }
+        catch (final IOException ex)
+        {
+            onError(ex);
+        }
+    }
+
+    @Override
+    public void wakeUp()
+    {
+        channels.selector().wakeup();
+    }
+
+    @Override
+    public void register(final SelectableChannel channel, final int operations, final Runnable handler)
+        throws IOException
+    {
+        channel.register(channels.selector(), operations, handler);
     }
 
     @Override

@@ -20,10 +20,9 @@ import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.host.HeapExhaustion;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.status.Amounts;
 import org.agrona.CloseHelper;
-import org.agrona.concurrent.BackoffIdleStrategy;
-import org.agrona.concurrent.IdleStrategy;
 
 /**
  * Assembles a {@link Hearsay} node and runs its background work, such as polling, timeouts, heartbeats and shutdown.
@@ -33,8 +32,10 @@ import org.agrona.concurrent.IdleStrategy;
 final class Conductor
 {
     private static final int POLL_LIMIT = 256;
-    private static final long MAX_PARK_NS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long TIMER_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /** The interval of the timers while no callback or problem needs watching. */
+    private static final long QUIET_TIMER_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
     /**
      * The time allowed for the engine to start. The time allowed for it to stop is this value plus
@@ -56,7 +57,7 @@ final class Conductor
     final StateListeners states;
     final HealthMonitor monitor;
 
-    /** Tasks that run on this thread every 50 ms until they return true, and must not block. */
+    /** Tasks that run on this thread every 50 to 250 ms until they return true, and must not block. */
     final Queue<LongPredicate> timerTasks = new ConcurrentLinkedQueue<>();
 
     private final NodeOptions options;
@@ -69,7 +70,7 @@ final class Conductor
     private final EndpointDirectory directory;
     private final CallbackQueueLimit queueLimit;
     private final long closeTimeoutNs;
-    private final Thread thread = new Thread(this::run, "hearsay-conductor");
+    private volatile Thread thread;
 
     /** Is set by the first call to {@link #start()} or {@link #close()}. */
     private final AtomicBoolean isClaimed = new AtomicBoolean();
@@ -77,6 +78,13 @@ final class Conductor
     private boolean hasFailedSinceTimer;
     private boolean hasJournal;
     private boolean isCaughtUp;
+    private boolean isQueueFull;
+    private boolean isSynced;
+    private long polledNs;
+
+    /** Is true if the timers had nothing to watch when they last ran, and there has been no work since. */
+    private boolean isQuiet;
+    private long signalCount;
     private String lastFailure;
     /**
      * The out-of-memory error that interrupted delivery, or null. The node shuts down once this field is set, because a
@@ -103,7 +111,7 @@ final class Conductor
         dispatcher = new Dispatcher("hearsay-callbacks", workers, backlogCapacity, errors::onCallbackError);
         executors = new ExecutorMailboxes(dispatcher, backlogCapacity, TIMER_INTERVAL_NS);
         completer = new FutureCompleter(workers, nowNs);
-        registrations = new Registrations(host, dispatcher, executors, completer);
+        registrations = new Registrations(host, dispatcher, executors, completer, connection::wakeConductor);
         members = new MemberListeners(registrations);
         gaps = new GapListeners(registrations, errors, nowNs);
         states = new StateListeners(registrations);
@@ -129,8 +137,11 @@ final class Conductor
         try
         {
             connection.set(options.connector().apply(clientOptions(), errors));
-            if (!host.tryRun(this::doWork, this::abort))
+            final ConductorLoop loop = new ConductorLoop(
+                connection.get(), this::doWork, this::idleNs, () -> subscriptions.hasWatchers() || !isSynced);
+            if (!host.tryRun(loop::cycle, loop::sleepNs, this::abort))
             {
+                thread = new Thread(loop::run, "hearsay-conductor");
                 thread.setDaemon(true);
                 thread.start();
             }
@@ -154,6 +165,7 @@ final class Conductor
             connection.client().awaitMembers(1, ENGINE_GRACE_NS);
         }
         isStarted = true;
+        connection.wakeConductor();
     }
 
     Hearsay.State state()
@@ -197,6 +209,7 @@ final class Conductor
     {
         operations.stopAccepting();
         isCloseRequested = true;
+        connection.wakeConductor();
         if (isClaimed.compareAndSet(false, true))
         {
             abandon();
@@ -205,8 +218,8 @@ final class Conductor
 
         // A callback thread that calls close() cannot wait for all threads to end, because it would wait for itself. It
         // waits only until the node's pending futures are complete.
-        final BooleanSupplier isDone =
-            workers.isCurrentThread() ? () -> areFuturesDone : () -> isTerminated && !thread.isAlive();
+        final BooleanSupplier isDone = workers.isCurrentThread() ?
+            () -> areFuturesDone : () -> isTerminated && (thread == null || !thread.isAlive());
         await(isDone, 2 * closeTimeoutNs);
     }
 
@@ -258,14 +271,17 @@ final class Conductor
         registrations.close(CompletableFuture::completeExceptionally);
     }
 
-    private void run()
+    private long idleNs()
     {
-        final IdleStrategy idleStrategy = new BackoffIdleStrategy(10, 10, 1_000, MAX_PARK_NS);
-        for (int work = doWork(); work != Host.TERMINATED; work = doWork())
-        {
-            Thread.interrupted();
-            idleStrategy.idle(work);
-        }
+        final boolean isBlocked = isQueueFull || responders.hasUnsentFailures() || directory.isChanged();
+        final long retryNs = isBlocked ? Signal.POLL_INTERVAL_NS :
+            completer.hasQueued() ? FutureCompleter.CHECK_INTERVAL_NS : Long.MAX_VALUE;
+        final long slackNs = isQuiet && signalCount == connection.get().signal().prepare() ?
+            QUIET_TIMER_INTERVAL_NS - TIMER_INTERVAL_NS : 0;
+        final long nowNs = host.nanoTime();
+        return Math.min(
+            Math.min(polledNs + Math.min(retryNs, QUIET_TIMER_INTERVAL_NS), timerDeadlineNs + slackNs) - nowNs,
+            connection.get().idleNs());
     }
 
     private int doWork()
@@ -298,6 +314,7 @@ final class Conductor
     private int poll()
     {
         final long nowNs = host.nanoTime();
+        polledNs = nowNs;
         int work = 0;
         try
         {
@@ -306,6 +323,7 @@ final class Conductor
             final int limit = fatalError == null && queueLimit.beforePoll() ? POLL_LIMIT : 0;
             work += connection.client().poll(subscriptions, limit);
             isCaughtUp = work < limit;
+            isQueueFull = limit == 0;
             queueLimit.afterPoll();
             // A response needs an open receive window.
             connection.get().readAheadLength(connection.get().hasPendingRequests() ? 0 : queueLimit.excessLength());
@@ -337,6 +355,7 @@ final class Conductor
             onFailure(ex);
         }
 
+        isQuiet &= work == 0;
         return work;
     }
 
@@ -347,6 +366,7 @@ final class Conductor
         if (nowNs - timerDeadlineNs >= 0)
         {
             timerDeadlineNs = nowNs + TIMER_INTERVAL_NS;
+            signalCount = connection.get().signal().prepare();
             dispatcher.checkProgress(nowNs);
             executors.checkProgress();
             if (queueLimit.isMostlyUsedBy(executors.queuedLength()) && connection.get().isAboutToBeEvicted())
@@ -366,6 +386,10 @@ final class Conductor
             states.update(this::state);
             lastFailure = hasFailedSinceTimer ? lastFailure : null;
             hasFailedSinceTimer = false;
+            dispatcher.flush();
+            isSynced = connection.client().isConnected() && directory.isSynced();
+            isQuiet = isSynced && !monitor.hasDeliveryProblems() && dispatcher.isIdle() && executors.isIdle() &&
+                errors.isIdle();
         }
     }
 

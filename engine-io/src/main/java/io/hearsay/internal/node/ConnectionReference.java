@@ -43,6 +43,16 @@ final class ConnectionReference
         return connection != null;
     }
 
+    /** Wakes the conductor after another thread has given it work. Has no effect before the node has started. */
+    void wakeConductor()
+    {
+        final EngineConnection current = connection;
+        if (current != null)
+        {
+            current.signal().signal();
+        }
+    }
+
     /** Records that the client is about to be closed, or that it will never be created. */
     void onClosed()
     {

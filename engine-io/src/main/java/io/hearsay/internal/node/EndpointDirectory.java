@@ -154,6 +154,7 @@ final class EndpointDirectory
         {
             waiters.add(new Waiter(deadlineNs, future));
             isChanged = true;
+            connection.wakeConductor();
         }
         return future;
     }
@@ -177,6 +178,12 @@ final class EndpointDirectory
                 isChanged |= !waiters.isEmpty();
             }
         }
+    }
+
+    /** Returns true if {@link #doWork} has more to do than its periodic check. */
+    boolean isChanged()
+    {
+        return isChanged;
     }
 
     synchronized void close()

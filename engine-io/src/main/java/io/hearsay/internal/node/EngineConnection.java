@@ -7,6 +7,11 @@ import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.SharedTable;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.host.EventSource;
+import io.hearsay.internal.host.Signal;
+import io.hearsay.internal.host.Wait;
+import io.hearsay.internal.shm.ClientEvents;
+import io.hearsay.internal.shm.ReadStamp;
 import io.hearsay.internal.shm.ReceiptOutcome;
 
 /** A node's client, together with the operations on it and on its engine that the polling API does not expose. */
@@ -28,6 +33,18 @@ public interface EngineConnection
 
     /** Returns the {@link ReceiptOutcome} of the message that ends at a position. */
     int outcome(long position);
+
+    /** Returns the signal that wakes the client's waiting threads. */
+    Signal signal();
+
+    /** Returns a source of any of the given {@link ClientEvents}. */
+    EventSource events(int events);
+
+    /** Returns a way to wait for space in the publication ring. */
+    Wait spaceWait();
+
+    /** Returns the nanoseconds until the client must be polled or kept alive, even if there are no events. */
+    long idleNs();
 
     /** Sends a heartbeat if one is due, and reattaches if necessary. */
     void keepAlive();

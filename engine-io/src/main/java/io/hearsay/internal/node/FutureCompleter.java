@@ -19,7 +19,7 @@ import io.hearsay.internal.host.Host;
  */
 final class FutureCompleter
 {
-    private static final long CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(10);
+    static final long CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
     /**
      * The soft limit on the number of threads that run the callbacks of futures. While callbacks keep finishing, more
@@ -139,6 +139,12 @@ final class FutureCompleter
         {
             worker.signal();
         }
+    }
+
+    /** Returns true if {@link #doWork} must be called again soon, because the pool may have to grow. */
+    synchronized boolean hasQueued()
+    {
+        return !queue.isEmpty();
     }
 
     /**

@@ -73,6 +73,12 @@ final class HealthMonitor
         return isReceiving && connection.client().isConnected();
     }
 
+    /** Returns true if the latest update has found a problem with delivery. */
+    boolean hasDeliveryProblems()
+    {
+        return !reported.isEmpty();
+    }
+
     Health health()
     {
         final List<String> problems = deliveryProblems();

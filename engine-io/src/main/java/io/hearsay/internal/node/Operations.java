@@ -45,7 +45,6 @@ final class Operations
         "Delivery was not confirmed: the node closed before every member acknowledged the message.";
 
     private final Host host;
-    private final Wait wait;
     private final ConnectionReference connection;
     private final FutureCompleter completer;
     private final ErrorHandler errors;
@@ -87,7 +86,6 @@ final class Operations
         this.completer = completer;
         this.errors = errors;
         host = options.host();
-        wait = new Wait(host, null);
         maxBlockNs = options.maxBlockNs();
         receiptTimeoutNs = options.settings().get(EngineOption.DELIVERY_TIMEOUT) +
             options.settings().get(EngineOption.GAP_TIMEOUT) + QUEUEING_TIMEOUT_NS;
@@ -128,6 +126,10 @@ final class Operations
         final PendingReceipt receipt =
             new PendingReceipt(position, startNs + excessNs + receiptTimeoutNs, host.newFuture());
         added.add(receipt);
+        if (connection.get().outcome(position) != ReceiptOutcome.PENDING)
+        {
+            connection.wakeConductor(); // The engine's wake-up may have come before the receipt was added.
+        }
         // Fail the future here, because a concurrent close() may have missed it when failing all pending futures.
         if (isClosed)
         {
@@ -200,10 +202,15 @@ final class Operations
     long offer(final LongSupplier action, final long timeoutNs)
     {
         final long startNs = host.nanoTime();
+        long token = Wait.FIRST;
         while (isAccepting)
         {
             final long result = connection.client().isConnected() ? action.getAsLong() : GossipClient.BACK_PRESSURED;
-            if (result != GossipClient.BACK_PRESSURED || !wait.pause(startNs, Math.min(timeoutNs, maxBlockNs)))
+            if (result == GossipClient.BACK_PRESSURED)
+            {
+                token = connection.get().spaceWait().pause(token, startNs, Math.min(timeoutNs, maxBlockNs));
+            }
+            if (result != GossipClient.BACK_PRESSURED || token == Wait.EXPIRED)
             {
                 return result;
             }
@@ -299,6 +306,7 @@ final class Operations
     void stopAccepting()
     {
         isAccepting = false;
+        connection.wakeConductor();
     }
 
     boolean isAccepting()

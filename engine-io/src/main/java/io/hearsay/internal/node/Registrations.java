@@ -19,6 +19,7 @@ final class Registrations
     private final Dispatcher dispatcher;
     private final ExecutorMailboxes executors;
     private final FutureCompleter completer;
+    private final Runnable wakeConductor;
     private final Set<CompletableFuture<Void>> unready = new LinkedHashSet<>();
     private volatile boolean isClosed;
 
@@ -49,6 +50,7 @@ final class Registrations
         Registration onClose(final Runnable action)
         {
             remover = action;
+            wakeConductor();
             return this;
         }
 
@@ -74,6 +76,12 @@ final class Registrations
                     completer.submit(ready, null, failure);
                 }
             }
+            wakeConductor();
+        }
+
+        void wakeConductor()
+        {
+            wakeConductor.run();
         }
 
         /** Queues a call that is skipped if the subscription ends first. */
@@ -106,6 +114,7 @@ final class Registrations
                 {
                     unready.remove(ready);
                 }
+                wakeConductor();
                 ready().cancel(false);
             }
         }
@@ -115,8 +124,10 @@ final class Registrations
         final Host host,
         final Dispatcher dispatcher,
         final ExecutorMailboxes executors,
-        final FutureCompleter completer)
+        final FutureCompleter completer,
+        final Runnable wakeConductor)
     {
+        this.wakeConductor = wakeConductor;
         this.host = host;
         this.dispatcher = dispatcher;
         this.executors = executors;

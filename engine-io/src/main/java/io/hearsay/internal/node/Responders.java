@@ -125,6 +125,11 @@ final class Responders implements MessageHandler
         return work;
     }
 
+    boolean hasUnsentFailures()
+    {
+        return !unsentFailures.isEmpty();
+    }
+
     void clear()
     {
         responders.clear();
@@ -220,10 +225,12 @@ final class Responders implements MessageHandler
     private void decline(final MessageHeader request)
     {
         unsentFailures.offer(() -> connection.client().declineRequest(request));
+        connection.wakeConductor();
     }
 
     private void fail(final MessageHeader request, final String reason)
     {
         unsentFailures.offer(() -> connection.client().failRequest(request, reason));
+        connection.wakeConductor();
     }
 }

@@ -22,7 +22,7 @@ final class ShutdownTimer
     ShutdownTimer(final Host host, final long timeoutNs)
     {
         this.host = host;
-        wait = new Wait(host, null);
+        wait = new Wait(host, null, null);
         startNs = host.nanoTime();
         checkedNs = startNs;
         remainingNs = timeoutNs;
@@ -39,6 +39,6 @@ final class ShutdownTimer
 
     void pause()
     {
-        wait.pause(startNs, Long.MAX_VALUE);
+        wait.pause(Wait.FIRST, startNs, Long.MAX_VALUE);
     }
 }

@@ -120,6 +120,11 @@ final class Subscriptions implements MessageHandler
         return work;
     }
 
+    boolean hasWatchers()
+    {
+        return !watchers.isEmpty();
+    }
+
     void onTimer()
     {
         for (int i = overflowed.size() - 1; i >= 0; i--)

@@ -197,7 +197,10 @@ final class TableSubscription<V> implements ChangeHandler
             }
             finally
             {
-                queuedCount.decrementAndGet();
+                if (queuedCount.decrementAndGet() == 0)
+                {
+                    registration.wakeConductor();
+                }
             }
         });
     }

@@ -55,6 +55,7 @@ public final class ClientFile implements AutoCloseable
     private final ManyToOneRingBuffer publication;
     private final ManyToOneRingBuffer delivery;
     private final ReceiptHistory receipts;
+    private final WakeUpFlags awaited;
     private boolean isClosed;
 
     private ClientFile(
@@ -71,6 +72,7 @@ public final class ClientFile implements AutoCloseable
         this.info = info;
         header = new UnsafeBuffer(head, 0, PageAlignment.PAGE_SIZE);
         receipts = new ReceiptHistory(header);
+        awaited = new WakeUpFlags(header, ClientFileDescriptor.AWAITED_EVENTS_OFFSET);
         publication = new ManyToOneRingBuffer(new UnsafeBuffer(
             head, PUBLICATION_RING_OFFSET, info.publicationRingLength() + RingBufferDescriptor.TRAILER_LENGTH));
         delivery = new ManyToOneRingBuffer(new UnsafeBuffer(
@@ -325,6 +327,12 @@ public final class ClientFile implements AutoCloseable
     public void readAheadLength(final int length)
     {
         header.putIntRelease(ClientFileDescriptor.READ_AHEAD_OFFSET, length);
+    }
+
+    /** Returns the {@link ClientEvents} for which the client is waiting. */
+    public WakeUpFlags awaited()
+    {
+        return awaited;
     }
 
     public ReceiptHistory receipts()

@@ -73,6 +73,10 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  *  +---------------------------------------------------------------+
  *  |                 the engine's minMembers option                |
  *  +---------------------------------------------------------------+
+ *  |                       ... to offset 768                       |
+ *  +---------------------------------------------------------------+
+ *  |            awaited events, which the engine clears            |
+ *  +---------------------------------------------------------------+
  *  |                              ...  to offset 1024              |
  *  +---------------------------------------------------------------+
  *  |   topics, four bytes each, at most 256                       ...
@@ -94,7 +98,7 @@ public final class ClientFileDescriptor
 {
     /** The magic number that identifies a client's shared memory file: "HEARSAYC" in ASCII, as a big-endian long. */
     public static final long MAGIC = 0x4845_4152_5341_5943L;
-    public static final int LAYOUT_VERSION = 9;
+    public static final int LAYOUT_VERSION = 10;
     public static final int MAGIC_OFFSET = 0;
     public static final int VERSION_OFFSET = MAGIC_OFFSET + Long.BYTES;
     public static final int FLAGS_OFFSET = VERSION_OFFSET + Integer.BYTES;
@@ -115,6 +119,7 @@ public final class ClientFileDescriptor
     public static final int RECEIPT_ENTRY_COUNT_OFFSET = UNCONFIRMED_OFFSET + Long.BYTES;
     public static final int LOWEST_MEMBER_COUNT_OFFSET = RECEIPT_ENTRY_COUNT_OFFSET + Long.BYTES;
     public static final int MIN_MEMBERS_OFFSET = LOWEST_MEMBER_COUNT_OFFSET + Integer.BYTES;
+    public static final int AWAITED_EVENTS_OFFSET = 12 * BitUtil.CACHE_LINE_LENGTH;
     public static final int TOPICS_OFFSET = 16 * BitUtil.CACHE_LINE_LENGTH;
     public static final int MAX_TOPICS = 256;
     public static final int RECEIPT_HISTORY_OFFSET = TOPICS_OFFSET + MAX_TOPICS * Integer.BYTES;

@@ -167,7 +167,7 @@ public final class EngineDirectory implements AutoCloseable
                 final String name = file.getFileName().toString();
                 if (name.startsWith(EngineFileDescriptor.FILE_NAME) ||
                     name.startsWith(TableFile.FILE_NAME) ||
-                    name.equals(JOURNAL_PATH_FILE_NAME) ||
+                    name.equals(JOURNAL_PATH_FILE_NAME) || name.equals(EngineFileDescriptor.SOCKET_NAME) ||
                     ClientFileDescriptor.isFileName(name))
                 {
                     Files.deleteIfExists(file);

@@ -18,8 +18,6 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 import static io.hearsay.internal.shm.EngineFileDescriptor.ACTIVITY_OFFSET;
 import static io.hearsay.internal.shm.EngineFileDescriptor.ADDRESS_LENGTH_OFFSET;
 import static io.hearsay.internal.shm.EngineFileDescriptor.ADDRESS_OFFSET;
-import static io.hearsay.internal.shm.EngineFileDescriptor.RESPONSES_LENGTH;
-import static io.hearsay.internal.shm.EngineFileDescriptor.RESPONSES_LENGTH_OFFSET;
 import static io.hearsay.internal.shm.EngineFileDescriptor.COMMAND_RING_LENGTH;
 import static io.hearsay.internal.shm.EngineFileDescriptor.COMMAND_RING_LENGTH_OFFSET;
 import static io.hearsay.internal.shm.EngineFileDescriptor.COMMAND_RING_OFFSET;
@@ -35,10 +33,12 @@ import static io.hearsay.internal.shm.EngineFileDescriptor.METADATA_LENGTH;
 import static io.hearsay.internal.shm.EngineFileDescriptor.METADATA_LENGTH_OFFSET;
 import static io.hearsay.internal.shm.EngineFileDescriptor.NODE_ID_OFFSET;
 import static io.hearsay.internal.shm.EngineFileDescriptor.PUBLICATION_RING_LENGTH_OFFSET;
+import static io.hearsay.internal.shm.EngineFileDescriptor.RESPONSES_LENGTH;
+import static io.hearsay.internal.shm.EngineFileDescriptor.RESPONSES_LENGTH_OFFSET;
 import static io.hearsay.internal.shm.EngineFileDescriptor.VALUES_LENGTH;
 import static io.hearsay.internal.shm.EngineFileDescriptor.VALUES_LENGTH_OFFSET;
-import static io.hearsay.internal.shm.EngineFileDescriptor.responsesOffset;
 import static io.hearsay.internal.shm.EngineFileDescriptor.metadataOffset;
+import static io.hearsay.internal.shm.EngineFileDescriptor.responsesOffset;
 import static java.nio.channels.FileChannel.MapMode.READ_ONLY;
 import static java.nio.channels.FileChannel.MapMode.READ_WRITE;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
@@ -53,6 +53,7 @@ public final class EngineFile implements AutoCloseable
 
     private final MappedByteBuffer mapped;
     private final UnsafeBuffer header;
+    private final WakeUpFlags asleep;
     private final ManyToOneRingBuffer commands;
     private final AtomicBuffer responses;
     private final AtomicBuffer metadata;
@@ -73,6 +74,7 @@ public final class EngineFile implements AutoCloseable
         final int metadataOffset = (int)metadataOffset(commandLength, responsesLength);
         this.mapped = mapped;
         header = new UnsafeBuffer(mapped, 0, PageAlignment.PAGE_SIZE);
+        asleep = new WakeUpFlags(header, EngineFileDescriptor.ASLEEP_OFFSET);
         commands = new ManyToOneRingBuffer(
             new UnsafeBuffer(mapped, COMMAND_RING_OFFSET, commandLength + RingBufferDescriptor.TRAILER_LENGTH));
         responses = new UnsafeBuffer(
@@ -239,6 +241,26 @@ public final class EngineFile implements AutoCloseable
     public void activityMs(final long activityMs)
     {
         header.putLongRelease(ACTIVITY_OFFSET, activityMs);
+    }
+
+    /** Sets the flag that asks producers to wake the engine. The engine must then check for input before it sleeps. */
+    public void onSleep()
+    {
+        asleep.request(1);
+    }
+
+    public void onAwake()
+    {
+        asleep.clear();
+    }
+
+    /**
+     * Returns true if the caller must wake the engine, which is the case for one caller per sleep. A full fence, such
+     * as the atomic update of a ring's tail, must separate the caller's input from this call.
+     */
+    public boolean takeAsleep()
+    {
+        return asleep.take(1);
     }
 
     public boolean isAlive(final long nowMs)

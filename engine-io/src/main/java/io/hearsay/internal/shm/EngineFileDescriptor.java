@@ -60,6 +60,10 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  *  +---------------------------------------------------------------+
  *  |   node address in ASCII                                      ...
  *  +---------------------------------------------------------------+
+ *  |                       ... to offset 1024                      |
+ *  +---------------------------------------------------------------+
+ *  |        1 = the engine is asleep, and has not been woken       |
+ *  +---------------------------------------------------------------+
  *  |                              ...  to offset 4096              |
  *  +---------------------------------------------------------------+
  *  |   command ring and its trailer, padded to whole pages        ...
@@ -82,7 +86,7 @@ public final class EngineFileDescriptor
 
     /** The ASCII bytes of "HEARSAYE" as a big-endian long. */
     public static final long MAGIC = 0x4845_4152_5341_5945L;
-    public static final int LAYOUT_VERSION = 4;
+    public static final int LAYOUT_VERSION = 5;
     public static final int MAGIC_OFFSET = 0;
     public static final int VERSION_OFFSET = MAGIC_OFFSET + Long.BYTES;
     public static final int PID_OFFSET = VERSION_OFFSET + Long.BYTES;
@@ -105,6 +109,12 @@ public final class EngineFileDescriptor
 
     /** Value of the activity timestamp after the engine has closed. */
     public static final long ACTIVITY_CLOSED = -1;
+    /** The flag that producers read after every message. It has its own cache lines. */
+    public static final int ASLEEP_OFFSET = 16 * BitUtil.CACHE_LINE_LENGTH;
+
+    /** The Unix domain socket through which the engine and the clients in other processes wake each other. */
+    public static final String SOCKET_NAME = "engine.sock";
+
     public static final int COMMAND_RING_OFFSET = PageAlignment.PAGE_SIZE;
     public static final int COMMAND_RING_LENGTH = 64 * 1024;
     public static final int RESPONSES_LENGTH = 64 * 1024;

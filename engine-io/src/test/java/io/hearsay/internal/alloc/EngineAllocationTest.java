@@ -202,7 +202,10 @@ class EngineAllocationTest
         host.advance(BUSY_CYCLE_NS);
         for (int i = 0; i < NODES; i++)
         {
-            invokers.get(i).invoke();
+            if (invokers.get(i).invoke() == 0)
+            {
+                ((EngineAgent)engines.get(i).agent()).idleNs();
+            }
             clients.get(i).keepAlive();
             clients.get(i).poll(handlers[i], 1_024);
         }

@@ -47,7 +47,7 @@ class ClientRegistryTest
     {
         directory = parent.resolve("engine");
         engine = new FakeEngine(directory);
-        registry = new ClientRegistry(engine.resources, engine.protocol);
+        registry = new ClientRegistry(engine.resources, engine.protocol, engine.wakeups);
     }
 
     @AfterEach
@@ -153,7 +153,8 @@ class ClientRegistryTest
                 throw new AssertionError("A detaching client must not time out.");
             },
             () -> {},
-            () -> true));
+            () -> true,
+            () -> Long.MAX_VALUE), engine.wakeups);
         try (ClientFile leaving = create(2))
         {
             command.putLong(CommandDescriptor.CLIENT_ID_OFFSET, 2);

@@ -50,6 +50,7 @@ public final class FakeEngine implements Agent
     public volatile boolean isDraining = true;
     final EngineResources resources;
     final ProtocolAgent protocol;
+    final Wakeups wakeups;
     public int maxClients = 8;
     public int closeCount;
     Error closeFault;
@@ -107,8 +108,10 @@ public final class FakeEngine implements Agent
             EngineOption.CLOSE_TIMEOUT.defaultValue(),
             (int)EngineOption.MIN_MEMBERS.defaultValue());
         protocol = new ProtocolAgent(
-            this, () -> this.nodeId, this::attach, this::detach, this::abandon, () -> {}, () -> hasLeft);
-        agent = new EngineAgent(resources, protocol, keys, "fake");
+            this, () -> this.nodeId, this::attach, this::detach, this::abandon, () -> {}, () -> hasLeft,
+            () -> Long.MAX_VALUE);
+        wakeups = new Wakeups(resources, null, () -> 0, Host.REAL);
+        agent = new EngineAgent(resources, protocol, keys, wakeups, "fake");
     }
 
     private boolean attach(final ClientPort port)

@@ -22,6 +22,7 @@ import io.hearsay.internal.core.testing.PassThroughProtection;
 import io.hearsay.internal.core.testing.TestMembers;
 import io.hearsay.internal.crypto.keys.ClusterKey;
 import io.hearsay.internal.crypto.protection.ClusterProtection;
+import io.hearsay.internal.host.Host;
 import io.hearsay.internal.keys.InitialKeys;
 import io.hearsay.internal.keys.KeyringCommands;
 import io.hearsay.internal.shm.ClientFile;
@@ -81,10 +82,10 @@ final class FuzzedEngine
             final KeyringCommands keys = new KeyringCommands(
                 new ClusterProtection().key(ClusterKey.take(new byte[ClusterKey.LENGTH])).build(),
                 new InitialKeys("", Map.of()), file.responses(), log);
+            final EngineResources resources =
+                new EngineResources(claimed, file, counters, counterReader, log, clock, null, null, null, 0, 1);
             agent = new EngineAgent(
-                new EngineResources(
-                    claimed, file, counters, counterReader, log, clock, null, null, null, 0, 1),
-                gossip, keys, "fuzzed");
+                resources, gossip, keys, new Wakeups(resources, null, () -> 0, Host.REAL), "fuzzed");
             honest = ClientFile.create(directory, clientInfo(HONEST_ID, ClientFileDescriptor.FLAG_LOCAL, null));
         }
         catch (final IOException ex)

@@ -26,7 +26,7 @@ class ListenerBacklogTest extends HearsayFixture
     private final Workers workers = new Workers(Host.REAL);
     private final Dispatcher dispatcher = new Dispatcher("hearsay-callbacks", workers, 1, errors::add);
     private final Registrations registrations = new Registrations(
-        Host.REAL, dispatcher, new ExecutorMailboxes(dispatcher, 1, 1), new FutureCompleter(workers, 0));
+        Host.REAL, dispatcher, new ExecutorMailboxes(dispatcher, 1, 1), new FutureCompleter(workers, 0), () -> {});
     private long nowNs;
 
     @AfterEach

@@ -8,6 +8,7 @@ import io.hearsay.Receipt;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.shm.ReceiptOutcome;
 import org.junit.jupiter.api.Test;
 
@@ -29,7 +30,8 @@ class OperationsTest extends HearsayFixture
             new Class<?>[]{EngineConnection.class},
             (proxy, method, arguments) ->
                 method.getName().equals("outcome") ? (Object)outcomes[(int)(long)arguments[0]] :
-                method.getName().equals("client") ? client : null));
+                method.getName().equals("client") ? client :
+                method.getName().equals("signal") ? new Signal(Host.REAL) : null));
         final FutureCompleter completer = new FutureCompleter(new Workers(Host.REAL), 0);
         final Operations operations = new Operations(
             new NodeOptions(Host.REAL, new Settings(), null, 0, null), connection, completer, errors::add);

@@ -9,6 +9,7 @@ import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.counters.LatencyDescriptor;
 import io.hearsay.internal.core.counters.LatencyHistogramDescriptor;
 import io.hearsay.internal.core.counters.StatusDescriptor;
+import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.simnet.cluster.SimulatedClient;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
@@ -89,7 +90,7 @@ class StatusScenarioTest
             cluster.node(0).client().offer("message " + i);
             cluster.run(5 * MS_NS);
         }
-        cluster.run(100 * MS_NS);
+        cluster.run(CycleClock.HOUSEKEEPING_NS + MS_NS);
 
         final StatusRow peer = peer(cluster.node(1), cluster.node(0));
         assertEquals(2, rows(cluster.node(1), CounterScope.PEER).size());

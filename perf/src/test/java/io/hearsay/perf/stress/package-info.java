@@ -27,6 +27,8 @@
  * CloseEngineStress
  *   OfferAndEngineClose     Abandoned messages are counted before the client is notified (real).
  *   all tests               The closing thread frees the engine's memory.
+ * WakeUpStress
+ *   DeliverAndSleep         The request is read without a fence.
  * </pre>
  * Two injected bugs need a CPU with weak memory ordering and were not detected: a plain store instead of a release
  * store, and a close without the grace period of <code>UseCount</code>.

@@ -100,6 +100,12 @@ public final class SimulatedTransport implements PacketTransport
         arrivalHandler = handler;
     }
 
+    /** Returns true if a datagram is waiting to be polled. */
+    public boolean isReadable()
+    {
+        return !receiveQueue.isEmpty();
+    }
+
     /** Sets an observer that receives each polled datagram just before the packet handler does. */
     public void pollObserver(final Consumer<byte[]> observer)
     {

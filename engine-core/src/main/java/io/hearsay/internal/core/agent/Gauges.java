@@ -1,5 +1,7 @@
 package io.hearsay.internal.core.agent;
 
+import java.util.ArrayList;
+
 import io.hearsay.internal.core.clients.ClientSessions;
 import io.hearsay.internal.core.clients.JournalCursor;
 import io.hearsay.internal.core.counters.CounterDescriptor;
@@ -15,8 +17,7 @@ import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.reliability.AckWindows;
 import io.hearsay.internal.core.reliability.OutboundStreams;
 import io.hearsay.internal.core.spi.MessageJournal;
-
-import java.util.ArrayList;
+import io.hearsay.internal.core.table.TableHealth;
 
 /**
  * Refreshes the gauge counters and the clients' status rows once per millisecond, and drives the {@link StatusTables}.
@@ -42,7 +43,9 @@ final class Gauges
      */
     private final JournalCursor journalCursor;
     private final StatusTables tables;
+    private final TableHealth tableHealth;
     private long updatedNs;
+    private boolean isCurrent;
 
     Gauges(
         final CycleClock clock,
@@ -54,7 +57,8 @@ final class Gauges
         final AckWindows ackWindows,
         final ClientSessions clients,
         final JournalCursor journalCursor,
-        final StatusTables tables)
+        final StatusTables tables,
+        final TableHealth tableHealth)
     {
         this.clock = clock;
         this.rtt = rtt;
@@ -69,10 +73,12 @@ final class Gauges
         this.clients = clients;
         this.journalCursor = journalCursor;
         this.tables = tables;
+        this.tableHealth = tableHealth;
     }
 
-    void onCycle()
+    int onCycle()
     {
+        isCurrent = false;
         if (clock.nowNs() - updatedNs >= INTERVAL_NS)
         {
             updatedNs = clock.nowNs();
@@ -80,12 +86,30 @@ final class Gauges
             // finds a status row for each peer.
             tables.onCycle();
             update();
-            clients.updateStatus();
         }
+        return 0;
+    }
+
+    /** Publishes the latest values before the agent sleeps, unless the status tables have to be updated first. */
+    void onIdle()
+    {
+        if (!isCurrent && tables.deadlineNs() > clock.nowNs())
+        {
+            update();
+        }
+    }
+
+    /** Returns the time at which the status tables need a cycle. */
+    long deadlineNs()
+    {
+        return Math.max(tables.deadlineNs(), updatedNs + INTERVAL_NS);
     }
 
     private void update()
     {
+        isCurrent = true;
+        clients.updateStatus();
+        tableHealth.updateGauges();
         counters.set(CounterDescriptor.PEERS_LIVE, peers.livePeerCount());
         counters.set(CounterDescriptor.ORIGINS, origins.count());
         counters.set(CounterDescriptor.LOG_USED, log.head() - log.tail());

@@ -1,6 +1,7 @@
 package io.hearsay.internal.core.agent;
 
 import java.util.Objects;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 import io.hearsay.internal.core.clients.ClientSessions;
@@ -12,6 +13,7 @@ import io.hearsay.internal.core.membership.Departure;
 import io.hearsay.internal.core.membership.MemberLookup;
 import io.hearsay.internal.core.membership.Members;
 import io.hearsay.internal.core.membership.TrustListDistributor;
+import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.GossipContext;
 import io.hearsay.internal.core.probe.MulticastProber;
 import io.hearsay.internal.core.probe.PathMtuProber;
@@ -23,6 +25,7 @@ import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.table.MemberEntry;
+import io.hearsay.internal.core.table.TableMaintenance;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.EpochMicroClock;
@@ -30,7 +33,8 @@ import org.agrona.concurrent.EpochMicroClock;
 /**
  * The agent that runs the gossip protocol for one node. Each call to {@link #doWork()} is one duty cycle. A cycle
  * publishes, sends, receives and relays messages. It also runs timers and anti-entropy, writes the journal, delivers
- * messages to clients, and sends ACKs.
+ * messages to clients, and sends ACKs. Every component reports its next deadline, so an idle agent can
+ * {@linkplain #prepareSleep() sleep}.
  * <p>
  * Every step does a bounded amount of work and never blocks. No step allocates in steady state. Input from the network
  * or from clients never causes an exception.
@@ -72,10 +76,15 @@ public final class GossipAgent implements Agent
      */
     private final JournalCursor journalCursor;
     private final Gauges gauges;
+    private final TableMaintenance tableMaintenance;
     private final DutyStep[] steps;
+
+    /** The time until which each component can be left alone, provided that no datagram arrives. */
+    private final LongSupplier[] deadlines;
 
     private boolean isClosed;
     private boolean isRespondingFirst;
+    private long peerChangeCount;
 
     /**
      * Creates and connects the protocol components, and restores state from the journal if journaling is enabled.
@@ -130,7 +139,9 @@ public final class GossipAgent implements Agent
             node.clock, node.peers, node.sender, node.settings, node.counters, clients, push.streams, pull.ackSender);
 
         gauges = newGauges();
+        tableMaintenance = membership.tableMaintenance;
         steps = dutyCycle(membership, periodicSync);
+        deadlines = deadlines(membership, periodicSync);
         restoreFromJournal();
     }
 
@@ -140,7 +151,7 @@ public final class GossipAgent implements Agent
             node.clock, node.localNode, node.store.origins(), node.peers, node.sender, node.counters, transport);
         return new Gauges(
             node.clock, node.rtt, node.store, node.peers, node.counters, push.streams, push.ackWindows, clients,
-            journalCursor, statusTables);
+            journalCursor, statusTables, node.tableHealth);
     }
 
     /** Returns the steps of the duty cycle in execution order. */
@@ -162,14 +173,54 @@ public final class GossipAgent implements Agent
             () -> departure.hasStarted() ? 0 : pull.requester.onCycle(),
             membership.memberSync::onCycle,
             () -> departure.hasStarted() ? 0 : membership.tableSync.onCycle(),
-            membership.tableMaintenance::onCycle,
+            this::maintainTable,
             pull.hotOrigins::onCycle,
             // Append messages to the journal before delivering them.
             journalCursor == null ? null : (DutyStep)journalCursor::onCycle,
             clients::deliver,
             // Send ACKs after delivering to clients, so that the send system call does not delay delivery.
             pull.ackSender::onCycle,
-            this::flush).filter(Objects::nonNull).toArray(DutyStep[]::new);
+            this::flush,
+            gauges::onCycle).filter(Objects::nonNull).toArray(DutyStep[]::new);
+    }
+
+    private LongSupplier[] deadlines(final MembershipWiring membership, final PeriodicSync periodicSync)
+    {
+        return Stream.<LongSupplier>of(
+            addressBook::deadlineNs,
+            members::deadlineNs,
+            clients::deadlineNs,
+            push.pusher::deadlineNs,
+            push.streams::deadlineNs,
+            push.ackWindows::deadlineNs,
+            push.probeTimer::deadlineNs,
+            pull.responder::deadlineNs,
+            pull.lifecycle::deadlineNs,
+            pull.hotOrigins::deadlineNs,
+            pull.ackSender::deadlineNs,
+            () -> departure.hasStarted() ? departure.deadlineNs() :
+                Math.min(pull.requester.deadlineNs(), membership.tableSync.deadlineNs()),
+            periodicSync::deadlineNs,
+            membership.memberSync::deadlineNs,
+            () -> node.clock.nowNs() + tableMaintenance.idleNs(),
+            () -> protection.hasPendingWork() ? node.clock.retryNs() : CycleClock.NEVER,
+            prober::deadlineNs,
+            pathMtuProber::deadlineNs,
+            multicastProber::deadlineNs,
+            keyExchange == null ? null : keyExchange::deadlineNs,
+            keyExchange == null ? null : trustListDistributor::deadlineNs,
+            journalCursor == null ? null : journalCursor::deadlineNs,
+            gauges::deadlineNs).filter(Objects::nonNull).toArray(LongSupplier[]::new);
+    }
+
+    private int maintainTable()
+    {
+        if (peerChangeCount != node.peers.changeCount())
+        {
+            peerChangeCount = node.peers.changeCount();
+            tableMaintenance.onLivenessChanged();
+        }
+        return tableMaintenance.onCycle();
     }
 
     /** Sends pushes and pull responses. They share each path's window, so the one that sent last goes second. */
@@ -286,6 +337,32 @@ public final class GossipAgent implements Agent
     public int doWork()
     {
         return isClosed ? 0 : onCycle();
+    }
+
+    /**
+     * Prepares a sleep after a duty cycle that has done no work. The next cycle must run when the returned time has
+     * passed, or when a datagram arrives. After any other input, such as a client's message, either run a cycle or call
+     * this method again. A caller that never sleeps does not need this method.
+     *
+     * @return the time in nanoseconds for which the agent may sleep, which is 0 if it has work to do.
+     */
+    public long prepareSleep()
+    {
+        if (isClosed)
+        {
+            return CycleClock.HOUSEKEEPING_NS;
+        }
+
+        long deadlineNs = CycleClock.NEVER;
+        for (final LongSupplier deadline : deadlines)
+        {
+            deadlineNs = Math.min(deadlineNs, deadline.getAsLong());
+        }
+        // Overdue packets have to wait for space in the socket buffer.
+        deadlineNs = node.sender.isBlocked() ? node.clock.retryNs() : Math.max(deadlineNs, node.clock.nowNs());
+        gauges.onIdle();
+        node.clock.onSleep(deadlineNs);
+        return Math.max(0, deadlineNs - node.clock.readNs());
     }
 
     private int onCycle()
@@ -414,11 +491,9 @@ public final class GossipAgent implements Agent
         }
         work += prober.onCycle();
         members.onCycle();
-        node.tableHealth.updateGauges();
         work += departure.onCycle();
         work += pathMtuProber.onCycle();
         work += multicastProber.onCycle();
-        gauges.onCycle();
         return work;
     }
 }

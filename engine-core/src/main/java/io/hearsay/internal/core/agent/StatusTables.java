@@ -97,6 +97,13 @@ final class StatusTables
         }
     }
 
+    /** Returns the time at which the current pass continues, or at which the next pass must start. */
+    long deadlineNs()
+    {
+        final boolean isDue = rowsLeft > 0 || peers.livePeerCount() != livePeerCount || origins.count() != originCount;
+        return isDue ? clock.nowNs() : passStartNs + CycleClock.HOUSEKEEPING_NS;
+    }
+
     private void updatePeerRow(final int address)
     {
         if (!peers.contains(address) || peers.isLocal(address) || peers.isRecheckingLocal(address) ||

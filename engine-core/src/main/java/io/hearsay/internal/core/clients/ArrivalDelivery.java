@@ -113,6 +113,12 @@ final class ArrivalDelivery implements Delivery
         return delivered;
     }
 
+    @Override
+    public boolean isIdle()
+    {
+        return cursor.position() == log.head() && missed.isReported();
+    }
+
     private void onUnreadEvicted(final int record)
     {
         final UnsafeBuffer logBuffer = log.buffer();

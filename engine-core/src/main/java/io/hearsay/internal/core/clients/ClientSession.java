@@ -189,7 +189,7 @@ final class ClientSession
     }
 
     /**
-     * Delivers messages to the client and returns their number. Also marks the session for closing if the client's
+     * Delivers messages to the client and returns the work done. Also marks the session for closing if the client's
      * unread messages have kept the log full for too long.
      */
     int deliver()
@@ -224,6 +224,7 @@ final class ClientSession
         {
             memberFeed.reconcile();
         }
+        final long position = delivery.cursor().position();
         final int count = delivery.onCycle(RECORDS_PER_CYCLE);
         checkProgress();
         if (ring != null && ring.isCorrupt())
@@ -240,7 +241,34 @@ final class ClientSession
 
         counters.add(CounterDescriptor.MESSAGES_DELIVERED, count);
         delivered += count;
-        return count;
+        // Skipping records that the client does not want is also work.
+        return count == 0 && delivery.cursor().position() != position && !delivery.isIdle() ? 1 : count;
+    }
+
+    /** Wakes the client if it is waiting for anything that this cycle has done. */
+    void flush()
+    {
+        port.flush();
+    }
+
+    /**
+     * Returns the current time if the client has submitted messages or commands. Otherwise returns the time at which
+     * blocked work is tried again, because a client does not wake the agent when it frees space in its delivery ring.
+     */
+    long deadlineNs()
+    {
+        final boolean hasUnread = !reader.isEmpty();
+        final boolean isDelivering = !isDetaching && !delivery.isIdle();
+        if (hasUnread && !reader.isAborted() && predecessors.isEmpty() && reader.isRecordCommitted() ||
+            isReplaying && !isDetaching && port.isLiveRequested())
+        {
+            return clock.nowNs();
+        }
+        if (hasUnread || isDelivering || isDetaching)
+        {
+            return clock.retryNs();
+        }
+        return memberFeed == null ? CycleClock.NEVER : memberFeed.deadlineNs();
     }
 
     Delivery delivery()

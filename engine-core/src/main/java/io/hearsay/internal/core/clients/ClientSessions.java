@@ -219,6 +219,7 @@ public final class ClientSessions implements OriginHandler
         {
             final ClientSession session = sessions.get(i);
             work += session.deliver();
+            session.flush();
             readAhead = Math.max(readAhead, session.readAheadLength());
             if (session.closeReason() >= 0)
             {
@@ -232,6 +233,17 @@ public final class ClientSessions implements OriginHandler
         store.clearShortage();
 
         return work;
+    }
+
+    /** Returns the earliest deadline of any client. */
+    public long deadlineNs()
+    {
+        long deadlineNs = CycleClock.NEVER;
+        for (int i = 0; i < sessions.size(); i++)
+        {
+            deadlineNs = Math.min(deadlineNs, sessions.get(i).deadlineNs());
+        }
+        return deadlineNs;
     }
 
     /** Updates the status rows of the next few clients in round-robin order. */

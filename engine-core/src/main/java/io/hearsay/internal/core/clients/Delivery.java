@@ -26,6 +26,9 @@ interface Delivery extends OriginHandler
     /** Unregisters the client's read cursors, so that the log no longer retains records for this client. */
     void close();
 
+    /** Returns true if the delivery has nothing to do until records are appended to the log. */
+    boolean isIdle();
+
     @Override
     default void onReset(final int originIndex)
     {

@@ -71,6 +71,12 @@ public final class JournalCursor
         return work;
     }
 
+    /** Returns the time at which records that the journal has not accepted are tried again. */
+    public long deadlineNs()
+    {
+        return lag() > 0 || isSuspended && !journal.isFailed() ? clock.retryNs() : CycleClock.NEVER;
+    }
+
     /** Returns the position of the first log record that has been neither journaled nor skipped. */
     long position()
     {

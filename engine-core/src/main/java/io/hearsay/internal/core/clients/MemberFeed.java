@@ -1,5 +1,7 @@
 package io.hearsay.internal.core.clients;
 
+import java.util.ArrayDeque;
+
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.ids.SecretHash;
@@ -14,8 +16,6 @@ import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.collections.Long2ObjectHashMap;
-
-import java.util.ArrayDeque;
 
 import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_EXPIRED;
 import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_FAILED;
@@ -34,6 +34,9 @@ final class MemberFeed
 {
     /** Maximum number of membership events queued for a client. On overflow, a membership snapshot replaces them. */
     static final int MAX_BACKLOG = 4_096;
+
+    /** The interval between checks while the agent is otherwise idle. */
+    private static final long IDLE_CHECK_NS = 10 * CycleClock.MS_NS;
 
     private final CycleClock clock;
     private final LocalNode localNode;
@@ -55,6 +58,9 @@ final class MemberFeed
     private int backlogLimit;
     private long reconciledNs;
     private long awaitedEntryNs;
+
+    /** The number of checks until every reported member has been found to agree with the member list. */
+    private int uncheckedCount;
 
     MemberFeed(
         final CycleClock clock,
@@ -215,6 +221,7 @@ final class MemberFeed
         }
 
         reconciledNs = clock.nowNs();
+        uncheckedCount = Math.max(0, uncheckedCount - 1);
         final Reported member = rotation.poll();
         if (!member.isPresent && tryExpire(member.id))
         {
@@ -224,6 +231,7 @@ final class MemberFeed
         rotation.add(member);
         if (member.isPresent && !members.isPresent(member.id))
         {
+            uncheckedCount = rotation.size();
             final MemberEntry entry = members.entryOf(member.id);
             if (entry != MemberEntry.UNKNOWN && entry.isUpdateOf(member.entry))
             {
@@ -240,6 +248,13 @@ final class MemberFeed
                 onChange(members.newChange(member.id, MEMBER_FAILED));
             }
         }
+    }
+
+    /** Returns the time at which undelivered events are tried again, or at which the next member is checked. */
+    long deadlineNs()
+    {
+        return !backlog.isEmpty() ? clock.retryNs() :
+            uncheckedCount > 0 ? reconciledNs + IDLE_CHECK_NS : CycleClock.NEVER;
     }
 
     private boolean tryExpire(final long id)
@@ -289,6 +304,7 @@ final class MemberFeed
         }
         member.entry = entry;
         member.isPresent = isPresent;
+        uncheckedCount = isPresent && !members.isPresent(member.id) ? rotation.size() : uncheckedCount;
         return true;
     }
 

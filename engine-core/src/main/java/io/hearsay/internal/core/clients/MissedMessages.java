@@ -40,6 +40,11 @@ final class MissedMessages
         return isAny;
     }
 
+    boolean isReported()
+    {
+        return count == 0;
+    }
+
     /**
      * Reports to the client how many messages were evicted from the log before it could read them. Returns false if the
      * client's delivery ring is too full for the report. No further messages may be delivered until the report is

@@ -30,6 +30,12 @@ final class NoDelivery implements Delivery
     }
 
     @Override
+    public boolean isIdle()
+    {
+        return true;
+    }
+
+    @Override
     public void close()
     {
     }

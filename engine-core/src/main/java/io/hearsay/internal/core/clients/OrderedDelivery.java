@@ -184,6 +184,12 @@ final class OrderedDelivery implements Delivery, OrderedReader
         return delivered;
     }
 
+    @Override
+    public boolean isIdle()
+    {
+        return cursor.position() == log.head() && !positions.hasReady() && missed.isReported();
+    }
+
     /**
      * Delivers one publisher's next log record to the client.
      *

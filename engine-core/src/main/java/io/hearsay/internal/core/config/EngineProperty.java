@@ -81,8 +81,8 @@ public enum EngineProperty
 
     JOURNAL_SYNC("journalSync", "interval", "Policy for flushing the journal to disk: none, interval or batch."),
 
-    IDLE_STRATEGY("idleStrategy", "backoff",
-        "Idle strategy of the engine thread: backoff, sleeping, yielding or spinning.");
+    IDLE_STRATEGY("idleStrategy", "blocking",
+        "Idle strategy of the engine thread: blocking, backoff, sleeping, yielding or spinning.");
 
     private static final Set<EngineProperty> SUPPORTED = EnumSet.of(
         BIND, ADVERTISE, MULTICAST, DISCOVERY, DIRECTORY, NODE_NAME, TAGS, CLUSTER, ALGORITHM,

@@ -109,6 +109,15 @@ public final class NetworkPath
     }
 
     /**
+     * Returns the time at which the pacer permits the next packet, if that is in the future and before a limit.
+     * Otherwise returns the limit.
+     */
+    public long pacedUntilNs(final long limitNs, final long nowNs)
+    {
+        return pacer.isDue(nowNs) ? limitNs : Math.min(limitNs, pacer.dueNs());
+    }
+
+    /**
      * Returns true if the peer's space for out-of-order messages has been limiting pushes for longer than the repair of
      * a lost packet takes, and for at least the given time.
      */
@@ -279,6 +288,12 @@ public final class NetworkPath
     public boolean isTimedOut(final long minTimeoutNs, final long nowNs)
     {
         return inFlight > 0 && nowNs - waitingSinceNs >= persistentNs(minTimeoutNs);
+    }
+
+    /** Returns the time at which {@link #isTimedOut} becomes true unless an ACK arrives. */
+    public long timeoutNs(final long minTimeoutNs)
+    {
+        return inFlight > 0 ? waitingSinceNs + persistentNs(minTimeoutNs) : Long.MAX_VALUE;
     }
 
     private long persistentNs(final long minNs)

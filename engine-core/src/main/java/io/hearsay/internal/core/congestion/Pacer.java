@@ -21,6 +21,12 @@ final class Pacer
         return dueNs <= nowNs;
     }
 
+    /** Returns the earliest time at which the next packet may be sent. */
+    long dueNs()
+    {
+        return dueNs;
+    }
+
     /** Charges a packet at a rate of {@code lengthPerRtt} bytes per {@code rttNs}. */
     void onSent(final int length, final long lengthPerRtt, final long rttNs, final long nowNs)
     {

@@ -199,9 +199,9 @@ public enum CounterDescriptor
     ACK_WINDOWS_OPEN(GAUGE, 105, "ack-windows-open", "pushes", "Pushes that currently await ACKs."),
     DUTY_CYCLES(106, "duty-cycles", "cycles", "Duty cycles (event loop iterations) of the engine."),
     DUTY_CYCLES_SLOW(107, "duty-cycles-slow", "cycles",
-        "Duty cycles that started more than 10 ms after the previous cycle."),
+        "Duty cycles that took more than 10 ms, not counting intended sleep."),
     DUTY_CYCLE_MAX(GAUGE, 108, "duty-cycle-max", "ns",
-        "Longest time between the starts of two consecutive duty cycles."),
+        "Longest duty cycle, not counting intended sleep."),
 
     TRANSPORT_UNREACHABLE(110, "transport-unreachable", "datagrams",
         "ICMP port unreachable errors reported by the kernel."),

@@ -1,8 +1,8 @@
 package io.hearsay.internal.core.failuredetection;
 
-import org.agrona.collections.Long2LongHashMap;
-
 import java.util.function.LongConsumer;
+
+import org.agrona.collections.Long2LongHashMap;
 
 /**
  * The nodes whose messages have arrived through other nodes, and that have not made contact yet. Applications have been
@@ -14,6 +14,7 @@ public final class ExpectedPeers
 
     private final Long2LongHashMap deadlineById = new Long2LongHashMap(NOT_EXPECTED);
     private LongConsumer expiryHandler = (id) -> {};
+    private long changeCount;
 
     /** Sets the handler that is called with the ID of each node whose deadline passes. */
     public void expiryHandler(final LongConsumer handler)
@@ -23,12 +24,12 @@ public final class ExpectedPeers
 
     public void add(final long id, final long deadlineNs)
     {
-        deadlineById.put(id, deadlineNs);
+        changeCount += deadlineById.put(id, deadlineNs) == NOT_EXPECTED ? 1 : 0;
     }
 
     public void remove(final long id)
     {
-        deadlineById.remove(id);
+        changeCount += deadlineById.remove(id) == NOT_EXPECTED ? 0 : 1;
     }
 
     public boolean contains(final long id)
@@ -41,6 +42,12 @@ public final class ExpectedPeers
         return deadlineById.isEmpty();
     }
 
+    /** Returns the number of times that a node has been added or removed. */
+    public long changeCount()
+    {
+        return changeCount;
+    }
+
     void expire(final long nowNs)
     {
         for (final Long2LongHashMap.KeyIterator ids = deadlineById.keySet().iterator(); ids.hasNext();)
@@ -49,8 +56,15 @@ public final class ExpectedPeers
             if (deadlineById.get(id) <= nowNs)
             {
                 ids.remove();
+                changeCount++;
                 expiryHandler.accept(id);
             }
         }
+    }
+
+    /** Returns the earliest time at which a node stops being expected. */
+    long deadlineNs()
+    {
+        return deadlineById.isEmpty() ? Long.MAX_VALUE : deadlineById.minValue();
     }
 }

@@ -81,6 +81,12 @@ public final class FailureDetector<P extends Liveness<P>>
         }
     }
 
+    /** Returns the time at which {@link #onCycle} must be called again. */
+    public long deadlineNs()
+    {
+        return Math.min(localHealth.deadlineNs(), expected.deadlineNs());
+    }
+
     /** Returns true if probes to a peer have gone unacknowledged for a tenth of <code>peerTimeout</code>. */
     public boolean isUnresponsive(final P peer)
     {
@@ -142,6 +148,23 @@ public final class FailureDetector<P extends Liveness<P>>
         peer.restartProbeTimer(nowNs);
         (peer == recent && nowNs - peer.lastSeenNs() < 4 * suspectAfterNs ? recentlyFailed : failed).addLast(peer);
         return peer;
+    }
+
+    /** Returns the earliest time at which one of the <code>poll</code> methods returns a peer. */
+    public long probeDeadlineNs()
+    {
+        final P oldest = healthy.first();
+        return Math.min(
+            Math.min(
+                oldest == null ? Long.MAX_VALUE : oldest.lastSeenNs() + suspectAfterNs,
+                dueNs(suspect, retryIntervalNs)),
+            Math.min(
+                dueNs(recentlyFailed, probeIntervalNs / RECENT_PROBES_PER_INTERVAL), dueNs(failed, probeIntervalNs)));
+    }
+
+    private long dueNs(final Liveness.Queue<P> queue, final long intervalNs)
+    {
+        return queue.first() == null ? Long.MAX_VALUE : queue.first().probedNs() + intervalNs;
     }
 
     private P onProbeDue(final P peer, final long waitedNs, final long nowNs)

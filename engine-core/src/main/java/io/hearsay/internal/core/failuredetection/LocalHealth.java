@@ -44,6 +44,12 @@ final class LocalHealth
         cycleNs = nowNs;
     }
 
+    /** Returns the time of the next measurement. A longer interval between cycles would look like a pause. */
+    long deadlineNs()
+    {
+        return cycleNs + pauseNs / 2;
+    }
+
     /** Returns the factor by which the suspicion period is extended. */
     int multiplier()
     {

@@ -144,6 +144,12 @@ public final class KeyExchange
         return address;
     }
 
+    /** Returns true if {@link #pollEstablished()} may return an address. */
+    public boolean hasEstablished()
+    {
+        return !established.isEmpty();
+    }
+
     /**
      * Returns the address of another node that proved in a handshake that it has this node's identity and node ID, as a
      * cloned VM would. Returns null if no such node was detected since the last call.
@@ -311,6 +317,22 @@ public final class KeyExchange
             keys.activateKey();
         }
         return work;
+    }
+
+    /** Returns the time of the next retry or key change. Handshake steps on the worker thread are polled. */
+    public long deadlineNs()
+    {
+        if (stepCount > 0 || isHandingOver || cloneAddress != null)
+        {
+            return clock.retryNs();
+        }
+
+        long dueNs = rotatedNs + KEY_ROTATION_NS;
+        for (final Contact contact : contacts.values())
+        {
+            dueNs = Math.min(dueNs, contact.dueNs);
+        }
+        return Math.max(dueNs, checkNs + CycleClock.MS_NS);
     }
 
     private boolean isHandedOver()

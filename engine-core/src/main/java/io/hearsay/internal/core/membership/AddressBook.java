@@ -139,6 +139,17 @@ public final class AddressBook
         return changes;
     }
 
+    /** Returns the time of the next rotation, or the current time if the addresses have changed. */
+    public long deadlineNs()
+    {
+        if (discovered.get() != null || members.addresses().isChanged())
+        {
+            return clock.nowNs();
+        }
+        return Math.min(
+            rotatedNs + rotationIntervalNs, isStarting ? CycleClock.START_NS + FIRST_PEER_NS : CycleClock.NEVER);
+    }
+
     /**
      * Updates the peer table to match an address list, and returns the number of addresses added or removed.
      * <p>

@@ -46,7 +46,7 @@ public final class Departure
     private final long closeTimeoutNs;
     private final long ackTimeoutNs;
     private int phase = RUNNING;
-    private long deadlineNs;
+    private long expiryNs;
     private long roundNs;
     private int roundCount;
     private int nextAddress;
@@ -92,7 +92,7 @@ public final class Departure
         switch (phase)
         {
             case BEGINNING:
-                deadlineNs = clock.nowNs() + closeTimeoutNs;
+                expiryNs = clock.nowNs() + closeTimeoutNs;
                 clients.leave();
                 phase = DRAINING;
                 return 1;
@@ -106,6 +106,12 @@ public final class Departure
             default:
                 return 0;
         }
+    }
+
+    /** Returns the time at which the shutdown continues. */
+    public long deadlineNs()
+    {
+        return phase == RUNNING ? CycleClock.NEVER : phase == BEGINNING ? clock.nowNs() : clock.retryNs();
     }
 
     private int drain()
@@ -225,6 +231,6 @@ public final class Departure
 
     private boolean isExpired()
     {
-        return deadlineNs - clock.nowNs() <= 0;
+        return expiryNs - clock.nowNs() <= 0;
     }
 }

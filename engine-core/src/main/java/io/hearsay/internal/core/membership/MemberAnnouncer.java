@@ -75,4 +75,10 @@ final class MemberAnnouncer
         isDue = !publisher.publish(BatchFlyweight.MEMBER_TOPIC, buffer, length);
         return !isDue;
     }
+
+    /** Returns the time at which {@link #announce()} publishes the next record. */
+    long deadlineNs()
+    {
+        return isDue || announcedId != localNode.id() ? announcedNs + MIN_INTERVAL_NS : CycleClock.NEVER;
+    }
 }

@@ -253,6 +253,12 @@ public final class MemberSync
         return count;
     }
 
+    /** Returns the time at which a transfer continues. */
+    public long deadlineNs()
+    {
+        return transfers.isEmpty() ? CycleClock.NEVER : clock.retryNs();
+    }
+
     private boolean send(final Transfer transfer, final KnownMember member)
     {
         final int flags = transfer.includesHistory && !member.isCurrent() ? MemberRecordFlyweight.HISTORY : 0;

@@ -40,6 +40,9 @@ public final class Members
 
     private static final long CHECK_INTERVAL_NS = CycleClock.MS_NS;
     private static final int MEMBERS_PER_CHECK = 4;
+
+    /** The number of intervals whose checks one cycle makes up for after a sleep. */
+    private static final int MAX_INTERVALS = 16;
     private static final int MAX_UNREACHABLE = 8;
 
     /** A node that misses a departure can consider the member live for up to four peer timeouts under local pauses. */
@@ -74,6 +77,10 @@ public final class Members
     private int presentCount;
     private long recoveryCount;
     private boolean isReachabilityChanged;
+    private long peerChangeCount;
+
+    /** The number of checks until every member has been checked since the latest change. */
+    private int uncheckedCount;
 
     public Members(
         final CycleClock clock,
@@ -268,6 +275,7 @@ public final class Members
             return;
         }
 
+        final long elapsedIntervals = Math.min(MAX_INTERVALS, (clock.nowNs() - checkNs) / CHECK_INTERVAL_NS);
         checkNs = clock.nowNs();
         if (isReachabilityChanged)
         {
@@ -275,11 +283,37 @@ public final class Members
             updateUnreachable();
         }
         final List<KnownMember> members = registry.all();
-        for (int i = Math.min(MEMBERS_PER_CHECK, members.size()); i > 0; i--)
+        if (peerChangeCount != peers.changeCount())
         {
+            peerChangeCount = peers.changeCount();
+            checkAll();
+        }
+        for (long i = Math.min(elapsedIntervals * MEMBERS_PER_CHECK, members.size()); i > 0 && !members.isEmpty(); i--)
+        {
+            uncheckedCount = Math.max(0, uncheckedCount - 1);
             next = next + 1 < members.size() ? next + 1 : 0;
             check(members.get(next));
         }
+    }
+
+    /** Checks all members soon, after an event that may have changed the state of any of them. */
+    void checkAll()
+    {
+        uncheckedCount = registry.all().size();
+    }
+
+    /** Returns the time of the next check. Without a change, members need only housekeeping for their timeouts. */
+    public long deadlineNs()
+    {
+        if (!urgent.isEmpty() || described.get() != null)
+        {
+            return clock.nowNs();
+        }
+
+        final boolean isChanged = isReachabilityChanged || uncheckedCount > 0 || peerChangeCount != peers.changeCount();
+        final long intervalNs = isChanged ? CHECK_INTERVAL_NS :
+            CycleClock.HOUSEKEEPING_NS / (1 + registry.all().size() / (MAX_INTERVALS * MEMBERS_PER_CHECK));
+        return Math.min(announcer.deadlineNs(), checkNs + intervalNs);
     }
 
     /** Adds the members that this node cannot reach to its description, which helps operators to find partitions. */
@@ -425,6 +459,7 @@ public final class Members
         if (isPresent != member.isPresent())
         {
             presentCount += isPresent ? 1 : -1;
+            checkAll(); // The member may have replaced another member.
             addresses.onChange();
             isReachabilityChanged = true;
         }

@@ -96,6 +96,12 @@ public final class TrustListDistributor
         }
     }
 
+    /** Returns the time at which the list is due to be published. */
+    public long deadlineNs()
+    {
+        return isDue ? Math.max(dueNs, clock.retryNs()) : CycleClock.NEVER;
+    }
+
     private void putAfter(final long delayNs)
     {
         isDue = true;
@@ -116,6 +122,7 @@ public final class TrustListDistributor
         // that peer reconnect if it is actually still running.
         peers.removeIf(id -> keys.isAdmitted(id) ? topology.isAbsent(id) : keyExchange.onRemoved(id));
         members.addresses().onChange();
+        members.checkAll();
         keyExchange.rotateKey();
         if (!keys.isAdmitted(localNode.id()))
         {

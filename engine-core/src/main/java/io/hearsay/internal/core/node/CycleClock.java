@@ -16,6 +16,15 @@ public final class CycleClock
      */
     public static final long START_NS = 86_400_000_000_000L;
 
+    /** The deadline of a component that has nothing to do until it receives input. */
+    public static final long NEVER = Long.MAX_VALUE;
+
+    /**
+     * The longest time for which an idle agent sleeps. Housekeeping, such as refreshing the status tables, runs in any
+     * cycle in which it is due, and causes a cycle of its own only after this time.
+     */
+    public static final long HOUSEKEEPING_NS = 250 * MS_NS;
+
     /** A longer interval between two duty cycles is a pause. A shorter one is comparable to network delay. */
     private static final long MIN_PAUSE_NS = 10 * MS_NS;
 
@@ -27,6 +36,7 @@ public final class CycleClock
     private long receivedNs;
     private long receiveDelayNs;
     private long lengthSincePause;
+    private long sleepEndNs;
 
     public CycleClock(final NanoClock source)
     {
@@ -42,14 +52,31 @@ public final class CycleClock
 
     public void update(final long monotonicNs, final long epochUs)
     {
-        if (nowNs != 0 && monotonicNs - nowNs > Math.max(MIN_PAUSE_NS, receiveDelayNs))
+        if (nowNs != 0 && monotonicNs - Math.max(nowNs, sleepEndNs) > MIN_PAUSE_NS &&
+            monotonicNs - nowNs > receiveDelayNs)
         {
             receiveDelayNs = monotonicNs - nowNs;
             lengthSincePause = 0;
         }
+        sleepEndNs = 0;
         nowNs = monotonicNs;
         nowUs = epochUs;
         nowMs = epochUs / 1_000;
+    }
+
+    /** Records that the agent sleeps until a deadline or until input arrives. Such a sleep is not a pause. */
+    public void onSleep(final long deadlineNs)
+    {
+        sleepEndNs = deadlineNs;
+    }
+
+    /**
+     * Returns the deadline of a component that is in the middle of an operation, and waits for a condition that does
+     * not wake the agent. Examples are space in a socket buffer or in a client's ring.
+     */
+    public long retryNs()
+    {
+        return nowNs + MS_NS;
     }
 
     /** Records that a datagram has just been read from the transport. */

@@ -238,6 +238,12 @@ public final class PacketSender
         waitingCount = 0;
     }
 
+    /** Returns true if the sender cannot accept a packet. Unlike {@link #isReady}, this method does not retry. */
+    public boolean isBlocked()
+    {
+        return isHalted || isExhausted() || waitingCount > 0;
+    }
+
     /**
      * Resumes sending under a new node ID. Packet numbering continues instead of restarting, so that a late ACK for an
      * old packet cannot be mistaken for the ACK of a new packet.

@@ -90,7 +90,13 @@ public final class AckState
     /** Returns true if an ACK must be sent now. The first ACK after a quiet interval is not delayed. */
     public boolean isDue(final long intervalNs, final long nowNs)
     {
-        return isPending && (isUrgent || quickAcks > 0 || nowNs - sentNs >= intervalNs);
+        return nowNs >= dueNs(intervalNs);
+    }
+
+    /** Returns the time at which the pending ACK is due, or <code>Long.MAX_VALUE</code> if none is pending. */
+    public long dueNs(final long intervalNs)
+    {
+        return !isPending ? Long.MAX_VALUE : isUrgent || quickAcks > 0 ? Long.MIN_VALUE : sentNs + intervalNs;
     }
 
     public boolean isPending()

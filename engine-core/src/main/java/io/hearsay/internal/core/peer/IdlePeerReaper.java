@@ -48,6 +48,13 @@ final class IdlePeerReaper
         }
     }
 
+    /** Returns the time of the next check, which is needed only while some peer is not live. */
+    long deadlineNs()
+    {
+        return addresses.peerCount() == detector.liveCount() ? Long.MAX_VALUE : checkedNs + Math.max(
+            INTERVAL_NS, peerTimeoutNs / LAPS_PER_TIMEOUT / (1 + addresses.peerCount() / MAX_CHECKED));
+    }
+
     void evictAll(final long nowNs)
     {
         next = 0;

@@ -76,4 +76,10 @@ final class LocalAddresses
         untilNs.removeAt(0);
         return addresses.removeAt(0);
     }
+
+    /** Returns the earliest time at which {@link #pollExpired} returns an address. */
+    long deadlineNs()
+    {
+        return addresses.isEmpty() ? Long.MAX_VALUE : untilNs.getLong(0) + 1;
+    }
 }

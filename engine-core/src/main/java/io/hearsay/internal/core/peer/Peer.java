@@ -124,13 +124,13 @@ public final class Peer extends Liveness<Peer>
     }
 
     /**
-     * Returns true if the probe timeout has expired since the given time and since the last expiry. The timeout doubles
-     * with each expiry, up to {@code maxNs}.
+     * Returns the time at which an ACK is overdue. The timeout doubles with each consecutive expiry, up to a maximum.
+     *
+     * @param sinceNs the time since which the ACK has been awaited.
      */
-    public boolean isAckOverdue(final long sinceNs, final long timeoutNs, final long maxNs, final long nowNs)
+    public long ackDeadlineNs(final long sinceNs, final long timeoutNs, final long maxNs)
     {
-        final long backoffNs = Math.max(timeoutNs, Math.min(maxNs, timeoutNs << timeoutCount));
-        return nowNs - Math.max(sinceNs, statusSentNs) >= backoffNs;
+        return Math.max(sinceNs, statusSentNs) + Math.max(timeoutNs, Math.min(maxNs, timeoutNs << timeoutCount));
     }
 
     /** Records an expired probe timeout. */

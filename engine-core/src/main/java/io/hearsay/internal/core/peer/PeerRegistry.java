@@ -1,5 +1,8 @@
 package io.hearsay.internal.core.peer;
 
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+
 import io.hearsay.internal.core.congestion.NetworkPath;
 import io.hearsay.internal.core.congestion.SentPackets;
 import io.hearsay.internal.core.counters.CounterDescriptor;
@@ -11,9 +14,6 @@ import io.hearsay.internal.core.spi.PacketTransport;
 import org.agrona.collections.Int2IntCounterMap;
 import org.agrona.collections.IntArrayQueue;
 import org.agrona.collections.Long2ObjectHashMap;
-
-import java.util.function.Consumer;
-import java.util.function.LongPredicate;
 
 /**
  * Tracks which peer is at which network address. This class creates and removes peers, and updates a peer when its
@@ -94,6 +94,11 @@ final class PeerRegistry
     int pollNewcomer()
     {
         return newcomers.pollInt();
+    }
+
+    boolean hasNewcomer()
+    {
+        return !newcomers.isEmpty();
     }
 
     void removeIf(final LongPredicate shouldRemove)

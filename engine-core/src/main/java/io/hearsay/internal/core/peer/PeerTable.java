@@ -54,6 +54,7 @@ public final class PeerTable
     private PeerHandler handler;
     private LongConsumer failureListener = (id) -> {};
     private long firstContactNs = Long.MAX_VALUE;
+    private long changeCount;
 
     public PeerTable(
         final PacketTransport transport,
@@ -102,6 +103,14 @@ public final class PeerTable
     public int livePeerCount()
     {
         return detector.liveCount();
+    }
+
+    /**
+     * Returns a number that changes whenever a peer becomes live, fails, departs, or starts or stops being expected.
+     */
+    public long changeCount()
+    {
+        return changeCount + detector.expected().changeCount();
     }
 
     /** Returns the time at which this node first received a packet from a peer, or {@link Long#MAX_VALUE}. */
@@ -338,6 +347,7 @@ public final class PeerTable
         }
 
         peer.markDeparted();
+        changeCount++;
         detector.onDeparted(peer, nowNs);
         return true;
     }
@@ -433,6 +443,12 @@ public final class PeerTable
         return registry.pollNewcomer();
     }
 
+    /** Returns true if {@link #pollNewcomer()} would return an address. */
+    public boolean hasNewcomer()
+    {
+        return registry.hasNewcomer();
+    }
+
     /** Marks an address as belonging to this node, after a packet that this node sent came back from that address. */
     public void onReflected(final int address, final long nowNs)
     {
@@ -462,6 +478,12 @@ public final class PeerTable
         idlePeerReaper.onCycle(nowNs);
         detector.onCycle(nowNs);
         return probes.next(nowNs);
+    }
+
+    /** Returns the time at which {@link #nextProbe} must be called again. */
+    public long probeDeadlineNs(final long nowNs)
+    {
+        return Math.min(probes.deadlineNs(nowNs), Math.min(detector.deadlineNs(), idlePeerReaper.deadlineNs()));
     }
 
     /** Evicts all idle peers immediately, to make space for other addresses. */
@@ -516,6 +538,7 @@ public final class PeerTable
 
     private void onLive(final Peer peer)
     {
+        changeCount++;
         detector.expected().remove(peer.id());
         if (handler != null)
         {
@@ -525,6 +548,7 @@ public final class PeerTable
 
     private void onNotLive(final Peer peer)
     {
+        changeCount++;
         if (handler != null)
         {
             handler.onNotLive(peer);

@@ -1,11 +1,11 @@
 package io.hearsay.internal.core.peer;
 
+import java.util.BitSet;
+
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.failuredetection.FailureDetector;
 import io.hearsay.internal.core.spi.PacketTransport;
-
-import java.util.BitSet;
 
 import static io.hearsay.internal.core.config.EngineOption.PROBE_INTERVAL;
 
@@ -64,6 +64,9 @@ final class ProbeSchedule
 
     /** The number of live peers. It decays slowly, so that the budget does not shrink during a mass failure. */
     private int budgetedPeers;
+
+    /** The end of the slice whose budget has been used up, or 0 if the latest call was within the budget. */
+    private long throttledUntilNs;
 
     ProbeSchedule(
         final KnownAddresses addresses, final LocalAddresses localAddresses, final FailureDetector<Peer> detector,
@@ -128,8 +131,10 @@ final class ProbeSchedule
             fresh.isEmpty() ? 1 + (int)((nowNs - secondStartNs) * SLICES_PER_SECOND / SECOND_NS) : SLICES_PER_SECOND;
         budgetedPeers = Math.max(budgetedPeers, addresses.candidatePeerCount());
         final long budget = Math.max(MIN_PROBE_BUDGET, (long)(probesPerPeerAndSecond * budgetedPeers));
+        throttledUntilNs = 0;
         if (probesInSecond >= budget / SLICES_PER_SECOND * slices)
         {
+            throttledUntilNs = secondStartNs + slices * SECOND_NS / SLICES_PER_SECOND;
             return PacketTransport.NULL_ADDRESS;
         }
 
@@ -152,6 +157,15 @@ final class ProbeSchedule
         }
 
         return PacketTransport.NULL_ADDRESS;
+    }
+
+    /** Returns the earliest time at which {@link #next} may return an address. */
+    long deadlineNs(final long nowNs)
+    {
+        final long unseenNs = !fresh.isEmpty() || !round.isEmpty() ? nowNs :
+            unseen.isEmpty() ? Long.MAX_VALUE : roundStartNs + probeIntervalNs;
+        return Math.min(
+            localAddresses.deadlineNs(), Math.max(throttledUntilNs, Math.min(unseenNs, detector.probeDeadlineNs())));
     }
 
     private int nextUnseen(final long nowNs)

@@ -79,6 +79,12 @@ public final class MulticastProber
         return 1;
     }
 
+    /** Returns the time of the next probe. */
+    public long deadlineNs()
+    {
+        return hasMulticast && peerCount > 0 && topology.isFullMesh() ? nextNs : CycleClock.NEVER;
+    }
+
     /**
      * Marks a peer as reachable by multicast if its ACK is for the latest multicast probe. Returns false if the ACK is
      * for any other packet.

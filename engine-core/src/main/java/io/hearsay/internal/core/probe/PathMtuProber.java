@@ -1,5 +1,7 @@
 package io.hearsay.internal.core.probe;
 
+import java.util.ArrayList;
+
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.node.CycleClock;
@@ -11,8 +13,6 @@ import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.ErrorHandler;
-
-import java.util.ArrayList;
 
 /**
  * Runs path MTU discovery for peers that appear to lose datagrams, and limits the length of outgoing datagrams
@@ -102,6 +102,18 @@ public final class PathMtuProber
         }
 
         return work;
+    }
+
+    /** Returns the time of the next check. A path whose search has ended needs only housekeeping. */
+    public long deadlineNs()
+    {
+        boolean isSearching = next > 0;
+        for (int i = 0; i < watched.size() && !isSearching; i++)
+        {
+            final Peer peer = watched.get(i);
+            isSearching = peer.pathMtu().isSearching() ? peers.isLive(peer) : !peer.pathMtu().isReduced();
+        }
+        return isSearching && !watched.isEmpty() ? checkedNs + CycleClock.MS_NS : CycleClock.NEVER;
     }
 
     private void beginLap()

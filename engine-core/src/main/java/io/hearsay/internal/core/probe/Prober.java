@@ -66,6 +66,13 @@ public final class Prober
         return probes;
     }
 
+    /** Returns the time of the next probe. */
+    public long deadlineNs()
+    {
+        return keyExchange != null && keyExchange.hasEstablished() ?
+            clock.nowNs() : peers.probeDeadlineNs(clock.nowNs());
+    }
+
     private int probeEstablished()
     {
         int probes = 0;

@@ -137,6 +137,13 @@ public final class HotOrigins
         return isRoundDue && allowance() > topology.syncFanout() && sender.isReady(clock.nowNs()) ? syncRound() : 0;
     }
 
+    /** Returns the end of the current sync interval if any origin is hot. */
+    public long deadlineNs()
+    {
+        return rotation.isEmpty() && fresh.isEmpty() || peers.livePeerCount() == 0 ? CycleClock.NEVER :
+            intervalStartNs + (hasUpdates ? rtt.syncIntervalNs() : rtt.quietSyncIntervalNs());
+    }
+
     private void restoreBudget(final int count)
     {
         budget = count;

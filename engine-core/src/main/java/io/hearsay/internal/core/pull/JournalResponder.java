@@ -155,6 +155,12 @@ final class JournalResponder implements MessageJournal.ReadHandler
         }
     }
 
+    /** Returns true while the journal has reads to complete. */
+    boolean isReading()
+    {
+        return completedToken != nextToken - 1;
+    }
+
     /**
      * Sends messages that were read from the journal to the peers that requested them. Returns the number of datagrams
      * sent.

@@ -1,5 +1,7 @@
 package io.hearsay.internal.core.pull;
 
+import java.util.ArrayList;
+
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.node.CycleClock;
@@ -7,8 +9,6 @@ import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.OriginTable;
-
-import java.util.ArrayList;
 
 /**
  * Adds streams to the origin table and evicts idle point-to-point streams. A broadcast stream is evicted only when the
@@ -19,6 +19,7 @@ public final class OriginLifecycle
 {
     private static final int ORIGINS_PER_SCAN = 64;
     private static final long SCAN_INTERVAL_NS = 10 * CycleClock.MS_NS;
+    private static final int LAPS_PER_LINGER = 16;
 
     private final CycleClock clock;
     private final LocalNode localNode;
@@ -105,5 +106,12 @@ public final class OriginLifecycle
             }
         }
         return work;
+    }
+
+    /** Returns the time of the next scan, which is needed only while there are point-to-point streams. */
+    public long deadlineNs()
+    {
+        return origins.pointToPointCount() == 0 ? CycleClock.NEVER : scannedNs + Math.max(
+            SCAN_INTERVAL_NS, originLingerNs / LAPS_PER_LINGER / (1 + origins.indexLimit() / ORIGINS_PER_SCAN));
     }
 }

@@ -132,6 +132,12 @@ public final class PeriodicSync
         return 1;
     }
 
+    /** Returns the time of the next sync. */
+    public long deadlineNs()
+    {
+        return peers.hasNewcomer() ? clock.nowNs() : dueNs;
+    }
+
     /** Sends a peer that has just become live its start position, the digests and the status of other streams. */
     private int sendInitialSync(final Peer peer)
     {

@@ -1,5 +1,8 @@
 package io.hearsay.internal.core.pull;
 
+import java.util.Arrays;
+import java.util.function.Supplier;
+
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
@@ -12,9 +15,6 @@ import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.reliability.AckSender;
 import org.agrona.collections.IntArrayQueue;
-
-import java.util.Arrays;
-import java.util.function.Supplier;
 
 /**
  * Runs a {@link StreamRepair} for each stream that has missing messages.
@@ -118,6 +118,21 @@ public final class PullRequester implements OriginHandler
             }
         }
         return work;
+    }
+
+    /** Returns the time at which the next repair continues. */
+    public long deadlineNs()
+    {
+        long deadlineNs = active.isEmpty() ? CycleClock.NEVER : clock.retryNs();
+        for (int i = active.size(); i > 0; i--)
+        {
+            // Agrona's queue has no indexed access, and a full rotation leaves it unchanged.
+            final int index = active.pollInt();
+            active.addInt(index);
+            final Origin origin = origins.at(index);
+            deadlineNs = origin == null ? deadlineNs : Math.min(deadlineNs, repairs[index].deadlineNs(origin));
+        }
+        return deadlineNs;
     }
 
     private StreamRepair repairAt(final int index)

@@ -117,6 +117,17 @@ public final class PullResponder
         return work;
     }
 
+    /** Returns the time at which open responses are tried again, unless an ACK arrives first. */
+    public long deadlineNs()
+    {
+        long deadlineNs = openCount > 0 || journalResponder.isReading() ? clock.retryNs() : CycleClock.NEVER;
+        for (int i = 0; i < openCount; i++)
+        {
+            deadlineNs = responses[i].peer.path().pacedUntilNs(deadlineNs, clock.nowNs());
+        }
+        return deadlineNs;
+    }
+
     /** Gives a response one turn, and returns true if it made progress. */
     private boolean step(final PendingResponse response)
     {

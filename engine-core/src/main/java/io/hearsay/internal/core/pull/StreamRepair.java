@@ -255,6 +255,13 @@ final class StreamRepair
         return writer.sendTo(source, topology.isFullMesh() || timeouts > 0);
     }
 
+    /** Returns the time at which more holes can be requested. The timeouts need no more precision than a retry. */
+    long deadlineNs(final Origin origin)
+    {
+        final boolean isRipening = ripeUpTo < ripeningUpTo || ripeningUpTo < origin.window.highest();
+        return isRipening && lastContiguous >= 0 ? ripeNs : CycleClock.NEVER;
+    }
+
     private void onAdvanced(final Origin origin)
     {
         lastContiguous = origin.window.contiguous();

@@ -1,5 +1,7 @@
 package io.hearsay.internal.core.push;
 
+import java.util.ArrayList;
+
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.congestion.NetworkPath;
@@ -11,9 +13,8 @@ import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerProgress;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.pull.SyncWriter;
+import io.hearsay.internal.core.reliability.OutboundStream;
 import io.hearsay.internal.core.reliability.OutboundStreams;
-
-import java.util.ArrayList;
 
 /**
  * The probe timeout (PTO) of RFC 9002, section 6.2. A member whose ACK is overdue is sent a PullSync with the status of
@@ -65,48 +66,83 @@ public final class ProbeTimer
         scannedNs = clock.nowNs();
         int sent = 0;
         final ArrayList<Peer> members = streams.broadcast().members();
-        final long broadcastSent = streams.broadcast().origin().sendWindow().sent();
         for (int i = Math.min(MEMBERS_PER_SCAN, members.size()); i > 0; i--)
         {
             next = next + 1 < members.size() ? next + 1 : 0;
             final Peer member = members.get(next);
-            final long delayNs = topology.isFullMesh() ? 0 : RELAY_DELAY_NS;
-            final PeerProgress progress = member.broadcastProgress();
-            sent += check(member, Math.min(waitingSinceNs(member.path()), progress.acked() < broadcastSent ?
-                progress.waitingSinceNs() + delayNs : NOT_WAITING));
+            if (member.path().isTimedOut(ackTimeoutNs, clock.nowNs()))
+            {
+                member.path().onOutage(clock.nowNs());
+            }
+            sent += check(member, broadcastWaitingSinceNs(member));
         }
         for (int i = 1; i < streams.size(); i++)
         {
-            final Peer destination = streams.get(i).slowest();
-            if (destination != null && peers.isLive(destination) &&
-                destination.pointToPointProgress().position() < streams.get(i).origin().sendWindow().sent())
-            {
-                sent += check(destination, destination.pointToPointProgress().waitingSinceNs());
-            }
+            sent += check(streams.get(i).slowest(), pointToPointWaitingSinceNs(streams.get(i)));
         }
         return sent;
     }
 
-    private long waitingSinceNs(final NetworkPath path)
+    /** Returns the earliest time at which an ACK is overdue or a path times out. */
+    public long deadlineNs()
     {
-        if (path.isTimedOut(ackTimeoutNs, clock.nowNs()))
+        long deadlineNs = CycleClock.NEVER;
+        final ArrayList<Peer> members = streams.broadcast().members();
+        for (int i = 0; i < members.size(); i++)
         {
-            path.onOutage(clock.nowNs());
+            final Peer member = members.get(i);
+            deadlineNs = Math.min(deadlineNs, member.path().timeoutNs(ackTimeoutNs));
+            deadlineNs = Math.min(deadlineNs, ackDeadlineNs(member, broadcastWaitingSinceNs(member)));
         }
-        return !path.isResponsive() || path.pushWindow() == 0 ? 0 : path.inFlight() > 0 ?
-            path.waitingSinceNs() : NOT_WAITING;
+        for (int i = 1; i < streams.size(); i++)
+        {
+            final OutboundStream stream = streams.get(i);
+            deadlineNs = Math.min(deadlineNs, ackDeadlineNs(stream.slowest(), pointToPointWaitingSinceNs(stream)));
+        }
+        return Math.max(deadlineNs, scannedNs + RttEstimator.GRANULARITY_NS);
+    }
+
+    /** An unresponsive path and a closed window are probed even if nothing is in flight. */
+    private long broadcastWaitingSinceNs(final Peer member)
+    {
+        final NetworkPath path = member.path();
+        final PeerProgress progress = member.broadcastProgress();
+        final long delayNs = topology.isFullMesh() ? 0 : RELAY_DELAY_NS;
+        return Math.min(
+            !path.isResponsive() || path.pushWindow() == 0 ? 0 :
+            path.inFlight() > 0 ? path.waitingSinceNs() : NOT_WAITING,
+            progress.acked() < streams.broadcast().origin().sendWindow().sent() ?
+            progress.waitingSinceNs() + delayNs : NOT_WAITING);
+    }
+
+    private long pointToPointWaitingSinceNs(final OutboundStream stream)
+    {
+        final Peer destination = stream.slowest();
+        return destination != null && peers.isLive(destination) &&
+            destination.pointToPointProgress().position() < stream.origin().sendWindow().sent() ?
+            destination.pointToPointProgress().waitingSinceNs() : NOT_WAITING;
+    }
+
+    private long ackDeadlineNs(final Peer member, final long waitingSinceNs)
+    {
+        return waitingSinceNs == NOT_WAITING ?
+            CycleClock.NEVER : member.ackDeadlineNs(waitingSinceNs, timeoutNs(member), ackTimeoutNs);
+    }
+
+    private long timeoutNs(final Peer member)
+    {
+        return member.path().rtt().timeoutNs() + topology.ackIntervalNs();
     }
 
     private int check(final Peer member, final long waitingSinceNs)
     {
-        final long timeoutNs = member.path().rtt().timeoutNs() + topology.ackIntervalNs();
-        if (waitingSinceNs == NOT_WAITING || !member.isAckOverdue(waitingSinceNs, timeoutNs, ackTimeoutNs,
-            clock.nowNs()) || !sender.isReady(clock.nowNs()))
+        if (clock.nowNs() < ackDeadlineNs(member, waitingSinceNs) || !sender.isReady(clock.nowNs()))
         {
             return 0;
         }
         if (member.path().isResponsive() &&
-            clock.nowNs() - Math.max(member.lastSeenNs(), waitingSinceNs) >= 2 * Math.max(ackTimeoutNs, 2 * timeoutNs))
+            clock.nowNs() - Math.max(member.lastSeenNs(), waitingSinceNs) >=
+            2 * Math.max(ackTimeoutNs, 2 * timeoutNs(member)))
         {
             // The member has gone silent while nothing was in flight to it, for example with a closed window.
             member.path().onOutage(clock.nowNs());

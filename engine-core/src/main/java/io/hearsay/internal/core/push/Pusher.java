@@ -96,6 +96,25 @@ public final class Pusher
         return packets;
     }
 
+    /** Returns the time at which unsent messages are tried again, unless an ACK arrives first. */
+    public long deadlineNs()
+    {
+        long deadlineNs = CycleClock.NEVER;
+        for (int i = 0; i < streams.size(); i++)
+        {
+            final OutboundStream stream = streams.get(i);
+            if (stream.origin().sendWindow().unsentLength() > 0)
+            {
+                deadlineNs = Math.min(deadlineNs, clock.retryNs());
+                for (int j = 0; j < stream.members().size(); j++)
+                {
+                    deadlineNs = stream.members().get(j).path().pacedUntilNs(deadlineNs, clock.nowNs());
+                }
+            }
+        }
+        return deadlineNs;
+    }
+
     /** Selects the recipients of the next packet, which may be none. Returns false if the stream has to wait. */
     private boolean selectTargets(final OutboundStream stream)
     {

@@ -1,5 +1,9 @@
 package io.hearsay.internal.core.reliability;
 
+import java.util.ArrayList;
+import java.util.function.IntSupplier;
+import java.util.function.LongToIntFunction;
+
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.log.MessageLog;
@@ -17,10 +21,6 @@ import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.wire.AckFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.collections.ArrayListUtil;
-
-import java.util.ArrayList;
-import java.util.function.IntSupplier;
-import java.util.function.LongToIntFunction;
 
 /**
  * Sends cumulative ACKs, each of which also advertises the receive window. An ACK is sent in the same duty cycle if the
@@ -164,6 +164,18 @@ public final class AckSender
             }
         }
         return sent;
+    }
+
+    /** Returns the time of the next ACK. A closed window is polled, because clients open it without notice. */
+    public long deadlineNs()
+    {
+        long deadlineNs = unknownPublishers.deadlineNs();
+        for (int i = 0; i < queue.size(); i++)
+        {
+            final AckState acks = queue.get(i).acks();
+            deadlineNs = Math.min(deadlineNs, Math.min(acks.dueNs(topology.ackIntervalNs()), clock.retryNs()));
+        }
+        return deadlineNs;
     }
 
     private void sendAck(final Peer peer)

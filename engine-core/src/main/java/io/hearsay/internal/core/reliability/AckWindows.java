@@ -1,11 +1,11 @@
 package io.hearsay.internal.core.reliability;
 
+import java.util.function.IntConsumer;
+
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import org.agrona.BitUtil;
 import org.agrona.collections.Long2LongHashMap;
-
-import java.util.function.IntConsumer;
 
 /**
  * Implements the ACK majority rule. A push opens an <em>ACK window</em>, which closes when a majority of the recipients
@@ -100,5 +100,11 @@ public final class AckWindows
             }
         }
         return expired;
+    }
+
+    /** Returns the time at which the oldest window expires. */
+    public long deadlineNs()
+    {
+        return tail < head ? deadlinesNs[(int)tail & mask] : Long.MAX_VALUE;
     }
 }

@@ -1,5 +1,7 @@
 package io.hearsay.internal.core.reliability;
 
+import java.util.ArrayList;
+
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
@@ -17,14 +19,15 @@ import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 import org.agrona.collections.ArrayListUtil;
 
-import java.util.ArrayList;
-
 /**
  * Holds the streams that this node publishes, and applies cumulative ACKs and the failure detector's verdicts to them.
  * A point-to-point stream is held only while it has retained messages.
  */
 public final class OutboundStreams implements PeerHandler
 {
+    /** The precision with which an idle agent applies the timeouts of unacknowledged messages. */
+    private static final long TIMEOUT_PRECISION_NS = 10 * CycleClock.MS_NS;
+
     private final CycleClock clock;
     private final LocalNode localNode;
     private final MessageStore store;
@@ -192,6 +195,19 @@ public final class OutboundStreams implements PeerHandler
             }
         }
         return work;
+    }
+
+    /** Returns the time of the next update. */
+    public long deadlineNs()
+    {
+        if (sender.isLeaving())
+        {
+            return CycleClock.NEVER;
+        }
+        // A cycle that has skipped the update may have changed the set of nodes whose ACKs are expected.
+        final long intervalNs = clock.nowNs() == updatedNs ? TIMEOUT_PRECISION_NS : CycleClock.MS_NS;
+        return isChanged ? clock.nowNs() :
+            streams.size() == 1 && broadcast.isDrained() ? CycleClock.NEVER : updatedNs + intervalNs;
     }
 
     /** Returns true if a reliable message has no outcome yet. */

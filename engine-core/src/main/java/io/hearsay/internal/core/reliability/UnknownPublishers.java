@@ -26,6 +26,12 @@ final class UnknownPublishers
         return !ids.isEmpty() && nowNs >= dueNs;
     }
 
+    /** Returns the time at which the ACKs are due. */
+    long deadlineNs()
+    {
+        return ids.isEmpty() ? CycleClock.NEVER : dueNs;
+    }
+
     /** Removes and returns any publisher. {@link #isDue} must have returned true. */
     long poll()
     {

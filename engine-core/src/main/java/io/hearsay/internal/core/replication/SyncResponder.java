@@ -154,6 +154,12 @@ final class SyncResponder
         return refusedCount + work;
     }
 
+    /** Returns true if no session or refusal is in progress. */
+    boolean isIdle()
+    {
+        return activeCount == 0 && refused.isEmpty();
+    }
+
     private int sendRefusal()
     {
         refusals.open(refused.popLong(), (int)refused.popLong());

@@ -150,6 +150,16 @@ public final class TableSync
         return work;
     }
 
+    /** Returns the time at which a session continues, or at which the node stops waiting for first contact. */
+    public long deadlineNs()
+    {
+        if (!responder.isIdle() || requester.state() != SyncRequester.State.IDLE)
+        {
+            return clock.retryNs();
+        }
+        return clock.nowNs() < contactDeadlineNs ? contactDeadlineNs : CycleClock.NEVER;
+    }
+
     /** Compares a peer's digest with the local one, and starts a session if one is due. */
     public void onDigest(final Peer peer, final long digest)
     {

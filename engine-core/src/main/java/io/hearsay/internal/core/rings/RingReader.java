@@ -1,5 +1,10 @@
 package io.hearsay.internal.core.rings;
 
+import org.agrona.BitUtil;
+import org.agrona.concurrent.AtomicBuffer;
+import org.agrona.concurrent.ControlledMessageHandler;
+import org.agrona.concurrent.ringbuffer.RingBuffer;
+
 import static org.agrona.concurrent.ringbuffer.RecordDescriptor.ALIGNMENT;
 import static org.agrona.concurrent.ringbuffer.RecordDescriptor.HEADER_LENGTH;
 import static org.agrona.concurrent.ringbuffer.RecordDescriptor.lengthOffset;
@@ -7,11 +12,6 @@ import static org.agrona.concurrent.ringbuffer.RecordDescriptor.typeOffset;
 import static org.agrona.concurrent.ringbuffer.RingBufferDescriptor.HEAD_CACHE_POSITION_OFFSET;
 import static org.agrona.concurrent.ringbuffer.RingBufferDescriptor.HEAD_POSITION_OFFSET;
 import static org.agrona.concurrent.ringbuffer.RingBufferDescriptor.TAIL_POSITION_OFFSET;
-
-import org.agrona.BitUtil;
-import org.agrona.concurrent.AtomicBuffer;
-import org.agrona.concurrent.ControlledMessageHandler;
-import org.agrona.concurrent.ringbuffer.RingBuffer;
 
 /**
  * Reads a many-to-one ring buffer whose producers are untrusted. The reader keeps a private copy of its position, reads
@@ -32,6 +32,7 @@ public final class RingReader
     private final int capacity;
     private long head;
     private boolean isCorrupt;
+    private boolean isAborted;
 
     /**
      * Creates a reader that starts at the ring buffer's first unconsumed record. The ring buffer must have no other
@@ -59,6 +60,7 @@ public final class RingReader
             return CORRUPT;
         }
 
+        isAborted = false;
         int count = 0;
         int start = (int)head & capacity - 1;
         int index = start;
@@ -86,6 +88,7 @@ public final class RingReader
                     handler.onMessage(typeId, buffer, record + HEADER_LENGTH, length - HEADER_LENGTH);
                 if (action == ControlledMessageHandler.Action.ABORT)
                 {
+                    isAborted = true;
                     index = record;
                     count--;
                     break;
@@ -134,6 +137,18 @@ public final class RingReader
     public boolean isEmpty()
     {
         return buffer.getLongVolatile(capacity + TAIL_POSITION_OFFSET) == head;
+    }
+
+    /** Returns true if the handler has left a record in the ring during the latest read. */
+    public boolean isAborted()
+    {
+        return isAborted;
+    }
+
+    /** Returns true if a read would find a record. */
+    public boolean isRecordCommitted()
+    {
+        return buffer.getIntVolatile(lengthOffset((int)head & capacity - 1)) >= HEADER_LENGTH;
     }
 
     /** Returns true if a producer has claimed the next record but not committed it. Later records must then wait. */

@@ -174,6 +174,11 @@ public interface ClientPort
     /** Signals that the engine will no longer access the client's rings, so their memory can be released. */
     void onClosed(int reason);
 
+    /** Called in every duty cycle after the client's rings and receipts have been updated, to wake the client. */
+    default void flush()
+    {
+    }
+
     /**
      * Returns the number of bytes that the client has read ahead of its application. They reduce the receive window as
      * if they were still in the log, but local publishers can use their space. The value is not trusted.

@@ -118,4 +118,10 @@ public interface PacketProtection extends AutoCloseable
     /** Erases the keys from memory. This method is idempotent. */
     @Override
     void close();
+
+    /** Returns true if {@link #onCycle} has work left that it spreads over several cycles. */
+    default boolean hasPendingWork()
+    {
+        return false;
+    }
 }

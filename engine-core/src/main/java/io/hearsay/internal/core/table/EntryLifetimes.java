@@ -95,6 +95,17 @@ final class EntryLifetimes
         earliestDueUs = Long.MIN_VALUE;
     }
 
+    /** Returns the earliest time at which a segment is due. */
+    long earliestDueUs()
+    {
+        return earliestDueUs;
+    }
+
+    boolean hasEphemeralValues()
+    {
+        return hasEphemeralValues;
+    }
+
     /** Returns true if any segment is due. The caller must then call {@link #takeIfDue} for every segment in use. */
     boolean beginReview()
     {

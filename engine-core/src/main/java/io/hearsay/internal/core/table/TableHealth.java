@@ -31,7 +31,6 @@ public final class TableHealth
     private long missingWriter;
     private long missingCounter;
     private long missingSource;
-    private long gaugesMs;
     private long outOfMemoryEndUs = Long.MIN_VALUE;
     private long nextFullReportUs = Long.MIN_VALUE;
     private long nextClockReportUs = Long.MIN_VALUE;
@@ -155,15 +154,9 @@ public final class TableHealth
         return !isMissingWrite || isSourceLost || hasGrown;
     }
 
-    /** Updates the gauges, at most once per millisecond. */
+    /** Publishes the state of the table in the counters. */
     public void updateGauges()
     {
-        if (clock.nowUs() / 1_000 == gaugesMs)
-        {
-            return;
-        }
-
-        gaugesMs = clock.nowUs() / 1_000;
         counters.set(CounterDescriptor.TABLE_DEGRADED, isMissingWrite || clock.nowUs() < outOfMemoryEndUs ? 1 : 0);
         counters.set(CounterDescriptor.TABLE_USED, replica.usedLength());
         counters.set(CounterDescriptor.TABLE_ALLOCATED, replica.allocatedLength());

@@ -43,6 +43,7 @@ public final class TableMaintenance
     /** The sequence number of the next segment to review, or {@link #IDLE}. */
     private long sequence = IDLE;
     private long lastSequence;
+    private boolean isLivenessChanged;
 
     /**
      * Creates the timers.
@@ -79,6 +80,7 @@ public final class TableMaintenance
         if (Math.abs(clock.nowUs() - tickUs) >= TICK_US)
         {
             tickUs = clock.nowUs();
+            isLivenessChanged = false;
             onTick();
         }
         while (sequence != IDLE)
@@ -92,6 +94,25 @@ public final class TableMaintenance
             }
         }
         return 0;
+    }
+
+    /** Records that a member has become live or has stopped being live, which may affect its ephemeral entries. */
+    public void onLivenessChanged()
+    {
+        isLivenessChanged = true;
+    }
+
+    /** Returns the nanoseconds from the current cycle to the next review. Checkpoints are housekeeping. */
+    public long idleNs()
+    {
+        if (sequence != IDLE)
+        {
+            return 0;
+        }
+
+        final long dueUs = isLivenessChanged && lifetimes.hasEphemeralValues() ? tickUs : lifetimes.earliestDueUs();
+        final long idleUs = Math.max(dueUs, tickUs + TICK_US) - clock.nowUs();
+        return Math.min(idleUs, CHECKPOINT_INTERVAL_US) * 1_000;
     }
 
     private void onTick()

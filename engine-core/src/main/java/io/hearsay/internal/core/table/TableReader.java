@@ -108,6 +108,12 @@ public final class TableReader
         return memory.getIntVolatile(TableLayout.COMPLETE_OFFSET) != 0;
     }
 
+    /** Returns a number that changes with every change of the table, and when the initial sync finishes. */
+    public long version()
+    {
+        return memory.getLongVolatile(TableLayout.HEAD_OFFSET) + (isComplete() ? 1 : 0);
+    }
+
     /**
      * Copies the value of a key to the given buffer. The value was current at some time during the call.
      *

@@ -115,6 +115,12 @@ public final class TableWatcher
         return count;
     }
 
+    /** Returns true if {@link #poll} may have something to report. */
+    public boolean hasChanges()
+    {
+        return isInSnapshot || position != head() || !isSyncReported && reader.isComplete();
+    }
+
     private int readChanges(final Handler handler, final int limit)
     {
         final long head = head();

@@ -437,13 +437,12 @@ class PeerTableTest
         for (final long timeoutNs : new long[]{100, 200, 400, 500, 500})
         {
             nowNs += timeoutNs;
-            assertFalse(peer.isAckOverdue(sinceNs, 100, 500, nowNs - 1));
-            assertTrue(peer.isAckOverdue(sinceNs, 100, 500, nowNs));
+            assertEquals(nowNs, peer.ackDeadlineNs(sinceNs, 100, 500));
             peer.onAckTimeout(nowNs);
         }
 
         peer.resetAckTimeout();
-        assertTrue(peer.isAckOverdue(sinceNs, 100, 500, nowNs + 100));
+        assertEquals(nowNs + 100, peer.ackDeadlineNs(sinceNs, 100, 500));
     }
 
     private PeerTable newTable(final Settings settings, final long seed)

@@ -80,6 +80,12 @@ final class NodeProtection implements Keyring
     }
 
     @Override
+    public boolean hasPendingWork()
+    {
+        return handshake.hasPendingWork() || data.hasPendingWork();
+    }
+
+    @Override
     public int seal(final MutableDirectBuffer packet, final int offset, final int bodyLength)
     {
         nodeKeys.onSealed(PacketFlyweight.sender(packet, offset));

@@ -150,6 +150,11 @@ final class SenderTable implements AutoCloseable
         sweep = first;
     }
 
+    boolean isSweeping()
+    {
+        return sweep != null;
+    }
+
     private void sweep()
     {
         for (int i = 0; i < SWEEP_LIMIT && sweep != null; i++)

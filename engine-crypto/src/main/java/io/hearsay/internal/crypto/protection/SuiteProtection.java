@@ -106,6 +106,12 @@ final class SuiteProtection implements Keyring
         senders.onCycle(nowNs, nowUs);
     }
 
+    @Override
+    public boolean hasPendingWork()
+    {
+        return senders.isSweeping();
+    }
+
     /**
      * {@inheritDoc}
      *

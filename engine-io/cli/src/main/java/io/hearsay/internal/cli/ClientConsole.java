@@ -8,8 +8,6 @@ import java.util.function.BooleanSupplier;
 import io.hearsay.engine.CloseReason;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.MessageHandler;
-import org.agrona.concurrent.BackoffIdleStrategy;
-import org.agrona.concurrent.IdleStrategy;
 
 /**
  * Runs the polling loop of a command-line tool's {@link GossipClient}. The loop ends when the work is complete,
@@ -24,8 +22,6 @@ final class ClientConsole
 
     private final PrintStream out;
     private final PrintWriter err;
-    private final IdleStrategy idleStrategy =
-        new BackoffIdleStrategy(10, 5, TimeUnit.MICROSECONDS.toNanos(1), TimeUnit.MILLISECONDS.toNanos(1));
     private volatile boolean isStopped;
 
     ClientConsole(final PrintStream out, final PrintWriter err)
@@ -182,7 +178,10 @@ final class ClientConsole
             {
                 return false;
             }
-            idleStrategy.idle(polled);
+            if (polled == 0)
+            {
+                client.awaitDelivery(CHECK_INTERVAL_NS);
+            }
         }
 
         out.flush();

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
 import io.hearsay.engine.ChangeHandler;
@@ -20,8 +21,6 @@ import io.hearsay.internal.core.table.TableLimits;
 import io.hearsay.internal.core.table.TableReader;
 import io.hearsay.internal.shm.TableFile;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.BackoffIdleStrategy;
-import org.agrona.concurrent.IdleStrategy;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -45,6 +44,7 @@ final class TableCommand implements Runnable
 
     private static final int POLL_LIMIT = 256;
     private static final long RECEIPT_TIMEOUT_NS = 30_000_000_000L;
+    private static final long STOP_CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
     @Spec
     private CommandSpec spec;
@@ -235,7 +235,6 @@ final class TableCommand implements Runnable
 
     private int watch(final GossipClient client, final SharedTable table, final boolean isJson, final PrintStream out)
     {
-        final IdleStrategy idleStrategy = new BackoffIdleStrategy(1, 1, 1_000_000, 10_000_000);
         final ChangeHandler handler = new ChangePrinter((key, value) -> out.println(line(key, value, isJson)));
         while (!isStopped && !out.checkError())
         {
@@ -246,7 +245,10 @@ final class TableCommand implements Runnable
                 Terminal.report(spec.commandLine().getErr(), ClientConsole.disconnectReason(client));
                 return 1;
             }
-            idleStrategy.idle(count);
+            if (count == 0)
+            {
+                table.awaitChange(STOP_CHECK_INTERVAL_NS);
+            }
         }
 
         return 0;

@@ -11,8 +11,10 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
+import io.hearsay.Endpoint;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.EngineProperty;
 import io.hearsay.internal.host.Host;
@@ -42,6 +44,8 @@ public final class SimulatedHost implements Host
     private static final long MAX_WAIT_NS = TimeUnit.MINUTES.toNanos(10);
     /** The capacity of the default socket receive buffer, in datagrams of the default length. */
     private static final int SOCKET_DATAGRAMS = (int)(EngineOption.SOCKET_BUFFER_LENGTH.defaultValue() / 1_408);
+    private static final long MIN_SLEEP_NS = 50_000;
+    private static final int MAX_FUTILE_CYCLES = 1_000;
     private static final List<EngineProperty> OVERRIDDEN = List.of(
         EngineProperty.DISCOVERY, EngineProperty.ADVERTISE, EngineProperty.KEY_FILE, EngineProperty.ALGORITHM,
         EngineProperty.ACCEPTED_ALGORITHMS, EngineProperty.IDENTITY, EngineProperty.TRUST);
@@ -158,6 +162,7 @@ public final class SimulatedHost implements Host
     }
 
     /** Schedules all of this host's simulated threads to run promptly, because new work may be available. */
+    @Override
     public void wake()
     {
         for (int i = 0; i < threads.size(); i++)
@@ -250,7 +255,14 @@ public final class SimulatedHost implements Host
     @Override
     public boolean tryRun(final IntSupplier cycle, final Runnable abort)
     {
-        final DutyCycle thread = new DutyCycle(cycle, abort);
+        return tryRun(cycle, null, abort);
+    }
+
+    /** Runs the cycle only on input or at its deadline, so that a forgotten timer or wake-up has an effect. */
+    @Override
+    public boolean tryRun(final IntSupplier cycle, final LongSupplier idleNs, final Runnable abort)
+    {
+        final DutyCycle thread = new DutyCycle(cycle, idleNs, abort);
         threads.add(thread);
         thread.wake();
         return true;
@@ -331,6 +343,15 @@ public final class SimulatedHost implements Host
             }
         }
 
+        void scheduleAfter(final long delayNs)
+        {
+            if (dueNs > network.nowNs() + delayNs)
+            {
+                dueNs = network.nowNs() + delayNs;
+                network.schedule(delayNs, this);
+            }
+        }
+
         @Override
         public final void run()
         {
@@ -383,8 +404,14 @@ public final class SimulatedHost implements Host
         private long idleNs = MIN_IDLE_NS;
         private boolean isRunning;
 
-        DutyCycle(final IntSupplier cycle, final Runnable abort)
+        /** Returns the time until the thread's deadline, or is null if the thread polls. */
+        private final LongSupplier sleepNs;
+        private boolean isBusy = true;
+        private int futileCount;
+
+        DutyCycle(final IntSupplier cycle, final LongSupplier sleepNs, final Runnable abort)
         {
+            this.sleepNs = sleepNs;
             this.cycle = cycle;
             this.abort = abort;
         }
@@ -400,10 +427,24 @@ public final class SimulatedHost implements Host
         @Override
         void onExpiry()
         {
+            if (sleepNs != null && !isBusy && !isSuspended() && trySleep())
+            {
+                return;
+            }
+
             final int work = isSuspended() ? 0 : doWork();
+            isBusy = work > 0;
+            futileCount = work == 0 && !isSuspended() ? futileCount + 1 : 0;
             if (work == TERMINATED)
             {
                 threads.remove(this);
+            }
+            else if (sleepNs != null)
+            {
+                if (isBusy || isSuspended() || !trySleep())
+                {
+                    scheduleWithin(MIN_IDLE_NS);
+                }
             }
             else
             {
@@ -418,6 +459,26 @@ public final class SimulatedHost implements Host
             {
                 SimulatedHost.this.wake();
             }
+        }
+
+        /** Schedules the thread for its deadline. Returns false if it has to run now. */
+        private boolean trySleep()
+        {
+            final boolean hasDatagram = (receiver == null || receiver == this) && isBound() && transport.isReadable();
+            final long durationNs = isDead ? Long.MAX_VALUE : hasDatagram ? 0 : sleepNs.getAsLong();
+            if (durationNs > 0)
+            {
+                futileCount = 0;
+                // A selector's timeout has whole milliseconds. A test can also ask for fewer wake-ups.
+                final long minNs = simulation.maxIdleNs() > Simulation.DEFAULT_MAX_IDLE_NS ? simulation.maxIdleNs() :
+                    durationNs < MIN_SLEEP_NS ? 0 : TimeUnit.MILLISECONDS.toNanos(1);
+                scheduleAfter(Math.max(minNs, Math.min(durationNs, MAX_WAIT_NS)));
+            }
+            else if (futileCount == MAX_FUTILE_CYCLES)
+            {
+                onFailure(new AssertionError("A thread keeps reporting a deadline that has passed, but does no work."));
+            }
+            return durationNs > 0;
         }
 
         private int doWork()

@@ -2,6 +2,7 @@ package io.hearsay.internal.scenario.membership;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.scenario.support.ScriptedPeers;
 import io.hearsay.internal.scenario.support.WireTap;
@@ -54,6 +55,7 @@ class IdRenewalScenarioTest
         final SimulatedNode victim = cluster.node(0);
 
         victim.clock().jumpUs(stepUs);
+        cluster.run(CycleClock.HOUSEKEEPING_NS);
 
         assertContinuesWithNewId(cluster, victim);
     }

@@ -71,6 +71,9 @@ class TableReplicationScenarioTest
         }
         awaitConvergence(cluster, 5 * SECOND_NS);
 
+        // A node that has not finished its own initial sync would also fetch the joiner's incomplete table.
+        cluster.runUntil(
+            () -> cluster.nodes().stream().allMatch(node -> node.agent().state().table.isComplete()), 5 * SECOND_NS);
         final SimulatedNode joiner = cluster.add();
         // The joiner starts with one entry, so its table is incomplete but not empty.
         new TableClient(cluster, 5).put("mine", "5");

@@ -90,7 +90,7 @@ class TableVersionScenarioTest
     @Test
     void shouldOverwriteAnEntryWithTheHighestAcceptableVersion()
     {
-        receive(a, entry("key", 0), (1L << 61) + a.clock().microTime() - 1_000);
+        receive(a, entry("key", 0), (1L << 61) + a.agent().state().clock.nowUs() - 1_000);
         cluster.run(3 * SECOND_NS);
 
         assertWritable("key");

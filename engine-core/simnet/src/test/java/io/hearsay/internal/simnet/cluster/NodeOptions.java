@@ -22,6 +22,7 @@ final class NodeOptions
     Consumer<SimulatedTransport> transportConfiguration = (transport) -> {};
     Function<Settings, PacketProtection> protections = this::clearProtection;
     long dutyCycleNs = 100_000;
+    boolean auditsDeadlines;
     long busyCycleNs = 5_000;
     int keyId = 0x48454152;
     int statusRows = SimulatedNode.STATUS_ROWS;

@@ -94,10 +94,17 @@ public final class SimulatedCluster
         return this;
     }
 
-    /** Sets the interval between the duty cycles of an idle node. */
+    /** Sets the interval at which an idle node checks its clients and its deadline. */
     public SimulatedCluster dutyCycle(final long intervalNs)
     {
         options.dutyCycleNs = intervalNs;
+        return this;
+    }
+
+    /** Also runs agents long before their deadlines, and fails if they find work, which reveals a forgotten timer. */
+    public SimulatedCluster auditDeadlines()
+    {
+        options.auditsDeadlines = true;
         return this;
     }
 

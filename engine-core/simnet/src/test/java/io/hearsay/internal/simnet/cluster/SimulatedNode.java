@@ -41,6 +41,10 @@ public final class SimulatedNode
 
     private static final int LONG_DISCOVERY = 1_000;
     private static final long PUBLISHED_INTERVAL_NS = 10_000_000;
+    private static final int MAX_FUTILE_CYCLES = 100;
+
+    /** Components that poll report deadlines that are late by at most this time. */
+    private static final long MAX_TIMER_DELAY_NS = 10_000_000;
 
     private final SimulatedCluster cluster;
     private final int index;
@@ -77,6 +81,9 @@ public final class SimulatedNode
     private boolean isRunning = true;
     private boolean isPaused;
     private boolean isLeaving;
+    private boolean isAgentBusy = true;
+    private int futileCycleCount;
+    private long cycleCount;
 
     SimulatedNode(
         final SimulatedCluster cluster,
@@ -124,6 +131,12 @@ public final class SimulatedNode
     public int index()
     {
         return index;
+    }
+
+    /** Returns the number of duty cycles that input or deadlines have caused. */
+    public long cycleCount()
+    {
+        return cycleCount;
     }
 
     public String address()
@@ -485,7 +498,7 @@ public final class SimulatedNode
         final long idBefore = agent.nodeId();
         final long publishedBefore = counter(CounterDescriptor.MESSAGES_PUBLISHED);
         receipts.beforeCycle();
-        int work = agent.doWork();
+        int work = runAgent();
         if (agent.nodeId() != idBefore)
         {
             onId(agent.nodeId());
@@ -517,6 +530,30 @@ public final class SimulatedNode
             busyUntilNs = timeNs + (long)(options.busyCycleNs * slowness);
         }
         cycleAt(timeNs + (long)((work > 0 ? options.busyCycleNs : options.dutyCycleNs) * slowness));
+    }
+
+    /** Runs the agent only on input or at its deadline, as an engine does, so that a forgotten timer has an effect. */
+    private int runAgent()
+    {
+        final long sleepNs = isAgentBusy || transport.isReadable() ? 0 : agent.prepareSleep();
+        if (sleepNs > 0)
+        {
+            if (cluster.options().auditsDeadlines && sleepNs > MAX_TIMER_DELAY_NS && agent.doWork() > 0)
+            {
+                throw new AssertionError(address() + " has work to do, but would sleep for " + sleepNs + " ns.");
+            }
+            return 0;
+        }
+
+        final int work = agent.doWork();
+        cycleCount++;
+        isAgentBusy = work > 0;
+        futileCycleCount = isAgentBusy || agent.prepareSleep() > 0 ? 0 : futileCycleCount + 1;
+        if (futileCycleCount > MAX_FUTILE_CYCLES)
+        {
+            throw new AssertionError(address() + " keeps reporting a deadline that has passed, but does no work.");
+        }
+        return work;
     }
 
     /** Writes a node event to the trace if tracing is enabled. */

@@ -1,4 +1,4 @@
-package io.hearsay.internal.node;
+package io.hearsay.internal.shm;
 
 /** Checks whether a value that was read from a table has changed since, without reading it again. Thread-safe. */
 @FunctionalInterface

@@ -1,0 +1,71 @@
+package io.hearsay.internal.scenario.scale;
+
+import java.util.List;
+
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.simnet.SimulatedLink;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import io.hearsay.internal.simnet.cluster.TableClient;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** Checks that an agent reports all its deadlines, and no needless ones. */
+class DeadlineScenarioTest
+{
+    @ParameterizedTest
+    @CsvSource({"3, 64", "8, 64", "12, 4"})
+    void shouldHaveNoWorkBeforeTheDeadline(final int size, final int fullMeshMaxPeers)
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(size).auditDeadlines().dutyCycle(MS_NS / 2).journals()
+            .set(EngineOption.FULL_MESH_MAX_PEERS, fullMeshMaxPeers).link(SimulatedLink.LAN.withLoss(0.1)).start(size);
+        final TableClient table = new TableClient(cluster, 1).unchecked();
+        publish(cluster, table);
+
+        final List<String> others = cluster.nodes().stream().skip(1).map(SimulatedNode::address).toList();
+        cluster.network().partition(List.of(cluster.node(0).address()), others);
+        publish(cluster, table);
+        cluster.run(6 * SECOND_NS);
+        cluster.network().heal();
+        cluster.crash(2);
+        publish(cluster, table);
+        cluster.restart(2);
+        cluster.discoverAll();
+        publish(cluster, table);
+        cluster.run(10 * SECOND_NS);
+
+        assertEquals(TableClient.values(cluster.node(1)), TableClient.values(cluster.node(2)));
+        assertEquals(TableClient.values(cluster.node(1)), TableClient.values(cluster.node(0)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3, 16})
+    void shouldRunFewCyclesWhenIdle(final int size)
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(size).start(size);
+        publish(cluster, new TableClient(cluster, 0));
+        cluster.run(3 * SECOND_NS);
+        final long before = cluster.node(0).cycleCount();
+
+        cluster.run(10 * SECOND_NS);
+
+        final long perSecond = (cluster.node(0).cycleCount() - before) / 10;
+        assertTrue(perSecond <= 30 + 3 * size, perSecond + " cycles per second");
+    }
+
+    private static void publish(final SimulatedCluster cluster, final TableClient table)
+    {
+        for (int i = 0; i < 20; i++)
+        {
+            assertTrue(cluster.node(1 % cluster.nodes().size()).client().offer("message"));
+            assertTrue(table.put("key " + i, "" + cluster.network().nowNs()));
+            cluster.run(70 * MS_NS);
+        }
+    }
+}

@@ -1,0 +1,92 @@
+package io.hearsay.internal.engine;
+
+import java.util.function.LongSupplier;
+
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.host.ChannelSelector;
+import io.hearsay.internal.host.Host;
+import io.hearsay.internal.host.Signal;
+import io.hearsay.internal.shm.Doorbell;
+
+/** Holds an engine's means of sleeping and of waking others, and detects the changes that concern all clients. */
+public final class Wakeups implements AutoCloseable
+{
+    private final ChannelSelector selector;
+    private final Doorbell doorbell;
+    private final LongSupplier tableVersion;
+    private final EngineCounters counters;
+    private final Signal stateSignal;
+    private long signalledMemberCount;
+
+    /**
+     * Opens the engine's doorbell.
+     *
+     * @param selector the selector of the engine's sockets, or null if the network is simulated.
+     * @param tableVersion returns a number that changes with every change of a table.
+     */
+    public Wakeups(
+        final EngineResources resources,
+        final ChannelSelector selector,
+        final LongSupplier tableVersion,
+        final Host host)
+    {
+        this.selector = selector;
+        this.tableVersion = tableVersion;
+        counters = resources.counters();
+        stateSignal = new Signal(host);
+        doorbell = new Doorbell(resources.directory().path(), selector == null ? host::wake : selector::wakeUp);
+        if (selector != null)
+        {
+            // A client that reattaches has two connections for a while.
+            doorbell.listen(selector, 2 * resources.file().info().clientRows() + 1);
+        }
+    }
+
+    /** Wakes the engine after input that is not in shared memory. Any thread may call this method. */
+    public void wakeEngine()
+    {
+        doorbell.wakeEngine();
+    }
+
+    /** Returns the source that reports changes of the member count, and the end of the engine. */
+    public Signal stateSignal()
+    {
+        return stateSignal;
+    }
+
+    Doorbell doorbell()
+    {
+        return doorbell;
+    }
+
+    void select(final long timeoutNs)
+    {
+        selector.select(timeoutNs);
+    }
+
+    long tableVersion()
+    {
+        return tableVersion.getAsLong();
+    }
+
+    long memberCount()
+    {
+        return counters.get(CounterDescriptor.MEMBERS);
+    }
+
+    void onCycle()
+    {
+        if (signalledMemberCount != memberCount())
+        {
+            signalledMemberCount = memberCount();
+            stateSignal.signal();
+        }
+    }
+
+    @Override
+    public void close()
+    {
+        doorbell.close();
+    }
+}

@@ -1,0 +1,217 @@
+package io.hearsay.internal.shm;
+
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+import io.hearsay.internal.host.ChannelSelector;
+import org.agrona.CloseHelper;
+
+/**
+ * Carries the wake-ups between an engine and its clients. The flags in shared memory decide whether one is needed.
+ * <p>
+ * A client in the engine's process finds this object by its directory, and calls it directly. Any other client connects
+ * to a Unix domain socket in that directory and sends its ID as 8 big-endian bytes. After that, any byte in either
+ * direction is a wake-up. A client that can do neither polls, and so does its engine.
+ */
+public final class Doorbell implements AutoCloseable
+{
+    private static final Map<Path, Doorbell> BY_DIRECTORY = new ConcurrentHashMap<>();
+    private static final int BUFFER_LENGTH = 64;
+
+    private final Path directory;
+    private final Runnable engineWaker;
+    private final List<SocketClient> sockets = new ArrayList<>();
+
+    /** Is replaced on every change, so that the engine's thread can read it without a lock. */
+    private volatile Listener[] listeners = new Listener[0];
+    private ServerSocketChannel server;
+    private ByteBuffer buffer;
+
+    private record Listener(long clientId, Runnable waker)
+    {
+    }
+
+    /** The connection of a client in another process. Only the engine's thread uses it. */
+    private final class SocketClient implements Runnable
+    {
+        private final SocketChannel channel;
+        private final ByteBuffer id = ByteBuffer.allocate(Long.BYTES);
+
+        SocketClient(final SocketChannel channel)
+        {
+            this.channel = channel;
+        }
+
+        /** Wakes the client. If the socket's buffer is full, the client already has wake-ups to read. */
+        @Override
+        public void run()
+        {
+            try
+            {
+                channel.write(buffer.clear().limit(1));
+            }
+            catch (final IOException ignore)
+            {
+                close(); // The client's process has ended.
+            }
+        }
+
+        void onReadable()
+        {
+            try
+            {
+                final boolean isIdentified = !id.hasRemaining();
+                if (channel.read(isIdentified ? buffer.clear() : id) < 0)
+                {
+                    close();
+                }
+                else if (!isIdentified && !id.hasRemaining())
+                {
+                    addListener(id.getLong(0), this);
+                    run(); // The engine may have taken a request for a wake-up before it could deliver one.
+                }
+            }
+            catch (final IOException ignore)
+            {
+                close();
+            }
+        }
+
+        void close()
+        {
+            removeListener(this);
+            sockets.remove(this);
+            CloseHelper.quietClose(channel);
+        }
+    }
+
+    /** Makes an engine's doorbell available to the clients in this process. */
+    public Doorbell(final Path directory, final Runnable engineWaker)
+    {
+        this.directory = directory;
+        this.engineWaker = engineWaker;
+        BY_DIRECTORY.put(key(directory), this);
+    }
+
+    /** Returns the doorbell of the engine in a directory, or null if that engine does not run in this process. */
+    static Doorbell find(final Path directory)
+    {
+        return BY_DIRECTORY.get(key(directory));
+    }
+
+    private static Path key(final Path directory)
+    {
+        return directory.toAbsolutePath().normalize();
+    }
+
+    /**
+     * Accepts clients from other processes. They poll instead if the socket cannot be created, for example because its
+     * path would exceed the system's limit of about 100 bytes.
+     */
+    public void listen(final ChannelSelector selector, final int maxConnections)
+    {
+        try
+        {
+            buffer = ByteBuffer.allocateDirect(BUFFER_LENGTH);
+            server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
+            final Path path = directory.resolve(EngineFileDescriptor.SOCKET_NAME);
+            server.bind(UnixDomainSocketAddress.of(path), maxConnections);
+            if (path.getFileSystem().supportedFileAttributeViews().contains("posix"))
+            {
+                Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-------"));
+            }
+            server.configureBlocking(false);
+            selector.register(server, SelectionKey.OP_ACCEPT, () -> accept(selector, maxConnections));
+        }
+        catch (final IOException | UnsupportedOperationException ignore)
+        {
+            CloseHelper.quietClose(server);
+        }
+    }
+
+    private void accept(final ChannelSelector selector, final int maxConnections)
+    {
+        SocketChannel channel = null;
+        try
+        {
+            channel = server.accept();
+            if (channel != null && sockets.size() < maxConnections)
+            {
+                final SocketClient client = new SocketClient(channel);
+                selector.register(channel.configureBlocking(false), SelectionKey.OP_READ, client::onReadable);
+                sockets.add(client);
+                return;
+            }
+        }
+        catch (final IOException ignore)
+        {
+            // The process may be out of file descriptors. The selector would then report the connection forever.
+            CloseHelper.quietClose(channel == null ? server : null);
+        }
+        CloseHelper.quietClose(channel);
+    }
+
+    /** Wakes the engine, whether or not it is asleep. Any thread may call this method. */
+    public void wakeEngine()
+    {
+        engineWaker.run();
+    }
+
+    /** Wakes a client. Only the engine's thread may call this method. */
+    public void wakeClient(final long clientId)
+    {
+        for (final Listener listener : listeners)
+        {
+            if (listener.clientId == clientId)
+            {
+                listener.waker.run();
+            }
+        }
+    }
+
+    /** Returns true if a client and the engine can wake each other. */
+    public boolean isConnected(final long clientId)
+    {
+        for (final Listener listener : listeners)
+        {
+            if (listener.clientId == clientId)
+            {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    synchronized void addListener(final long clientId, final Runnable waker)
+    {
+        final Listener[] extended = Arrays.copyOf(listeners, listeners.length + 1);
+        extended[listeners.length] = new Listener(clientId, waker);
+        listeners = extended;
+    }
+
+    synchronized void removeListener(final Runnable waker)
+    {
+        listeners = Arrays.stream(listeners).filter(listener -> listener.waker != waker).toArray(Listener[]::new);
+    }
+
+    @Override
+    public void close()
+    {
+        BY_DIRECTORY.remove(key(directory), this);
+        List.copyOf(sockets).forEach(SocketClient::close);
+        CloseHelper.quietClose(server);
+    }
+}
