@@ -91,6 +91,7 @@
         <jackson3.version>3.1.8</jackson3.version>
         <jspecify.version>1.0.1</jspecify.version>
         <h2.version>2.3.232</h2.version>
+        <hazelcast.version>5.7.0</hazelcast.version>
         <jackson-jr.version>2.21.2</jackson-jr.version>
         <jgroups.version>5.5.7.Final</jgroups.version>
         <!-- The parent POM of newer versions is not published. -->

@@ -68,6 +68,11 @@
             <groupId>org.jgroups</groupId>
             <artifactId>jgroups</artifactId>
         </dependency>
+        <dependency>
+            <groupId>com.hazelcast</groupId>
+            <artifactId>hazelcast</artifactId>
+            <version>${hazelcast.version}</version>
+        </dependency>
         <!-- ModulesTest checks the dependencies of these modules too. -->
         <dependency>
             <groupId>io.hearsay</groupId>

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
+import io.hearsay.perf.defaults.DefaultsRig;
 import io.hearsay.perf.link.ShapedLinkRig;
 import io.hearsay.perf.rig.ExchangeRig;
 import io.hearsay.perf.rig.HeadToHeadRig;
@@ -40,6 +41,7 @@ import org.openjdk.jmh.runner.options.VerboseMode;
 public final class Benchmarks
 {
     private static final List<Rig> RIGS = List.of(
+        new DefaultsRig(),
         new ExchangeRig(), new HeadToHeadRig(), new MemoryRig(), new RegressionRig(), new RoundTripRig(),
         new ScaleRig(), new ShapedLinkRig(), new StreamRig(), new TableSyncRig());
     private static final String SHORT = "short";

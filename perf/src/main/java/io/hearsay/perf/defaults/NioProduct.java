@@ -1,0 +1,112 @@
+package io.hearsay.perf.defaults;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.DatagramChannel;
+import java.util.List;
+import java.util.function.Consumer;
+
+import org.agrona.CloseHelper;
+import org.openjdk.jmh.annotations.Setup;
+
+/** A blocking <code>DatagramChannel</code> without reliability, which shows the lowest latency that sleeping allows. */
+final class NioProduct implements Product
+{
+    private static final byte MESSAGE = 0;
+    private static final byte REQUEST = 1;
+    private static final int MAX_LENGTH = 2_048;
+
+    private final List<InetSocketAddress> addresses;
+    private final DatagramChannel channel;
+    private final ByteBuffer buffer = ByteBuffer.allocateDirect(MAX_LENGTH);
+
+    NioProduct(final Setup setup) throws IOException
+    {
+        addresses = setup.ports().stream().map(port -> new InetSocketAddress("127.0.0.1", port)).toList();
+        channel = DatagramChannel.open().bind(addresses.get(setup.index()));
+        if (setup.index() > 0)
+        {
+            new Thread(() -> serve(setup.receiver()), "receiver").start();
+        }
+    }
+
+    private void serve(final Consumer<byte[]> receiver)
+    {
+        try
+        {
+            while (channel.isOpen())
+            {
+                final SocketAddress sender = channel.receive(buffer.clear());
+                if (buffer.flip().get(0) == REQUEST)
+                {
+                    channel.send(buffer, sender);
+                }
+                else
+                {
+                    receiver.accept(payload());
+                }
+            }
+        }
+        catch (final ClosedChannelException ignore)
+        {
+            // The node is closing.
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+    }
+
+    private byte[] payload()
+    {
+        final byte[] bytes = new byte[buffer.limit() - 1];
+        buffer.get(1, bytes);
+        return bytes;
+    }
+
+    @Override
+    public int memberCount()
+    {
+        return addresses.size();
+    }
+
+    @Override
+    public boolean isReliable()
+    {
+        return false;
+    }
+
+    @Override
+    public void publish(final byte[] message) throws IOException
+    {
+        for (int i = 1; i < addresses.size(); i++)
+        {
+            channel.send(buffer.clear().put(MESSAGE).put(message).flip(), addresses.get(i));
+        }
+    }
+
+    @Override
+    public void put(final String key, final byte[] value) throws IOException
+    {
+        publish(value);
+    }
+
+    @Override
+    public byte[] request(final byte[] request) throws IOException
+    {
+        channel.send(buffer.clear().put(REQUEST).put(request).flip(), addresses.get(1));
+        channel.receive(buffer.clear());
+        buffer.flip();
+        return payload();
+    }
+
+    @Override
+    public void close()
+    {
+        CloseHelper.close(channel);
+    }
+}

@@ -1,0 +1,143 @@
+package io.hearsay.perf.defaults;
+
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+
+import io.hearsay.perf.rig.ChildJvm;
+
+/**
+ * Runs one node of {@link DefaultsRig}, and executes its commands. A message starts with the time at which it was sent,
+ * or with 0 if it is only counted. The processes are assumed to share the origin of <code>System.nanoTime()</code>.
+ */
+public final class NodeProcess
+{
+    private static final int MESSAGE_LENGTH = 64;
+    private static final int KEYS = 1_000;
+
+    private final List<Double> latenciesUs = new ArrayList<>();
+    private final LongAdder receivedCount = new LongAdder();
+    private final ExecutorService flooder = Executors.newSingleThreadExecutor();
+    private volatile boolean isFlooding;
+    private Future<Long> flood;
+    private Product product;
+
+    private NodeProcess()
+    {
+    }
+
+    /** Serves the parent's commands. The arguments are the product, the node's index, a directory and all ports. */
+    public static void main(final String[] args) throws Exception
+    {
+        final NodeProcess process = new NodeProcess();
+        final List<Integer> ports = Arrays.stream(args).skip(3).map(Integer::valueOf).toList();
+        try (Product product = Product.start(
+            args[0], new Product.Setup(Integer.parseInt(args[1]), ports, Path.of(args[2]), process::onMessage)))
+        {
+            process.product = product;
+            ChildJvm.serve(process::serve);
+        }
+        finally
+        {
+            process.flooder.shutdownNow();
+        }
+    }
+
+    private void onMessage(final byte[] message)
+    {
+        final long sentNs = ByteBuffer.wrap(message).getLong();
+        if (sentNs != 0)
+        {
+            record(sentNs);
+        }
+        receivedCount.increment();
+    }
+
+    private synchronized void record(final long sentNs)
+    {
+        latenciesUs.add((System.nanoTime() - sentNs) / 1e3);
+    }
+
+    private synchronized String takeLatencies()
+    {
+        final String text = latenciesUs.stream().map(String::valueOf).collect(Collectors.joining(" "));
+        latenciesUs.clear();
+        return text;
+    }
+
+    private String serve(final String command)
+    {
+        final String[] words = command.split(" ");
+        try
+        {
+            return String.valueOf(switch (words[0])
+            {
+                case "members" -> product.memberCount();
+                case "reliable" -> product.isReliable();
+                case "received" -> receivedCount.sum();
+                case "latencies" -> takeLatencies();
+                case "pid" -> ProcessHandle.current().pid();
+                case "flood" -> startFlood();
+                case "stop" -> stopFlood();
+                default -> send(words[0], Integer.parseInt(words[1]), Integer.parseInt(words[2]));
+            });
+        }
+        catch (final Exception ex)
+        {
+            throw new IllegalStateException(ex);
+        }
+    }
+
+    /** Performs an operation at a fixed rate per second. */
+    private int send(final String operation, final int count, final int rate) throws Exception
+    {
+        final long startNs = System.nanoTime();
+        for (int i = 0; i < count; i++)
+        {
+            final String key = "key-" + i % KEYS;
+            final byte[] message = new byte[MESSAGE_LENGTH];
+            LockSupport.parkNanos(startNs + TimeUnit.SECONDS.toNanos(i) / rate - System.nanoTime());
+            ByteBuffer.wrap(message).putLong(System.nanoTime());
+            switch (operation)
+            {
+                case "publish" -> product.publish(message);
+                case "put" -> product.put(key, message);
+                case "request" -> record(ByteBuffer.wrap(product.request(message)).getLong());
+                default -> throw new IllegalArgumentException("Unknown command " + operation + ".");
+            }
+        }
+        return count;
+    }
+
+    private boolean startFlood()
+    {
+        isFlooding = true;
+        flood = flooder.submit(() ->
+        {
+            long count = 0;
+            for (; isFlooding; count++)
+            {
+                product.publish(new byte[MESSAGE_LENGTH]);
+            }
+            return count;
+        });
+        return true;
+    }
+
+    private long stopFlood() throws InterruptedException, ExecutionException, TimeoutException
+    {
+        isFlooding = false;
+        return flood.get(1, TimeUnit.MINUTES);
+    }
+}
