@@ -42,6 +42,7 @@ public abstract class HearsayFixture
     protected final AtomicInteger blocked = new AtomicInteger();
     protected final AtomicInteger interrupted = new AtomicInteger();
     protected volatile boolean isFrozen;
+    protected boolean usesEngineThread;
 
     @AfterEach
     protected void closeNodes()
@@ -68,6 +69,7 @@ public abstract class HearsayFixture
     {
         final HearsayBuilder builder = TestEngines.builder(parent.resolve(name)).name(name)
             .engine(context -> options.apply(context.errorHandler(errors::add)));
+        builder.callbacksOnEngineThread(usesEngineThread);
         if (!nodes.isEmpty())
         {
             builder.seeds(nodes.get(0).engine().localAddress());

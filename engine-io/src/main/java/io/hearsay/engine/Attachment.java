@@ -1,6 +1,7 @@
 package io.hearsay.engine;
 
 import io.hearsay.GapCause;
+import io.hearsay.internal.engine.EngineAgent;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.host.Wait;
@@ -30,6 +31,10 @@ final class Attachment
      */
     private volatile ClientConnection polled;
     private volatile boolean isClosed;
+
+    /** The engine whose thread polls this client and runs its callbacks, or null. */
+    volatile EngineAgent pollingEngine;
+
     /**
      * True if the application sends heartbeats by calling {@link #keepAlive()} instead of using a background thread.
      */

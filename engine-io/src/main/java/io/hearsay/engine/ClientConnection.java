@@ -341,7 +341,18 @@ final class ClientConnection
     /** Returns true if the delivery ring has records. */
     boolean hasDeliveries()
     {
-        return readField(mapped -> mapped.delivery().size(), 0) > 0;
+        if (!enter())
+        {
+            return false;
+        }
+        try
+        {
+            return reader.hasWork();
+        }
+        finally
+        {
+            exit();
+        }
     }
 
     int minMembers()
@@ -442,6 +453,18 @@ final class ClientConnection
         return readField(mapped -> mapped.delivery().consumerPosition(), -1);
     }
 
+    /** Returns the position up to which the engine has read the publication ring. */
+    long publishedPosition()
+    {
+        return firstPosition + readField(mapped -> mapped.publication().consumerPosition(), 0);
+    }
+
+    boolean hasFreedSpaceSince(final long position)
+    {
+        return isConnected() &&
+            (publishedPosition() != position || readField(mapped -> mapped.publication().size(), 1) == 0);
+    }
+
     private long readField(final ToLongFunction<ClientFile> getter, final long ifClosed)
     {
         if (!enter())
@@ -474,6 +497,10 @@ final class ClientConnection
         {
             file.heartbeatMs(host.time());
             reader.onHeartbeat();
+            if (isAttached())
+            {
+                link.doorbell().onAttached();
+            }
             if (reattaches && reader.isCorrupt() && isAttached())
             {
                 link.tryCommand(CommandDescriptor.DETACH_TYPE_ID);

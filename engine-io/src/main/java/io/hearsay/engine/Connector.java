@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import io.hearsay.MemberHandler;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Signal;
+import io.hearsay.internal.host.Wait;
 import io.hearsay.internal.member.MemberView;
 import io.hearsay.internal.shm.ClientFile;
 import io.hearsay.internal.shm.ClientFileDescriptor;
@@ -234,18 +235,15 @@ final class Connector
 
     private void awaitResponse(final ClientConnection connection)
     {
-        final long deadlineNs = host.nanoTime() + context.connectTimeoutNs;
-        while (context.connectTimeoutNs > 0 && connection.state() == ClientFileDescriptor.STATE_NEW)
+        // Waiting for the doorbell would start a thread, which a client that never blocks does not need.
+        if (context.connectTimeoutNs > 0 && !new Wait(host, context.engineInvoker, null).awaitUninterruptibly(() ->
         {
-            final long nowNs = host.nanoTime();
-            if (deadlineNs - nowNs < 0)
-            {
-                throw new IllegalStateException(timeoutMessage());
-            }
-            connection.heartbeat(nowNs);
-            EngineLink.pause(host, context.engineInvoker);
+            connection.heartbeat(host.nanoTime());
+            return connection.state() != ClientFileDescriptor.STATE_NEW;
+        }, context.connectTimeoutNs))
+        {
+            throw new IllegalStateException(timeoutMessage());
         }
-
         if (connection.isRejected())
         {
             throw new IllegalStateException(rejectionMessage(connection));

@@ -4,17 +4,23 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 import io.hearsay.internal.crypto.keys.ClusterKey;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.host.Signal;
+import io.hearsay.internal.host.Wait;
 import io.hearsay.internal.keys.KeyringCommandDescriptor;
 import io.hearsay.internal.keys.KeyringOperation;
 import io.hearsay.internal.keys.KeyringResponse;
 import io.hearsay.internal.keys.OfferedKeys;
 import io.hearsay.internal.shm.CommandDescriptor;
+import io.hearsay.internal.shm.Doorbell;
+import io.hearsay.internal.shm.DoorbellLink;
 import io.hearsay.internal.shm.EngineDirectory;
 import io.hearsay.internal.shm.EngineFile;
 import io.hearsay.internal.shm.FileFailure;
+import org.agrona.CloseHelper;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +46,8 @@ public final class EngineControl implements AutoCloseable
     private final Path directory;
     private final Host host;
     private final EngineFile engine;
-    private final AgentInvoker invoker;
+    private final DoorbellLink doorbell;
+    private final Wait responseWait;
     private final OfferedKeys offered;
     private final ResponseReceiver responses;
     private final UnsafeBuffer command = new UnsafeBuffer(
@@ -57,7 +64,8 @@ public final class EngineControl implements AutoCloseable
         this.directory = directory;
         this.host = host;
         this.engine = engine;
-        this.invoker = invoker;
+        doorbell = new DoorbellLink(directory, Doorbell.CONTROL_ID, new Signal(host));
+        responseWait = new Wait(host, invoker, doorbell);
         this.offered = offered;
         responses = new ResponseReceiver(engine.responses());
     }
@@ -221,7 +229,7 @@ public final class EngineControl implements AutoCloseable
         if (!isClosed)
         {
             isClosed = true;
-            engine.close();
+            CloseHelper.closeAll(doorbell, engine);
         }
     }
 
@@ -273,21 +281,20 @@ public final class EngineControl implements AutoCloseable
         final long missed = responses.missedCount();
         send(KeyringCommandDescriptor.encode(command, correlationId, operation, text));
         final long timeoutNs = operation.readsFiles() ? FILES_TIMEOUT_NS : RESPONSE_TIMEOUT_NS;
-        final long deadlineNs = host.nanoTime() + timeoutNs;
-        KeyringResponse response = responses.poll(correlationId);
-        while (response == null)
+        final KeyringResponse[] received = new KeyringResponse[1];
+        final BooleanSupplier hasResponse = () ->
         {
-            requireAlive();
-            if (deadlineNs - host.nanoTime() < 0)
-            {
-                throw new IllegalStateException("The engine in " + directory + " did not respond within " +
-                    TimeUnit.NANOSECONDS.toSeconds(timeoutNs) + " s" +
-                    (responses.missedCount() > missed ? ", or its response was overwritten" : "") +
-                    ". List the keys to check whether the command took effect.");
-            }
-            EngineLink.pause(host, invoker);
-            response = responses.poll(correlationId);
+            received[0] = responses.poll(correlationId);
+            return received[0] != null;
+        };
+        if (!await(hasResponse, timeoutNs))
+        {
+            throw new IllegalStateException("The engine in " + directory + " did not respond within " +
+                TimeUnit.NANOSECONDS.toSeconds(timeoutNs) + " s" +
+                (responses.missedCount() > missed ? ", or its response was overwritten" : "") +
+                ". List the keys to check whether the command took effect.");
         }
+        final KeyringResponse response = received[0];
         if (response.error() != null)
         {
             throw new IllegalArgumentException(response.error());
@@ -298,17 +305,29 @@ public final class EngineControl implements AutoCloseable
 
     private void send(final int length)
     {
-        final long deadlineNs = host.nanoTime() + SEND_TIMEOUT_NS;
-        while (!engine.commands().write(CommandDescriptor.KEYRING_TYPE_ID, command, 0, length))
+        if (!await(
+            () -> engine.commands().write(CommandDescriptor.KEYRING_TYPE_ID, command, 0, length), SEND_TIMEOUT_NS))
         {
-            requireAlive();
-            if (deadlineNs - host.nanoTime() < 0)
-            {
-                throw new IllegalStateException(
-                    "The engine in " + directory + " is not accepting commands. Check whether it is stalled.");
-            }
-            EngineLink.pause(host, invoker);
+            throw new IllegalStateException(
+                "The engine in " + directory + " is not accepting commands. Check whether it is stalled.");
         }
+        if (engine.takeAsleep())
+        {
+            doorbell.wakeEngine();
+        }
+    }
+
+    private boolean await(final BooleanSupplier condition, final long timeoutNs)
+    {
+        return responseWait.awaitUninterruptibly(() ->
+        {
+            final boolean isMet = condition.getAsBoolean();
+            if (!isMet)
+            {
+                requireAlive();
+            }
+            return isMet;
+        }, timeoutNs);
     }
 
     private void requireAlive()

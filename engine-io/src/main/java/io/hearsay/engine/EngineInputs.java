@@ -60,6 +60,7 @@ final class EngineInputs
     final Host host = Host.CURRENT.get();
     final Settings settings = new Settings();
     final ClusterSecret secret = new ClusterSecret();
+    boolean hasWarmUp;
     Algorithm algorithm;
     Set<Algorithm> accepted;
     String nodeName;
@@ -161,6 +162,7 @@ final class EngineInputs
             discovery.add(new CustomAddressSource(customDiscovery));
         }
         advertised = parse(EngineProperty.ADVERTISE, get(EngineProperty.ADVERTISE), Discoveries::parseAdvertised);
+        hasWarmUp = flag(EngineProperty.WARM_UP);
         hasOriginAuthentication = flag(EngineProperty.ORIGIN_AUTHENTICATION);
         concludeDirectory();
         concludeJournal();

@@ -3,6 +3,7 @@ package io.hearsay.engine;
 import java.util.concurrent.TimeUnit;
 
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.host.Wait;
 import io.hearsay.internal.shm.CommandDescriptor;
 import io.hearsay.internal.shm.DoorbellLink;
 import io.hearsay.internal.shm.EngineFile;
@@ -16,7 +17,6 @@ import org.agrona.concurrent.UnsafeBuffer;
 record EngineLink(Host host, EngineFile engine, DoorbellLink doorbell, long clientId)
 {
     private static final long COMMAND_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(500);
-    private static final long PARK_NS = TimeUnit.MICROSECONDS.toNanos(50);
 
     /** Sends a command without waiting. Returns false if the command ring is full. */
     boolean tryCommand(final int typeId)
@@ -40,29 +40,13 @@ record EngineLink(Host host, EngineFile engine, DoorbellLink doorbell, long clie
     /** Sends a command, retrying while the command ring is full. Returns false on timeout or if the engine closes. */
     boolean command(final int typeId, final AgentInvoker invoker)
     {
-        final long deadlineNs = host.nanoTime() + COMMAND_TIMEOUT_NS;
-        while (!tryCommand(typeId))
+        final boolean[] isWritten = new boolean[1];
+        new Wait(host, invoker, null).awaitUninterruptibly(() ->
         {
-            if (deadlineNs - host.nanoTime() < 0 || engine.activityMs() == EngineFileDescriptor.ACTIVITY_CLOSED)
-            {
-                return false;
-            }
-            pause(host, invoker);
-        }
+            isWritten[0] = tryCommand(typeId);
+            return isWritten[0] || engine.activityMs() == EngineFileDescriptor.ACTIVITY_CLOSED;
+        }, COMMAND_TIMEOUT_NS);
 
-        return true;
-    }
-
-    /** Runs one engine duty cycle if an invoker is given, and otherwise parks the thread briefly. */
-    static void pause(final Host host, final AgentInvoker invoker)
-    {
-        if (invoker != null)
-        {
-            invoker.invoke();
-        }
-        else
-        {
-            host.pause(PARK_NS);
-        }
+        return isWritten[0];
     }
 }

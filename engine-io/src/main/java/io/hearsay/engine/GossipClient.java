@@ -10,7 +10,6 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.table.TableLimits;
 import io.hearsay.internal.host.Host;
-import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.host.Wait;
 import io.hearsay.internal.shm.ClientEvents;
 import io.hearsay.internal.shm.JvmFlags;
@@ -460,6 +459,31 @@ public final class GossipClient implements AutoCloseable
     }
 
     /**
+     * Waits until the engine has read from the publication ring, after an offer has returned {@link #BACK_PRESSURED}.
+     * The next offer can still fail, for example because another thread has used the space.
+     *
+     * @param timeoutNs the maximum time to wait in nanoseconds.
+     * @return true if space has been freed or the ring is empty, or false on timeout, on interrupt, or if the client is
+     *     closed.
+     */
+    public boolean awaitSpace(final long timeoutNs)
+    {
+        final long startNs = spaceWait.host().nanoTime();
+        final long position = attachment.current().publishedPosition();
+        for (long token = Wait.FIRST; token != Wait.EXPIRED && !attachment.isTerminated();)
+        {
+            if (attachment.current().hasFreedSpaceSince(position))
+            {
+                return true;
+            }
+            token = spaceWait.pause(token, startNs, timeoutNs);
+            attachment.keepAlive();
+        }
+
+        return false;
+    }
+
+    /**
      * Sends a request to the {@linkplain ClientContext#requestHandler request handlers} of one node without blocking. A
      * later {@link #poll} delivers the response or the failure.
      *
@@ -625,14 +649,13 @@ public final class GossipClient implements AutoCloseable
         while (!attachment.hasDeliveries() && requests.idleNs() > 0)
         {
             final long elapsedNs = deliveryWait.host().nanoTime() - startNs;
-            final boolean isReplaying = isReplaying();
-            if (token == Wait.EXPIRED || attachment.isTerminated() ||
-                isReplaying && elapsedNs >= Signal.POLL_INTERVAL_NS)
+            if (token == Wait.EXPIRED || attachment.isTerminated())
             {
-                return isReplaying && !attachment.isTerminated();
+                return false;
             }
-            final long idleNs = Math.min(isReplaying ? Signal.POLL_INTERVAL_NS : HeartbeatTiming.MAX_SLEEP_NS,
-                requests.idleNs());
+            // A client that reads the journal looks for a new segment after each of its heartbeats.
+            final long idleNs = Math.min(requests.idleNs(),
+                isReplaying() ? attachment.current().heartbeatIntervalNs : HeartbeatTiming.MAX_SLEEP_NS);
             final long result = deliveryWait.pause(token, startNs, Math.min(timeoutNs, elapsedNs + idleNs));
             final boolean isOver = elapsedNs >= timeoutNs || Thread.currentThread().isInterrupted();
             token = result == Wait.EXPIRED && !isOver ? Wait.FIRST : result;

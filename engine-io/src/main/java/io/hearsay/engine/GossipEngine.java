@@ -42,7 +42,7 @@ import org.agrona.concurrent.IdleStrategy;
 public final class GossipEngine implements AutoCloseable
 {
     final Host host;
-    private final EngineAgent agent;
+    final EngineAgent agent;
     private final LocalMember member;
     private final EngineThread thread;
     private final DiscoveryRefresh discovery;

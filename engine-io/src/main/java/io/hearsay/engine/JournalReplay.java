@@ -140,6 +140,13 @@ final class JournalReplay implements JournalHandler, AutoCloseable
         return true;
     }
 
+    /** Returns true if {@link #read} or the walker can make progress. */
+    boolean hasWork(final ClientFile file)
+    {
+        return ring.consumerPosition() != ring.producerPosition() || (isTailing ?
+            isScanDue || isCatchingUp || reader.hasNext() : !isLiveRequested || file.livePosition() != UNDECIDED);
+    }
+
     private boolean readNext(final ClientFile file)
     {
         writtenCount = 0;

@@ -42,6 +42,13 @@ final class MessageReader implements AutoCloseable
         return nextWalker().poll(handler, limit);
     }
 
+    /** Returns true if a poll has something to read. */
+    boolean hasWork()
+    {
+        final boolean readsRing = !isReplaying() || replay.isTailing;
+        return readsRing && file.delivery().size() > 0 || isReplaying() && replay.hasWork(file);
+    }
+
     private DeliveryWalker nextWalker()
     {
         if (replay != null && replay.isTailing)

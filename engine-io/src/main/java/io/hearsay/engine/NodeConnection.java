@@ -5,6 +5,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import io.hearsay.Hearsay;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.engine.EngineTask;
 import io.hearsay.internal.host.EventSource;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Signal;
@@ -42,7 +43,7 @@ final class NodeConnection implements EngineConnection
             }
 
             final EngineInputs inputs = context.conclude().inputs();
-            return new Options(inputs.settings, inputs.errorHandler);
+            return new Options(inputs.settings, inputs.errorHandler, inputs.algorithm, inputs.hasWarmUp);
         }
 
         @Override
@@ -229,5 +230,28 @@ final class NodeConnection implements EngineConnection
     public void requestEngineClose()
     {
         engine.requestClose();
+    }
+
+    @Override
+    public void runOnEngineThread(final EngineTask task)
+    {
+        client.attachment.pollingEngine = engine.agent;
+        engine.agent.run(task);
+    }
+
+    @Override
+    public boolean isEngineThread()
+    {
+        return client.attachment.pollingEngine != null && engine.agent.isCurrentThread();
+    }
+
+    @Override
+    public void wakeConductor()
+    {
+        signal().signal();
+        if (client.attachment.pollingEngine != null && !engine.agent.isCurrentThread())
+        {
+            engine.agent.wakeups().wakeEngine();
+        }
     }
 }

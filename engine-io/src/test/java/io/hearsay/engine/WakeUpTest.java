@@ -39,6 +39,9 @@ class WakeUpTest
     @TempDir
     Path parent;
 
+    @TempDir
+    Path journal;
+
     private final List<AutoCloseable> open = new ArrayList<>();
     private final UnsafeBuffer message = new UnsafeBuffer(new byte[8]);
     private final MessageHandler ignore = (buffer, offset, length, header) -> {};
@@ -141,13 +144,45 @@ class WakeUpTest
     }
 
     @Test
+    void shouldWakeAPublisherThatWaitsForSpace()
+    {
+        final GossipClient client = open(launch("a").newClient(new ClientContext().publishOnly(true)));
+        final UnsafeBuffer large = new UnsafeBuffer(new byte[client.maxMessageLength()]);
+
+        for (int i = 0; i < 100; i++)
+        {
+            long result = client.offer(large, 0, large.capacity());
+            while (result == GossipClient.BACK_PRESSURED)
+            {
+                assertTrue(client.awaitSpace(NEVER_NS));
+                result = client.offer(large, 0, large.capacity());
+            }
+            assertTrue(result > 0);
+        }
+        client.close();
+        assertFalse(client.awaitSpace(NEVER_NS));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldWakeAClientThatReadsTheJournal(final boolean follows)
+    {
+        final GossipEngine engine =
+            open(GossipEngine.launch(TestEngines.context(parent.resolve("a")).journal(journal)));
+
+        // A heartbeat would also wake the client, but the exchange would then exceed the timeout of this test.
+        exchange(open(engine.newClient(new ClientContext().deliverLocal(true).reattach(follows)
+            .history(History.inJournal()))), 1, ROUND_TRIPS);
+    }
+
+    @Test
     void shouldEndAWaitOnTimeoutInterruptAndClose()
     {
         final GossipClient client = open(launch("a").newClient());
         client.poll(ignore, 10);
         while (client.awaitDelivery(TimeUnit.MILLISECONDS.toNanos(20)))
         {
-            client.poll(ignore, 10); // The join event of the local member may still be on its way.
+            client.poll(ignore, 10); // The join event of the local member may still be in flight.
         }
 
         Thread.currentThread().interrupt();

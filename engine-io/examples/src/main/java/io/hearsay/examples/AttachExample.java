@@ -25,7 +25,7 @@ final class AttachExample
         // begin
         try (GossipClient client = GossipClient.connect(directory, new ClientContext()
             .topics(1, 2).reattach(true)
-            .gapHandler((origin, first, last, cause) -> System.err.println("lost: " + first + " to " + last))))
+            .gapHandler((nodeId, first, last, cause) -> System.err.println("lost: " + first + " to " + last))))
         {
             long result = client.offer(buffer, 0, length, 1); // Publishes on topic 1.
             while (result == GossipClient.BACK_PRESSURED)

@@ -23,6 +23,7 @@ final class AttachedClient implements ClientPort
     private boolean isAbandoned;
     private boolean isClosed;
     private boolean hasDoorbell;
+    private boolean isReplaying;
 
     // The state about which the client has been notified.
     private long deliveryPosition;
@@ -35,6 +36,7 @@ final class AttachedClient implements ClientPort
     {
         this.wakeups = wakeups;
         this.file = file;
+        isReplaying = file.has(ClientFileDescriptor.FLAG_REPLAYS);
         heartbeat = new HeartbeatMonitor(livenessTimeoutNs, file.heartbeatMs(), nowNs);
     }
 
@@ -108,6 +110,8 @@ final class AttachedClient implements ClientPort
     public void onLive(final long journalPosition)
     {
         file.livePosition(journalPosition);
+        isReplaying = false;
+        wake(ClientEvents.DELIVERY);
     }
 
     @Override
@@ -120,7 +124,8 @@ final class AttachedClient implements ClientPort
     @Override
     public void flush()
     {
-        final long delivered = file.delivery().producerPosition();
+        // Both positions only grow, so their sum changes whenever either does.
+        final long delivered = file.delivery().producerPosition() + (isReplaying ? wakeups.journalPosition() : 0);
         final long published = file.publication().consumerPosition();
         final long version = wakeups.tableVersion();
         final long members = wakeups.memberCount();

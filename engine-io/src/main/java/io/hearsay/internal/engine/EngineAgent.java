@@ -12,13 +12,12 @@ import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.journal.Journal;
 import io.hearsay.internal.keys.KeyringCommands;
 import io.hearsay.internal.shm.CommandDescriptor;
+import io.hearsay.internal.shm.Doorbell;
 import io.hearsay.internal.shm.EngineFile;
 import io.hearsay.internal.shm.EngineFileDescriptor;
 import org.agrona.CloseHelper;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.Agent;
-import org.agrona.concurrent.BackoffIdleStrategy;
-import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.MessageHandler;
 
 /**
@@ -54,6 +53,7 @@ public final class EngineAgent implements Agent
     /** The time by which an idle engine may delay its heartbeat, so that the heartbeat rarely needs a wake-up. */
     private final long heartbeatSlackNs;
     private final CommandRing commands;
+    private final TaskSlot task = new TaskSlot();
     private final DutyCycle dutyCycle;
     private final MessageHandler onCommand = this::onCommand;
     private final String roleName;
@@ -65,6 +65,7 @@ public final class EngineAgent implements Agent
      * have left the protocol state half updated, and resuming from that state could deliver a message twice.
      */
     private boolean isBroken;
+    private Error errorWithinTask;
     private volatile boolean isCloseRequested;
     private volatile Thread thread;
     private volatile long nodeId;
@@ -103,6 +104,7 @@ public final class EngineAgent implements Agent
             CycleClock.HOUSEKEEPING_NS, resources.file().info().livenessTimeoutNs() / 10) - HEARTBEAT_INTERVAL_NS);
         this.roleName = roleName;
         clients = new ClientRegistry(resources, protocol, wakeups);
+        keys.wakeWith(wakeups::wakeEngine);
         commands = new CommandRing(file.commands(), errors);
         dutyCycle = new DutyCycle(counters, SLOW_CYCLE_THRESHOLD_NS);
     }
@@ -136,7 +138,12 @@ public final class EngineAgent implements Agent
 
         try
         {
-            return onCycle();
+            final int work = onCycle() + task.doWork();
+            if (errorWithinTask != null)
+            {
+                throw errorWithinTask; // A callback may have caught the error.
+            }
+            return work;
         }
         catch (final Error ex)
         {
@@ -151,7 +158,11 @@ public final class EngineAgent implements Agent
         dutyCycle.onCycle(nowNs);
         int work = clients.sweep();
         work += commands.read(onCommand, COMMAND_LIMIT);
-        work += keys.doWork();
+        if (keys.doWork() > 0)
+        {
+            work++;
+            wakeups.doorbell().wakeClient(Doorbell.CONTROL_ID);
+        }
         if (nowNs - heartbeatDeadlineNs >= 0)
         {
             heartbeatDeadlineNs = nowNs + HEARTBEAT_INTERVAL_NS;
@@ -196,12 +207,38 @@ public final class EngineAgent implements Agent
         }
 
         final long nowNs = resources.clock().nanoTime();
-        final long pollNs = isCloseRequested || keys.isLoading() ? Signal.POLL_INTERVAL_NS : Long.MAX_VALUE;
+        final long pollNs = keys.hasWork() ? 0 : isCloseRequested ? Signal.POLL_INTERVAL_NS : Long.MAX_VALUE;
         final long idleNs = Math.max(0, Math.min(
             Math.min(protocol.prepareSleep().getAsLong(), heartbeatDeadlineNs + heartbeatSlackNs - nowNs),
-            Math.min(pollNs, Math.min(clients.idleNs(), commands.idleNs()))));
+            Math.min(Math.min(pollNs, task.idleNs()), Math.min(clients.idleNs(), commands.idleNs()))));
         dutyCycle.onSleep(nowNs, idleNs);
         return isCloseRequested && !clients.isLeaving() ? 0 : idleNs;
+    }
+
+    /** Makes the engine's thread run a task. Any thread may call this method, but only once. */
+    public void run(final EngineTask newTask)
+    {
+        task.set(newTask);
+        wakeups.wakeEngine();
+    }
+
+    /** Reenters the {@link EngineTask}, which is waiting for the engine, and then runs one duty cycle. */
+    public int runWithinTask()
+    {
+        try
+        {
+            return errorWithinTask != null ? 0 : task.doWork() + onCycle();
+        }
+        catch (final Exception ex)
+        {
+            errors.onError(ex);
+            return 0;
+        }
+        catch (final Error ex)
+        {
+            errorWithinTask = ex;
+            throw ex;
+        }
     }
 
     public Wakeups wakeups()
@@ -230,6 +267,7 @@ public final class EngineAgent implements Agent
         if (typeId == CommandDescriptor.KEYRING_TYPE_ID)
         {
             keys.onCommand(buffer, index, length);
+            wakeups.doorbell().wakeClient(Doorbell.CONTROL_ID);
         }
         else
         {
@@ -246,7 +284,6 @@ public final class EngineAgent implements Agent
     {
         isCloseRequested = true;
         boolean isInterrupted = false;
-        final IdleStrategy idleStrategy = new BackoffIdleStrategy();
         final long startNs = System.nanoTime();
         final long timeoutNs = resources.closeTimeoutNs() + CLOSE_MARGIN_NS;
         try
@@ -254,7 +291,10 @@ public final class EngineAgent implements Agent
             while (!isReleased && !isBroken && System.nanoTime() - startNs < timeoutNs)
             {
                 isInterrupted |= Thread.interrupted();
-                idleStrategy.idle(doWork());
+                if (doWork() == 0 && !isReleased)
+                {
+                    sleep();
+                }
             }
         }
         catch (final Throwable ex)
@@ -305,6 +345,7 @@ public final class EngineAgent implements Agent
         finally
         {
             released.countDown();
+            task.close();
             wakeups.stateSignal().signal();
         }
     }

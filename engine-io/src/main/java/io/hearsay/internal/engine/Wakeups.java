@@ -1,5 +1,6 @@
 package io.hearsay.internal.engine;
 
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
@@ -7,15 +8,19 @@ import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.host.ChannelSelector;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Signal;
+import io.hearsay.internal.journal.Journal;
 import io.hearsay.internal.shm.Doorbell;
 
 /** Holds an engine's means of sleeping and of waking others, and detects the changes that concern all clients. */
 public final class Wakeups implements AutoCloseable
 {
+    private static final int MAX_CONTROLS = 8;
+
     private final ChannelSelector selector;
     private final Doorbell doorbell;
     private final LongSupplier tableVersion;
     private final EngineCounters counters;
+    private final Journal journal;
     private final Signal stateSignal;
     private long signalledMemberCount;
 
@@ -34,12 +39,13 @@ public final class Wakeups implements AutoCloseable
         this.selector = selector;
         this.tableVersion = tableVersion;
         counters = resources.counters();
+        journal = resources.journal();
         stateSignal = new Signal(host);
         doorbell = new Doorbell(resources.directory().path(), selector == null ? host::wake : selector::wakeUp);
         if (selector != null)
         {
             // A client that reattaches has two connections for a while.
-            doorbell.listen(selector, 2 * resources.file().info().clientRows() + 1);
+            doorbell.listen(selector, 2 * resources.file().info().clientRows() + MAX_CONTROLS);
         }
     }
 
@@ -62,12 +68,24 @@ public final class Wakeups implements AutoCloseable
 
     void select(final long timeoutNs)
     {
-        selector.select(timeoutNs);
+        if (selector == null)
+        {
+            LockSupport.parkNanos(Math.min(timeoutNs, Signal.POLL_INTERVAL_NS));
+        }
+        else
+        {
+            selector.select(timeoutNs);
+        }
     }
 
     long tableVersion()
     {
         return tableVersion.getAsLong();
+    }
+
+    long journalPosition()
+    {
+        return journal == null ? 0 : journal.position();
     }
 
     long memberCount()

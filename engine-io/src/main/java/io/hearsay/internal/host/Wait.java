@@ -1,6 +1,7 @@
 package io.hearsay.internal.host;
 
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 import org.agrona.concurrent.AgentInvoker;
@@ -39,6 +40,33 @@ public record Wait(Host host, AgentInvoker engineInvoker, EventSource source)
             now = value.getAsLong();
         }
         return now != CLOSED && now >= target;
+    }
+
+    /** Waits until a condition holds, and returns false on timeout. An interrupt is preserved, but has no effect. */
+    public boolean awaitUninterruptibly(final BooleanSupplier condition, final long timeoutNs)
+    {
+        final long startNs = host.nanoTime();
+        boolean isInterrupted = false;
+        try
+        {
+            for (long token = FIRST; !condition.getAsBoolean(); token = Math.max(FIRST, token))
+            {
+                if (host.nanoTime() - startNs >= timeoutNs)
+                {
+                    return false;
+                }
+                isInterrupted |= Thread.interrupted();
+                token = pause(token, startNs, timeoutNs);
+            }
+            return true;
+        }
+        finally
+        {
+            if (isInterrupted)
+            {
+                Thread.currentThread().interrupt();
+            }
+        }
     }
 
     /**

@@ -21,6 +21,7 @@ final class KeyLoader implements AutoCloseable
     private final AtomicReference<LoadedKeys> handOff = new AtomicReference<>();
     private final KeyReader reader;
     private boolean isBusy;
+    private volatile Runnable onResult = () -> {};
 
     @FunctionalInterface
     interface KeyReader
@@ -42,6 +43,17 @@ final class KeyLoader implements AutoCloseable
         return isBusy;
     }
 
+    /** Sets the action that the loading thread runs when {@link #poll()} has a result. */
+    void onResult(final Runnable action)
+    {
+        onResult = action;
+    }
+
+    boolean hasResult()
+    {
+        return isBusy && handOff.get() != null;
+    }
+
     /** Starts reading key files in the background. A missing file is an error unless it is in {@code optional}. */
     void start(final long correlationId, final List<KeySource> sources, final Set<KeySource> optional)
     {
@@ -59,6 +71,7 @@ final class KeyLoader implements AutoCloseable
             finally
             {
                 handOver(loaded);
+                onResult.run();
             }
         }, "hearsay-keys");
         thread.setDaemon(true);

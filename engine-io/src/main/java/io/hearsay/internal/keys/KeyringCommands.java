@@ -140,10 +140,16 @@ public final class KeyringCommands implements AutoCloseable
         return 1;
     }
 
-    /** Returns true while {@link #doWork()} is waiting for keys that another thread loads. */
-    public boolean isLoading()
+    /** Sets the action with which another thread reports that it has read key files. */
+    public void wakeWith(final Runnable waker)
     {
-        return loader.isBusy();
+        loader.onResult(waker);
+    }
+
+    /** Returns true if {@link #doWork()} has a command to complete. */
+    public boolean hasWork()
+    {
+        return loader.hasResult();
     }
 
     /** Writes a command response to the shared broadcast buffer without blocking. A slow reader may miss it. */

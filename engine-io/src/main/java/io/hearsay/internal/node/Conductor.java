@@ -63,6 +63,9 @@ final class Conductor
     private final NodeOptions options;
     private final Host host;
     private final Workers workers;
+
+    /** Is null unless callbacks run on the engine's thread. */
+    private final EngineThreadTask engineTask;
     private final ErrorQueue errors;
     private final Dispatcher dispatcher;
     private final ExecutorMailboxes executors;
@@ -107,10 +110,13 @@ final class Conductor
         final long backlogCapacity = CallbackQueueLimit.BACKLOG_FACTOR * queueCapacity;
         timerDeadlineNs = nowNs;
         workers = new Workers(host);
+        engineTask = options.usesEngineThread() ?
+            new EngineThreadTask(connection, workers, this::pollUnlessClosing, this::idleNs) : null;
+        final WorkerHost callbackHost = engineTask == null ? workers : engineTask;
         errors = new ErrorQueue(options.errorHandler(), host, workers);
-        dispatcher = new Dispatcher("hearsay-callbacks", workers, backlogCapacity, errors::onCallbackError);
+        dispatcher = new Dispatcher("hearsay-callbacks", callbackHost, backlogCapacity, errors::onCallbackError);
         executors = new ExecutorMailboxes(dispatcher, backlogCapacity, TIMER_INTERVAL_NS);
-        completer = new FutureCompleter(workers, nowNs);
+        completer = new FutureCompleter(callbackHost, nowNs);
         registrations = new Registrations(host, dispatcher, executors, completer, connection::wakeConductor);
         members = new MemberListeners(registrations);
         gaps = new GapListeners(registrations, errors, nowNs);
@@ -141,9 +147,13 @@ final class Conductor
                 connection.get(), this::doWork, this::idleNs, () -> subscriptions.hasWatchers() || !isSynced);
             if (!host.tryRun(loop::cycle, loop::sleepNs, this::abort))
             {
-                thread = new Thread(loop::run, "hearsay-conductor");
+                thread = new Thread(() -> run(loop), "hearsay-conductor");
                 thread.setDaemon(true);
                 thread.start();
+                if (engineTask != null)
+                {
+                    connection.get().runOnEngineThread(engineTask);
+                }
             }
         }
         catch (final RuntimeException | Error ex)
@@ -164,8 +174,21 @@ final class Conductor
                 " with directory " + engine.directory() + ".");
             connection.client().awaitMembers(1, ENGINE_GRACE_NS);
         }
+        if (options.warmUp() != null)
+        {
+            options.warmUp().startOnce(errors::log);
+        }
         isStarted = true;
         connection.wakeConductor();
+    }
+
+    private void run(final ConductorLoop loop)
+    {
+        if (engineTask != null)
+        {
+            engineTask.awaitRemoval();
+        }
+        loop.run();
     }
 
     Hearsay.State state()
@@ -215,6 +238,10 @@ final class Conductor
             abandon();
             return;
         }
+        if (connection.isSet() && connection.get().isEngineThread())
+        {
+            return; // The shutdown needs this thread.
+        }
 
         // A callback thread that calls close() cannot wait for all threads to end, because it would wait for itself. It
         // waits only until the node's pending futures are complete.
@@ -258,6 +285,10 @@ final class Conductor
     /** Releases a node whose work loop has never run. */
     private void abandon()
     {
+        if (engineTask != null)
+        {
+            engineTask.handOver();
+        }
         operations.stopAccepting();
         connection.onClosed();
         if (connection.isSet())
@@ -286,25 +317,38 @@ final class Conductor
 
     private int doWork()
     {
+        final int work = pollUnlessClosing();
         try
         {
-            if (!isClosing())
-            {
-                return poll();
-            }
-
-            if (!isTerminated)
+            if (work == Host.TERMINATED && !isTerminated)
             {
                 shutDown();
             }
-            return Host.TERMINATED;
+            return work;
         }
         catch (final OutOfMemoryError ex)
         {
-            fatalError = ex;
-            HeapExhaustion.awaitRecovery(ex);
-            return 1;
+            return onOutOfMemory(ex);
         }
+    }
+
+    private int pollUnlessClosing()
+    {
+        try
+        {
+            return isClosing() ? Host.TERMINATED : poll();
+        }
+        catch (final OutOfMemoryError ex)
+        {
+            return onOutOfMemory(ex);
+        }
+    }
+
+    private int onOutOfMemory(final OutOfMemoryError error)
+    {
+        fatalError = error;
+        HeapExhaustion.awaitRecovery(error);
+        return 1;
     }
 
     /**
@@ -459,6 +503,7 @@ final class Conductor
                 "messages. The journal does not deliver them again after a restart, so replay it to read them."));
         }
 
+        CloseHelper.close(options.warmUp());
         errors.log("Closed node " + Amounts.nodeId(connection.client().nodeId()) + ".");
         stopWorkers();
         CloseHelper.close(engine);

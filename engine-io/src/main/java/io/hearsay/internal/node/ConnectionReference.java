@@ -49,7 +49,7 @@ final class ConnectionReference
         final EngineConnection current = connection;
         if (current != null)
         {
-            current.signal().signal();
+            current.wakeConductor();
         }
     }
 

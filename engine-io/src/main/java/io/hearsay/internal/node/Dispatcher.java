@@ -40,7 +40,7 @@ final class Dispatcher
     static final int CALL_OVERHEAD = 128;
 
     private final String threadName;
-    private final Workers workers;
+    private final WorkerHost workers;
     private final long backlogCapacity;
     private final ErrorHandler onCallbackError;
     private final ArrayDeque<Call> queue = new ArrayDeque<>();
@@ -110,7 +110,10 @@ final class Dispatcher
     }
 
     Dispatcher(
-        final String threadName, final Workers workers, final long backlogCapacity, final ErrorHandler onCallbackError)
+        final String threadName,
+        final WorkerHost workers,
+        final long backlogCapacity,
+        final ErrorHandler onCallbackError)
     {
         this.threadName = threadName;
         this.workers = workers;

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.host.Host;
 import org.agrona.ErrorHandler;
 
@@ -21,7 +22,7 @@ public abstract class EngineAccess
      *
      * @param errorHandler the application's error handler, or null.
      */
-    public record Options(Settings settings, ErrorHandler errorHandler)
+    public record Options(Settings settings, ErrorHandler errorHandler, Algorithm algorithm, boolean hasWarmUp)
     {
     }
 

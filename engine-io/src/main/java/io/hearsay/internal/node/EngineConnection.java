@@ -7,6 +7,7 @@ import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.SharedTable;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.engine.EngineTask;
 import io.hearsay.internal.host.EventSource;
 import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.host.Wait;
@@ -78,4 +79,13 @@ public interface EngineConnection
 
     /** Asks the engine that the node owns to close, without waiting. */
     void requestEngineClose();
+
+    /** Makes the embedded engine's thread run a task that polls the client. */
+    void runOnEngineThread(EngineTask task);
+
+    /** Returns true if the calling thread is an engine's thread that polls the client. */
+    boolean isEngineThread();
+
+    /** Wakes the thread that polls the client. */
+    void wakeConductor();
 }

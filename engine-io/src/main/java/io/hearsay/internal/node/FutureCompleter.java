@@ -28,7 +28,7 @@ final class FutureCompleter
      */
     private static final int MAX_THREADS_FOR_SLOW_STAGES = 64;
 
-    private final Workers workers;
+    private final WorkerHost workers;
     private final ArrayDeque<Completion<?>> queue = new ArrayDeque<>();
     private final List<CompletionWorker> pool = new ArrayList<>();
     private CompletionWorker idle;
@@ -88,7 +88,7 @@ final class FutureCompleter
         }
     }
 
-    FutureCompleter(final Workers workers, final long nowNs)
+    FutureCompleter(final WorkerHost workers, final long nowNs)
     {
         this.workers = workers;
         lastCheckNs = nowNs;

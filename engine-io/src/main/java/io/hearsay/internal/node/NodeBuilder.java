@@ -24,6 +24,7 @@ public final class NodeBuilder implements HearsayBuilder
     private ErrorHandler errorHandler;
     private Path attachedDirectory;
     private boolean hasEngineOptions;
+    private boolean usesEngineThread;
     private boolean isUsed;
 
     @Override
@@ -54,6 +55,13 @@ public final class NodeBuilder implements HearsayBuilder
     }
 
     @Override
+    public HearsayBuilder callbacksOnEngineThread(final boolean isEnabled)
+    {
+        usesEngineThread = isEnabled;
+        return this;
+    }
+
+    @Override
     public HearsayBuilder onError(final Consumer<? super Throwable> handler)
     {
         errorHandler = handler::accept;
@@ -78,18 +86,20 @@ public final class NodeBuilder implements HearsayBuilder
         final GossipEngine.Context engineContext = context;
         final EngineAccess.Options options = EngineAccess.get().conclude(engineContext);
         return new NodeOptions(host, options.settings(), options.errorHandler(), maxBlockNs,
+            usesEngineThread && host == Host.REAL,
+            options.hasWarmUp() && host == Host.REAL ? new WarmUp(NodeBuilder::new, options.algorithm()) : null,
             (client, errors) -> EngineAccess.get().launch(engineContext, client, errors));
     }
 
     private NodeOptions attachedOptions()
     {
-        if (hasEngineOptions)
+        if (hasEngineOptions || usesEngineThread)
         {
             throw new IllegalArgumentException("Engine options have no effect on a node that attaches to the engine " +
                 "in " + attachedDirectory + ". Set them in the process that runs the engine.");
         }
         final Path directory = attachedDirectory;
-        return new NodeOptions(host, new Settings(), errorHandler, maxBlockNs,
+        return new NodeOptions(host, new Settings(), errorHandler, maxBlockNs, false, null,
             (client, errors) -> EngineAccess.get().attach(directory, client, host));
     }
 

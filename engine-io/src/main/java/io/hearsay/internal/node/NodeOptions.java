@@ -19,6 +19,8 @@ record NodeOptions(
     Settings settings,
     ErrorHandler errorHandler,
     long maxBlockNs,
+    boolean usesEngineThread,
+    WarmUp warmUp,
     BiFunction<ClientContext, ErrorHandler, EngineConnection> connector)
 {
 }

@@ -7,7 +7,7 @@ import java.util.concurrent.locks.LockSupport;
 import io.hearsay.internal.host.Host;
 
 /** Starts and tracks the threads on which a node runs application code. Thread-safe. */
-final class Workers
+final class Workers implements WorkerHost
 {
     private final Host host;
     private final List<Thread> threads = new ArrayList<>();
@@ -24,6 +24,9 @@ final class Workers
         private volatile Thread thread;
         private volatile boolean needsSignal;
 
+        /** Wakes the thread that the worker shares with others, or is null if the worker does not share one. */
+        volatile Runnable sharedWaker;
+
         /**
          * Runs one iteration of this worker's loop. Returns the amount of work done, or {@link Host#TERMINATED} to end
          * the loop. Must not throw.
@@ -33,7 +36,12 @@ final class Workers
         /** Wakes the worker's thread if necessary, so that {@link #doWork()} runs at least once after this call. */
         final void signal()
         {
-            if (needsSignal)
+            final Runnable waker = sharedWaker;
+            if (waker != null)
+            {
+                waker.run();
+            }
+            else if (needsSignal)
             {
                 needsSignal = false;
                 LockSupport.unpark(thread);
@@ -65,7 +73,8 @@ final class Workers
         this.host = host;
     }
 
-    synchronized void start(final String name, final Worker worker)
+    @Override
+    public synchronized void start(final String name, final Worker worker)
     {
         if (!host.tryRun(worker::doWork, () -> {}))
         {

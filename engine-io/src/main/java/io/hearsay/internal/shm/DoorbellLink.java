@@ -11,6 +11,8 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.host.EventSource;
 import io.hearsay.internal.host.Signal;
 import org.agrona.CloseHelper;
 
@@ -18,18 +20,25 @@ import org.agrona.CloseHelper;
  * A client's end of a {@link Doorbell}. A client in another process has a socket, which a thread reads once the client
  * has started to wait for events. The socket is non-blocking, so an interrupt cannot close it. Thread-safe.
  */
-public final class DoorbellLink implements AutoCloseable
+public final class DoorbellLink implements EventSource, AutoCloseable
 {
     private static final int BUFFER_LENGTH = 64;
 
-    private final Doorbell local;
-    private final SocketChannel channel;
-    private final ByteBuffer wakeUp;
+    private final Path directory;
+    private final long clientId;
+    private final Signal signal;
+    private volatile Doorbell local;
+    private volatile SocketChannel channel;
+    private volatile ByteBuffer wakeUp;
     private final Runnable listener;
 
     /** Is created together with the thread that reads the socket. */
     private volatile Selector selector;
     private volatile boolean isBroken;
+
+    /** Is true once the engine has used the socket. If the socket then closes, the engine has stopped. */
+    private volatile boolean isAccepted;
+    private volatile boolean mayRetry = true;
 
     /**
      * Connects to the engine in a directory, if possible.
@@ -38,15 +47,44 @@ public final class DoorbellLink implements AutoCloseable
      */
     public DoorbellLink(final Path directory, final long clientId, final Signal signal)
     {
+        this.signal = signal;
         listener = signal::signal;
+        this.directory = directory;
+        this.clientId = clientId;
+        open();
+    }
+
+    /** Makes a second attempt to connect, because a starting engine opens its doorbell after its file. */
+    public void onAttached()
+    {
+        if (mayRetry)
+        {
+            retry();
+        }
+    }
+
+    private synchronized void retry()
+    {
+        if (mayRetry && local == null && channel == null)
+        {
+            open();
+        }
+        mayRetry = false;
+    }
+
+    private void open()
+    {
         local = Doorbell.find(directory);
-        channel = local == null ? connect(directory, clientId) : null;
-        wakeUp = channel == null ? null : ByteBuffer.allocateDirect(1);
-        isBroken = local == null && channel == null;
         if (local != null)
         {
             local.addListener(clientId, listener);
         }
+        else
+        {
+            wakeUp = ByteBuffer.allocateDirect(1);
+            channel = connect(directory, clientId);
+        }
+        isBroken = local == null && channel == null;
     }
 
     private static SocketChannel connect(final Path directory, final long clientId)
@@ -100,7 +138,19 @@ public final class DoorbellLink implements AutoCloseable
         {
             startReader();
         }
-        return !isBroken;
+        return !isBroken || isAccepted;
+    }
+
+    @Override
+    public long prepare()
+    {
+        return signal.prepare();
+    }
+
+    @Override
+    public void await(final long token, final long timeoutNs)
+    {
+        signal.await(token, Math.min(timeoutNs, listen() ? CycleClock.HOUSEKEEPING_NS : Signal.POLL_INTERVAL_NS));
     }
 
     private synchronized void startReader()
@@ -130,6 +180,7 @@ public final class DoorbellLink implements AutoCloseable
             final Consumer<SelectionKey> noAction = key -> {};
             for (int count = 0; count >= 0; count = channel.read(buffer.clear()))
             {
+                isAccepted |= count > 0;
                 listener.run();
                 Thread.interrupted();
                 selector.select(noAction);
@@ -150,6 +201,7 @@ public final class DoorbellLink implements AutoCloseable
     public synchronized void close()
     {
         isBroken = true;
+        mayRetry = false;
         if (local != null)
         {
             local.removeListener(listener);

@@ -34,7 +34,8 @@ class OperationsTest extends HearsayFixture
                 method.getName().equals("signal") ? new Signal(Host.REAL) : null));
         final FutureCompleter completer = new FutureCompleter(new Workers(Host.REAL), 0);
         final Operations operations = new Operations(
-            new NodeOptions(Host.REAL, new Settings(), null, 0, null), connection, completer, errors::add);
+            new NodeOptions(Host.REAL, new Settings(), null, 0, false, null, null),
+            connection, completer, errors::add);
 
         final CompletableFuture<Receipt> pending = operations.track(4);
         final CompletableFuture<Receipt> tooFew = operations.track(2);

@@ -23,13 +23,15 @@ import org.agrona.CloseHelper;
  * round measures the following, in this order:
  * <ol>
  * <li>the time from starting the third process until it is a member;</li>
- * <li>the CPU use and resident memory of an idle node that has done no work yet;</li>
+ * <li>the CPU use and resident memory of an idle node, <code>settle</code> (10) seconds later;</li>
  * <li>the one-way latency of the first 1,000 broadcasts, at 1,000 per second;</li>
  * <li>after a warm-up, the round trip of requests and the time from a put to a remote listener, at 100 per second;</li>
  * <li>after another warm-up, the rate at which broadcasts reach the slower receiver.</li>
  * </ol>
  * The options and their defaults are <code>systems</code> (hearsay,hazelcast,jgroups,nio), <code>rounds</code> (5),
  * <code>seconds</code> (3) for each measurement, and <code>warmup</code> (4) seconds for each warm-up.
+ * <code>load=false</code> omits the last two steps. The system <code>hearsay-engine-thread</code> runs callbacks on the
+ * engine's thread, and <code>hearsay-no-warm-up</code> omits Hearsay's built-in warm-up.
  */
 public final class DefaultsRig implements Rig
 {
@@ -49,8 +51,13 @@ public final class DefaultsRig implements Rig
                 try (MemoryDirectory directory = MemoryDirectory.create();
                     Round run = new Round(system, options.number("seconds", 3), options.number("warmup", 4)))
                 {
-                    run.measure(directory.path());
-                    List.of(run.startup, run.load).forEach(results::add);
+                    run.measureStartup(directory.path(), options.number("settle", 10));
+                    results.add(run.startup);
+                    if (options.text("load", "true").equals("true"))
+                    {
+                        run.measureLoad();
+                        results.add(run.load);
+                    }
                     out.println("round " + round + ": " + run.startup + " " + run.load);
                 }
             }
@@ -75,12 +82,16 @@ public final class DefaultsRig implements Rig
             load = new Row().of("system", system);
         }
 
-        void measure(final Path directory) throws IOException
+        void measureStartup(final Path directory, final int settleSeconds) throws IOException
         {
             join(directory);
-            measureIdle();
+            measureIdle(settleSeconds);
             final double[] cold = latenciesUs("publish", COLD_COUNT, COLD_COUNT);
             startup.metric("first message µs", cold[0]).metric("first 1,000: p50 µs", percentile(cold, 50));
+        }
+
+        void measureLoad() throws IOException
+        {
 
             for (final String operation : List.of("request", "put"))
             {
@@ -112,12 +123,12 @@ public final class DefaultsRig implements Rig
             }
         }
 
-        private void measureIdle() throws IOException
+        private void measureIdle(final int settleSeconds) throws IOException
         {
             final long pid = Long.parseLong(nodes.get(1).call("pid"));
-            pause(warmUpSeconds);
+            pause(settleSeconds);
             final ProcessUsage before = ProcessUsage.of(pid);
-            pause(seconds);
+            pause(2 * seconds);
             final ProcessUsage after = ProcessUsage.of(pid);
             startup.metric("idle CPU %", after.cpuPercentSince(before))
                 .metric("idle RSS MB", after.residentMegabytes());

@@ -7,6 +7,7 @@ import java.time.Duration;
 import io.hearsay.Codec;
 import io.hearsay.Endpoint;
 import io.hearsay.Hearsay;
+import io.hearsay.HearsayBuilder;
 import io.hearsay.Member;
 import io.hearsay.Message;
 import io.hearsay.Table;
@@ -25,14 +26,14 @@ final class HearsayProduct implements Product
     private final Endpoint<byte[], byte[]> echo;
     private Member server;
 
-    HearsayProduct(final Setup setup) throws IOException
+    HearsayProduct(final Setup setup, final HearsayBuilder builder) throws IOException
     {
         final Path keyFile = setup.directory().resolve("cluster.key");
         if (setup.index() == 0)
         {
             KeyFile.generate(keyFile);
         }
-        node = Hearsay.builder().name("node-" + setup.index()).bind("127.0.0.1:" + setup.port())
+        node = builder.name("node-" + setup.index()).bind("127.0.0.1:" + setup.port())
             .seeds("127.0.0.1:" + setup.ports().get(0)).keyFile(keyFile)
             .directory(setup.directory().resolve("node-" + setup.index())).build();
         topic = node.topic("events", Codec.bytes());

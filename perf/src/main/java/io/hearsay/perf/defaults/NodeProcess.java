@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
+import io.hearsay.Hearsay;
 import io.hearsay.perf.rig.ChildJvm;
 
 /**
@@ -42,7 +43,7 @@ public final class NodeProcess
     {
         final NodeProcess process = new NodeProcess();
         final List<Integer> ports = Arrays.stream(args).skip(3).map(Integer::valueOf).toList();
-        try (Product product = Product.start(
+        try (Product product = start(
             args[0], new Product.Setup(Integer.parseInt(args[1]), ports, Path.of(args[2]), process::onMessage)))
         {
             process.product = product;
@@ -52,6 +53,22 @@ public final class NodeProcess
         {
             process.flooder.shutdownNow();
         }
+    }
+
+    private static Product start(final String name, final Product.Setup setup) throws Exception
+    {
+        return switch (name)
+        {
+            case "hearsay" -> new HearsayProduct(setup, Hearsay.builder());
+            case "hearsay-engine-thread" -> new HearsayProduct(setup, Hearsay.builder().callbacksOnEngineThread(true));
+            case "hearsay-no-warm-up" -> new HearsayProduct(setup, Hearsay.builder().option("hearsay.warmUp", "false"));
+            case "hazelcast" -> new HazelcastProduct(setup);
+            case "jgroups" -> new JGroupsProduct(setup);
+            case "nio" -> new NioProduct(setup);
+            default -> throw new IllegalArgumentException(
+                "Unknown system " + name +
+                ". Use hearsay, hearsay-engine-thread, hearsay-no-warm-up, hazelcast, jgroups or nio.");
+        };
     }
 
     private void onMessage(final byte[] message)

@@ -23,20 +23,6 @@ interface Product extends AutoCloseable
         }
     }
 
-    /** Starts a node, and returns once it is a member of the cluster. */
-    static Product start(final String name, final Setup setup) throws Exception
-    {
-        return switch (name)
-        {
-            case "hearsay" -> new HearsayProduct(setup);
-            case "hazelcast" -> new HazelcastProduct(setup);
-            case "jgroups" -> new JGroupsProduct(setup);
-            case "nio" -> new NioProduct(setup);
-            default -> throw new IllegalArgumentException(
-                "Unknown system " + name + ". Use hearsay, hazelcast, jgroups or nio.");
-        };
-    }
-
     int memberCount();
 
     /** Returns false if messages can be lost, which makes the throughput meaningless. */

@@ -127,7 +127,7 @@ public final class GossipAgent implements Agent
         packetReceiver = inbound.packetReceiver;
 
         final PeriodicSync periodicSync = new PeriodicSync(
-            node.clock, node.store.origins(), node.peers, node.sender, node.table, node.random,
+            node.clock, node.store, node.peers, node.sender, node.table, node.random,
             node.settings, node.counters, pull.syncWriter, node.clock.readNs());
         journalCursor = node.store.journal() == null ? null :
             new JournalCursor(node.clock, node.store, node.settings, node.counters);

@@ -1,9 +1,9 @@
 package io.hearsay.internal.core.config;
 
-import io.hearsay.internal.core.wire.PacketFlyweight;
-
 import java.util.EnumSet;
 import java.util.Set;
+
+import io.hearsay.internal.core.wire.PacketFlyweight;
 
 import static io.hearsay.internal.core.config.Unit.BYTES;
 import static io.hearsay.internal.core.config.Unit.COUNT;
@@ -31,7 +31,8 @@ public enum EngineOption
     ACK_WINDOWS("ackWindows", COUNT, 4_096, 16, 1 << 20,
         "Maximum number of pushes that can await ACKs at the same time."),
     SYNC_INTERVAL("syncInterval", TIME, 200_000_000L, 1_000_000L, 60_000_000_000L,
-        "Interval between anti-entropy syncs, each with one random peer."),
+        "Interval between anti-entropy syncs, each with one random peer. While nothing changes, it grows fivefold, " +
+        "but not beyond 1 s."),
     PEER_TIMEOUT("peerTimeout", TIME, 5_000_000_000L, 10_000_000L, 3_600_000_000_000L,
         "Time without packets after which the failure detector marks a peer as failed. Probing starts after half of " +
         "this time."),

@@ -81,6 +81,10 @@ public enum EngineProperty
 
     JOURNAL_SYNC("journalSync", "interval", "Policy for flushing the journal to disk: none, interval or batch."),
 
+    WARM_UP("warmUp", "true",
+        "Lets the first Hearsay node in a JVM run a private two-node cluster on the loopback interface for about a " +
+        "second, so that the JIT compiler has compiled the message path before the application uses it."),
+
     IDLE_STRATEGY("idleStrategy", "blocking",
         "Idle strategy of the engine thread: blocking, backoff, sleeping, yielding or spinning.");
 

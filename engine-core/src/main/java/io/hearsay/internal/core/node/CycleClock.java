@@ -21,7 +21,7 @@ public final class CycleClock
 
     /**
      * The longest time for which an idle agent sleeps. Housekeeping, such as refreshing the status tables, runs in any
-     * cycle in which it is due, and causes a cycle of its own only after this time.
+     * cycle in which it is due, and causes an extra cycle only after this time.
      */
     public static final long HOUSEKEEPING_NS = 250 * MS_NS;
 

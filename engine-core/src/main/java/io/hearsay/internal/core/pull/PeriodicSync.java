@@ -7,7 +7,9 @@ import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.OriginTable;
@@ -23,11 +25,18 @@ import io.hearsay.internal.core.table.TableReplica;
  * <p>
  * The messages are listed by origin (publisher). Origins from which this node is missing messages come first, followed
  * by origins with new messages. The remaining origins follow in round-robin order.
+ * <p>
+ * As in the Trickle algorithm (RFC 6206), the interval grows while nothing changes, and any change resets it.
  */
 public final class PeriodicSync
 {
     private static final int MAX_CHECKED = 1_024;
     private static final int EARLY_SYNCS = 4;
+
+    /** The number of syncs without a change after which the interval grows. They repair the loss of a last message. */
+    private static final int QUIET_SYNCS = 10;
+    private static final int QUIET_FACTOR = 5;
+    private static final long MAX_QUIET_INTERVAL_NS = 1_000_000_000L;
 
     /**
      * The minimum interval between anti-entropy packets that carry only the digest of the replicated table. This
@@ -37,12 +46,14 @@ public final class PeriodicSync
 
     private final CycleClock clock;
     private final OriginTable origins;
+    private final MessageLog log;
     private final PeerTable peers;
     private final PacketSender sender;
     private final TableReplica table;
     private final EngineCounters counters;
     private final SyncWriter writer;
     private final long intervalNs;
+    private final long quietIntervalNs;
     private final int[] target = new int[1];
     private long dueNs;
 
@@ -54,10 +65,12 @@ public final class PeriodicSync
     private int urgent;
     private int other;
     private long tableNs;
+    private long fingerprint;
+    private int quietCount;
 
     public PeriodicSync(
         final CycleClock clock,
-        final OriginTable origins,
+        final MessageStore store,
         final PeerTable peers,
         final PacketSender sender,
         final TableReplica table,
@@ -68,13 +81,15 @@ public final class PeriodicSync
         final long startNs)
     {
         this.clock = clock;
-        this.origins = origins;
+        origins = store.origins();
+        log = store.log();
         this.peers = peers;
         this.sender = sender;
         this.table = table;
         this.counters = counters;
         this.writer = writer;
         intervalNs = settings.get(EngineOption.SYNC_INTERVAL);
+        quietIntervalNs = Math.max(intervalNs, Math.min(QUIET_FACTOR * intervalNs, MAX_QUIET_INTERVAL_NS));
         // A random initial delay prevents nodes that start together from all sending their anti-entropy packets at the
         // same time.
         dueNs = startNs + 1 + (long)(random.nextDouble() * intervalNs);
@@ -82,6 +97,11 @@ public final class PeriodicSync
 
     public int onCycle()
     {
+        if (quietCount > 0 && fingerprint != fingerprint())
+        {
+            quietCount = 0;
+            dueNs = Math.min(dueNs, clock.nowNs() + intervalNs);
+        }
         if (!sender.isReady(clock.nowNs()))
         {
             return 0;
@@ -108,13 +128,12 @@ public final class PeriodicSync
         }
 
         earlySyncs = table.isComplete() ? 0 : Math.max(0, earlySyncs - 1);
-        dueNs = earlySyncs > 0 ?
-            clock.nowNs() + (intervalNs >> earlySyncs) : Math.max(dueNs + intervalNs, clock.nowNs() + intervalNs / 2);
         writer.begin();
         writer.addDigests();
         final int tableLength = writer.length();
         urgent = add(urgent, (origin) -> origin.window.hasHoles());
         urgent = add(urgent, (origin) -> origin.sync.isChanged());
+        scheduleNext(writer.length() == tableLength && table.isComplete());
         other = add(other, (origin) -> true);
         final boolean isTableDue = !table.isComplete() || clock.nowNs() - tableNs >= TABLE_INTERVAL_NS;
         if (writer.length() == tableLength && !isTableDue ||
@@ -135,7 +154,22 @@ public final class PeriodicSync
     /** Returns the time of the next sync. */
     public long deadlineNs()
     {
-        return peers.hasNewcomer() ? clock.nowNs() : dueNs;
+        return peers.hasNewcomer() || quietCount == QUIET_SYNCS && fingerprint != fingerprint() ? clock.nowNs() : dueNs;
+    }
+
+    private void scheduleNext(final boolean isQuiet)
+    {
+        quietCount = isQuiet ? Math.min(quietCount + 1, QUIET_SYNCS) : 0;
+        fingerprint = fingerprint();
+        final long nextNs = quietCount == QUIET_SYNCS ? quietIntervalNs : intervalNs;
+        dueNs = earlySyncs > 0 ?
+            clock.nowNs() + (intervalNs >> earlySyncs) : Math.max(dueNs + nextNs, clock.nowNs() + nextNs / 2);
+    }
+
+    /** Returns a number that changes with the messages, the table and the live peers. */
+    private long fingerprint()
+    {
+        return log.head() + table.digest() + peers.changeCount();
     }
 
     /** Sends a peer that has just become live its start position, the digests and the status of other streams. */

@@ -10,8 +10,6 @@ import java.util.concurrent.TimeUnit;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.TopicName;
 import io.hearsay.internal.host.ServiceTask;
-import org.agrona.concurrent.BackoffIdleStrategy;
-import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -20,6 +18,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class LinePublisher implements Runnable
 {
+    private static final long STOP_CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private final InputStream in;
     private final GossipClient client;
     private final Options options;
@@ -28,8 +28,6 @@ final class LinePublisher implements Runnable
     private final int maxLength;
     private byte[] bytes = new byte[1_024];
     private final UnsafeBuffer line = new UnsafeBuffer(bytes);
-    private final IdleStrategy idleStrategy =
-        new BackoffIdleStrategy(10, 5, TimeUnit.MICROSECONDS.toNanos(1), TimeUnit.MILLISECONDS.toNanos(1));
     /** The number of input lines that were successfully passed to the engine for publication. */
     private volatile long accepted;
     /**
@@ -128,11 +126,10 @@ final class LinePublisher implements Runnable
             {
                 return false;
             }
-            idleStrategy.idle();
+            client.awaitSpace(STOP_CHECK_INTERVAL_NS);
             result = offer(length);
         }
 
-        idleStrategy.reset();
         if (result == GossipClient.DROPPED)
         {
             dropped = dropped + 1;

@@ -258,7 +258,7 @@ public final class SimulatedHost implements Host
         return tryRun(cycle, null, abort);
     }
 
-    /** Runs the cycle only on input or at its deadline, so that a forgotten timer or wake-up has an effect. */
+    /** Runs the cycle only on input or at its deadline, so that a missing deadline or wake-up has an effect. */
     @Override
     public boolean tryRun(final IntSupplier cycle, final LongSupplier idleNs, final Runnable abort)
     {

@@ -71,12 +71,12 @@ class AntiEntropyScenarioTest
         final long idle = cluster.sum(CounterDescriptor.PERIODIC_SYNCS_SENT);
         cluster.runIdle(10 * SECOND_NS);
 
-        assertTrue(cluster.sum(CounterDescriptor.PERIODIC_SYNCS_SENT) - idle >= 140);
+        assertTrue(cluster.sum(CounterDescriptor.PERIODIC_SYNCS_SENT) - idle >= 27);
         assertEquals(List.of(), tap.select((packet) -> packet.type() != PacketFlyweight.PULL_SYNC &&
             packet.type() != PacketFlyweight.PUSH_ACK && !packet.ranges().isEmpty()));
         assertEquals(0, tap.ofType(PacketFlyweight.PULL_REQUEST).size());
         final int syncs = tap.ofType(PacketFlyweight.PULL_SYNC).size();
-        assertTrue(syncs <= 310, "Too many periodic syncs and replies: " + syncs);
+        assertTrue(syncs <= 66, "Too many periodic syncs and replies: " + syncs);
     }
 
     @Test

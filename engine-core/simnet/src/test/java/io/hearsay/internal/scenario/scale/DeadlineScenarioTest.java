@@ -3,10 +3,12 @@ package io.hearsay.internal.scenario.scale;
 import java.util.List;
 
 import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import io.hearsay.internal.simnet.cluster.TableClient;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -57,6 +59,24 @@ class DeadlineScenarioTest
 
         final long perSecond = (cluster.node(0).cycleCount() - before) / 10;
         assertTrue(perSecond <= 30 + 3 * size, perSecond + " cycles per second");
+    }
+
+    @Test
+    void shouldSyncLessOftenUntilSomethingChanges()
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(3).start(3);
+        cluster.run(10 * SECOND_NS);
+
+        assertEquals(10, syncsDuring(cluster, 10 * SECOND_NS), 1);
+        assertTrue(cluster.node(1).client().offer("message"));
+        assertEquals(10, syncsDuring(cluster, 2 * SECOND_NS), 1);
+    }
+
+    private static double syncsDuring(final SimulatedCluster cluster, final long durationNs)
+    {
+        final long before = cluster.node(0).counter(CounterDescriptor.PERIODIC_SYNCS_SENT);
+        cluster.run(durationNs);
+        return cluster.node(0).counter(CounterDescriptor.PERIODIC_SYNCS_SENT) - before;
     }
 
     private static void publish(final SimulatedCluster cluster, final TableClient table)

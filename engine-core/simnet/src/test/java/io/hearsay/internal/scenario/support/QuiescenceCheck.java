@@ -57,8 +57,9 @@ public final class QuiescenceCheck
                 final long count = node.counter(CounterDescriptor.PERIODIC_SYNCS_SENT) - periodicBefore[i];
                 final boolean hasNoPeers = node.counter(CounterDescriptor.PEERS_LIVE) == 0;
                 final long expected = hasNoPeers ? 0 : seconds * PERIODIC_SYNCS_PER_SECOND;
+                final long expectedWhenQuiet = hasNoPeers ? 0 : seconds;
                 assertTrue(
-                    count >= expected - 1 - withheld && count <= expected + 1,
+                    count >= expectedWhenQuiet - 1 - withheld && count <= expected + 1,
                     "Unexpected number of periodic syncs: " + count);
                 periodicSyncs += count;
                 assertNothingPending(node);

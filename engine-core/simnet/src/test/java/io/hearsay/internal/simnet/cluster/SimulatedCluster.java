@@ -101,7 +101,7 @@ public final class SimulatedCluster
         return this;
     }
 
-    /** Also runs agents long before their deadlines, and fails if they find work, which reveals a forgotten timer. */
+    /** Also runs agents before their deadlines, and fails if they find work, which reveals a missing deadline. */
     public SimulatedCluster auditDeadlines()
     {
         options.auditsDeadlines = true;

@@ -532,7 +532,7 @@ public final class SimulatedNode
         cycleAt(timeNs + (long)((work > 0 ? options.busyCycleNs : options.dutyCycleNs) * slowness));
     }
 
-    /** Runs the agent only on input or at its deadline, as an engine does, so that a forgotten timer has an effect. */
+    /** Runs the agent only on input or at its deadline, as an engine does, so that a missing timer has an effect. */
     private int runAgent()
     {
         final long sleepNs = isAgentBusy || transport.isReadable() ? 0 : agent.prepareSleep();

@@ -61,14 +61,18 @@ public class Catalog
         {
             second.getBean(Hearsay.class).awaitInitialSync(Duration.ofSeconds(30));
             final Prices prices = second.getBean(Prices.class);
-            out.accept("Prices " + prices.price(7) + " and " + prices.price(7) + " took " + QUERIES + " query");
+            for (int i = 0; i < 1_000; i++)
+            {
+                prices.price(7); // A member's arrival clears the cache, so there may be a few queries.
+            }
+            out.accept("Queries for 1,000 reads: " + QUERIES);
 
             first.getBean(Prices.class).change(7, 90);
             while (prices.price(7) != 90) // The eviction is asynchronous.
             {
                 Thread.onSpinWait();
             }
-            out.accept("The other instance sees " + prices.price(7) + " after " + QUERIES + " queries");
+            out.accept("The other instance sees " + prices.price(7));
         }
     }
 

@@ -25,7 +25,10 @@ class CatalogTest
 
         Catalog.run(output::add);
 
-        assertEquals(List.of("Prices 100 and 100 took 1 query", "The other instance sees 90 after 2 queries"), output);
+        assertEquals(2, output.size());
+        final int queries = Integer.parseInt(output.get(0).replace("Queries for 1,000 reads: ", ""));
+        assertTrue(queries >= 1 && queries < 1_000, output.get(0));
+        assertEquals("The other instance sees 90", output.get(1));
     }
 
     @Test

@@ -1,0 +1,232 @@
+package io.hearsay.internal.node;
+
+import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+import io.hearsay.Change;
+import io.hearsay.Codec;
+import io.hearsay.Endpoint;
+import io.hearsay.Hearsay;
+import io.hearsay.HearsayBuilder;
+import io.hearsay.Member;
+import io.hearsay.Message;
+import io.hearsay.Table;
+import io.hearsay.Topic;
+import io.hearsay.internal.crypto.cipher.Algorithm;
+import io.hearsay.internal.host.Host;
+import org.agrona.IoUtil;
+
+/**
+ * Exercises the message path once per JVM, so that the application's first messages do not run in the interpreter. A
+ * background thread runs two nodes with small buffers, which share a random key, use the loopback interface and keep
+ * their files in a temporary directory. They have no contact with the application's cluster. Thread-safe.
+ */
+final class WarmUp implements AutoCloseable
+{
+    /** Each round sends four messages, and HotSpot compiles a method after 200 calls. More rounds gain little. */
+    private static final int ROUNDS = 100;
+    private static final int KEY_LENGTH = 32;
+    private static final int MESSAGE_LENGTH = 64;
+    private static final int TABLE_KEYS = 16;
+    private static final long MIN_HEAP_LENGTH = 128L << 20;
+    private static final long PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(50);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration ABANDONED_AGE = Duration.ofMinutes(1);
+    private static final String DIRECTORY_PREFIX = "hearsay-warm-up-";
+    private static final AtomicBoolean HAS_STARTED = new AtomicBoolean();
+
+    private final Supplier<HearsayBuilder> builders;
+    private final Algorithm algorithm;
+    private Thread thread;
+    private volatile boolean isClosed;
+
+    WarmUp(final Supplier<HearsayBuilder> builders, final Algorithm algorithm)
+    {
+        this.builders = builders;
+        this.algorithm = algorithm;
+    }
+
+    /** Starts the warm-up, unless another node has done so or the heap is small. A failure is only logged. */
+    synchronized void startOnce(final Consumer<String> log)
+    {
+        if (!isClosed && Runtime.getRuntime().maxMemory() >= MIN_HEAP_LENGTH && HAS_STARTED.compareAndSet(false, true))
+        {
+            try
+            {
+                thread = new Thread(() -> runAndLog(log), "hearsay-warm-up");
+                thread.setDaemon(true);
+                thread.start();
+            }
+            catch (final OutOfMemoryError ex)
+            {
+                log.accept(describe(ex));
+            }
+        }
+    }
+
+    private void runAndLog(final Consumer<String> log)
+    {
+        final Thread hook = new Thread(this::close, "hearsay-warm-up-exit");
+        try
+        {
+            Runtime.getRuntime().addShutdownHook(hook);
+            try
+            {
+                final Path directory = Files.createTempDirectory(DIRECTORY_PREFIX);
+                deleteAbandoned(directory);
+                run(directory);
+            }
+            finally
+            {
+                Runtime.getRuntime().removeShutdownHook(hook);
+            }
+        }
+        catch (final Throwable ex)
+        {
+            if (!isClosed)
+            {
+                log.accept(describe(ex));
+            }
+        }
+    }
+
+    private static String describe(final Throwable failure)
+    {
+        return "The warm-up has stopped early, so the first messages may be slower. To skip it, set " +
+            "hearsay.warmUp=false. The cause was " + failure;
+    }
+
+    /** Deletes the directories that killed processes of the same user have left next to this warm-up's directory. */
+    static void deleteAbandoned(final Path directory)
+    {
+        try (DirectoryStream<Path> others = Files.newDirectoryStream(directory.getParent(), DIRECTORY_PREFIX + "*"))
+        {
+            final Instant limit = Files.getLastModifiedTime(directory).toInstant().minus(ABANDONED_AGE);
+            for (final Path other : others)
+            {
+                if (Files.isDirectory(other, LinkOption.NOFOLLOW_LINKS) &&
+                    Files.getOwner(other, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(directory)) &&
+                    Files.getLastModifiedTime(other).toInstant().isBefore(limit))
+                {
+                    IoUtil.delete(other.toFile(), true);
+                }
+            }
+        }
+        catch (final IOException | DirectoryIteratorException ignore)
+        {
+            // Another process may be deleting the same directories. The next warm-up tries again.
+        }
+    }
+
+    /** Runs the warm-up on the calling thread, deletes the directory, and returns the number of completed rounds. */
+    int run(final Path directory)
+    {
+        final Host host = new WarmUpHost();
+        final byte[] key = new byte[KEY_LENGTH];
+        new SecureRandom().nextBytes(key);
+        Host.CURRENT.set(host);
+        try (Hearsay sender = builder(directory.resolve("a"), key).build().start();
+            Hearsay receiver = builder(directory.resolve("b"), key).seeds(sender.self().address()).build().start())
+        {
+            return exchange(host, sender, receiver);
+        }
+        finally
+        {
+            Host.CURRENT.remove();
+            IoUtil.delete(directory.toFile(), true);
+        }
+    }
+
+    private HearsayBuilder builder(final Path directory, final byte[] key)
+    {
+        return builders.get().bind("127.0.0.1:0").directory(directory).onError(ignore -> {}).engine(context ->
+        {
+            context.option("hearsay.logLength", "256k").option("hearsay.tableLength", "256k")
+                .option("hearsay.publicationRingLength", "64k").option("hearsay.deliveryRingLength", "64k")
+                .option("hearsay.statusRows", 8).option("hearsay.maxClients", 2).option("hearsay.closeTimeout", "0s");
+            if (algorithm == Algorithm.NONE)
+            {
+                context.insecure(true);
+            }
+            else
+            {
+                context.option("hearsay.algorithm", algorithm.label()).key(key.clone());
+            }
+        });
+    }
+
+    private int exchange(final Host host, final Hearsay sender, final Hearsay receiver)
+    {
+        receiver.topic("topic", Codec.bytes()).subscribe(Message::value);
+        receiver.table("table", Codec.bytes()).watch(Change::newValue);
+        receiver.endpoint("endpoint", Codec.bytes(), Codec.bytes()).serveSync(Message::value);
+        final Topic<byte[]> topic = sender.topic("topic", Codec.bytes());
+        final Table<byte[]> table = sender.table("table", Codec.bytes());
+        final Endpoint<byte[], byte[]> endpoint = sender.endpoint("endpoint", Codec.bytes(), Codec.bytes());
+        final byte[] message = new byte[MESSAGE_LENGTH];
+        final Member server = receiver.self();
+        final long startNs = host.nanoTime();
+
+        int round = 0;
+        boolean isRunning = await(host, startNs, () -> sender.members().size() == 2 && receiver.members().size() == 2);
+        while (isRunning && round < ROUNDS)
+        {
+            isRunning = await(host, startNs, topic.publish(message)::isDone) &&
+                await(host, startNs, table.put("key-" + round % TABLE_KEYS, message)::isDone) &&
+                await(host, startNs, endpoint.request(server, message, TIMEOUT)::isDone);
+            round += isRunning ? 1 : 0;
+        }
+
+        return round;
+    }
+
+    /** Runs the nodes until a condition holds. Returns false if the warm-up must end. */
+    private boolean await(final Host host, final long startNs, final BooleanSupplier condition)
+    {
+        while (!isClosed && host.nanoTime() - startNs < TIMEOUT.toNanos())
+        {
+            if (condition.getAsBoolean())
+            {
+                return true;
+            }
+            host.pause(PAUSE_NS);
+        }
+
+        return false;
+    }
+
+    /** Stops the warm-up, and waits until it has released its sockets and files. */
+    @Override
+    public void close()
+    {
+        final Thread running;
+        synchronized (this)
+        {
+            isClosed = true;
+            running = thread;
+        }
+        if (running != null)
+        {
+            try
+            {
+                running.join(TIMEOUT.toMillis());
+            }
+            catch (final InterruptedException ignore)
+            {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+}
