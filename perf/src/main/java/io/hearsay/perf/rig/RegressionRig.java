@@ -16,7 +16,7 @@ import org.agrona.IoUtil;
  * <li><code>baseline</code>: the commit to compare with, HEAD by default;</li>
  * <li><code>rounds</code>: the maximum number of measurements per side, 25. The run ends as soon as the result is
  * statistically significant, which takes at least five rounds;</li>
- * <li><code>variants</code> (OCB 8192), <code>nodes</code> (3), <code>sizes</code> (64), <code>warmup</code> (7),
+ * <li><code>variants</code> (OCB 8192), <code>nodes</code> (3), <code>sizes</code> (64), <code>warmup</code> (20),
  * <code>seconds</code> (2), <code>placement</code>, <code>idle</code>: as for {@link HeadToHeadRig}, but with a single
  * value each.</li>
  * </ul>
@@ -34,7 +34,7 @@ public final class RegressionRig implements Rig
             "variants=" + options.text("variants", "OCB 8192"),
             "nodes=" + options.number("nodes", 3),
             "sizes=" + options.number("sizes", 64),
-            "warmup=" + options.number("warmup", 7),
+            "warmup=" + options.number("warmup", 20),
             "seconds=" + options.number("seconds", 2),
             "placement=" + options.text("placement", "app|engines"),
             "idle=" + options.text("idle", "spinning"));
