@@ -637,7 +637,8 @@ public final class GossipClient implements AutoCloseable
      *     }
      * }
      * }</pre>
-     * A client that reads the journal waits for at most a millisecond at a time.
+     * If the client reads the journal, only its polling thread may call this method, which then also returns true after
+     * each heartbeat.
      *
      * @param timeoutNs the maximum time to wait in nanoseconds.
      * @return true if the caller should poll, or false on timeout, interrupt or close. The interrupt flag is preserved.
