@@ -161,7 +161,7 @@ public final class MessageStore implements EvictionHandler
     public boolean isEvictable(final Origin origin)
     {
         return origin.sendWindow() == null && origin.retainedCount() == 0 && origin.gapCount() == 0 &&
-            !origin.window.hasHoles();
+            !origin.window.hasHoles() && !origin.sync.isRepairing();
     }
 
     private boolean isSpared(final Origin origin, final Spared spared)

@@ -13,6 +13,7 @@ public final class SyncState
     private boolean isFresh;
     private boolean isHot;
     private boolean isChanged;
+    private boolean isRepairing;
     private int latestSource;
 
     void reset()
@@ -21,6 +22,7 @@ public final class SyncState
         isFresh = false;
         isHot = false;
         isChanged = false;
+        isRepairing = false;
         latestSource = PacketTransport.NULL_ADDRESS;
     }
 
@@ -88,5 +90,16 @@ public final class SyncState
     public void clearChanged()
     {
         isChanged = false;
+    }
+
+    /** Returns true while this node requests messages, including those that only a peer's status shows to exist. */
+    public boolean isRepairing()
+    {
+        return isRepairing;
+    }
+
+    public void isRepairing(final boolean value)
+    {
+        isRepairing = value;
     }
 }

@@ -28,7 +28,7 @@ public final class PullRequester implements OriginHandler
     private final PeerTable peers;
     private final Supplier<StreamRepair> factory;
 
-    /** The indexes of the streams that are being repaired. */
+    /** The indexes of the streams that are being repaired. Such streams are never evicted. */
     private final IntArrayQueue active = new IntArrayQueue(Origin.NONE);
 
     /** The repair state by origin index. */
@@ -90,8 +90,10 @@ public final class PullRequester implements OriginHandler
     private void activateIfNeeded(final Origin origin)
     {
         final StreamRepair repair = repairAt(origin.index());
-        if (repair.wanted(origin) > origin.window.contiguous() && repair.activate())
+        if (repair.wanted(origin) > origin.window.contiguous() && !origin.sync.isRepairing())
         {
+            origin.sync.isRepairing(true);
+            repair.begin();
             active.addInt(origin.index());
         }
     }
@@ -107,9 +109,9 @@ public final class PullRequester implements OriginHandler
         {
             final int index = active.pollInt();
             final Origin origin = origins.at(index);
-            if (origin == null || repairs[index].wanted(origin) <= origin.window.contiguous())
+            if (repairs[index].wanted(origin) <= origin.window.contiguous())
             {
-                repairs[index].deactivate();
+                origin.sync.isRepairing(false);
             }
             else
             {
@@ -129,8 +131,7 @@ public final class PullRequester implements OriginHandler
             // Agrona's queue has no indexed access, and a full rotation leaves it unchanged.
             final int index = active.pollInt();
             active.addInt(index);
-            final Origin origin = origins.at(index);
-            deadlineNs = origin == null ? deadlineNs : Math.min(deadlineNs, repairs[index].deadlineNs(origin));
+            deadlineNs = Math.min(deadlineNs, repairs[index].deadlineNs(origins.at(index)));
         }
         return deadlineNs;
     }

@@ -49,7 +49,6 @@ final class StreamRepair
     private final Availability availability = new Availability();
     private final LossDetector lossDetector;
     private final long maxRoundNs;
-    private boolean isActive;
     private long pushedNs;
     private int meanLength;
     private long lastContiguous;
@@ -110,19 +109,8 @@ final class StreamRepair
         begin();
     }
 
-    /** Marks the stream as being repaired. Returns false if it already was. */
-    boolean activate()
-    {
-        if (isActive)
-        {
-            return false;
-        }
-        isActive = true;
-        begin();
-        return true;
-    }
-
-    private void begin()
+    /** Starts a repair. */
+    void begin()
     {
         lastContiguous = -1;
         ripeUpTo = 0;
@@ -134,11 +122,6 @@ final class StreamRepair
         roundEndNs = 0;
         timeouts = 0;
         lossDetector.restartGrace();
-    }
-
-    void deactivate()
-    {
-        isActive = false;
     }
 
     void onPush()

@@ -42,6 +42,18 @@ class OriginLifecycleTest
     }
 
     @Test
+    void shouldNotEvictStreamWhileAdvertisedMessagesAreRequested()
+    {
+        addIdleOrigin();
+        fixture.receive(3, fixture.node.from(PEER, SYNC).status(ORIGIN, 6, 5));
+
+        fixture.receive(3, fixture.node.from(PEER, SYNC).status(20, 1, 1).status(21, 1, 1));
+        fixture.run(4 * SECOND_NS);
+
+        assertNotNull(origins.find(ORIGIN), "evicting the stream would lose its gap notification");
+    }
+
+    @Test
     void shouldAcceptReorderedMessagesFromEvictedOrigin()
     {
         addIdleOrigin();
