@@ -99,6 +99,10 @@
         </dependency>
         <dependency>
             <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-test</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.hearsay</groupId>
             <artifactId>hearsay-simnet</artifactId>
         </dependency>
         <dependency>

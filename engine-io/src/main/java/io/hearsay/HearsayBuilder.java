@@ -98,7 +98,7 @@ public interface HearsayBuilder
     }
 
     /**
-     * Sets the initial {@linkplain Member#tags() tags} of this node, such as its role or zone.
+     * Sets the initial {@linkplain Member#tags() tags} of this node, such as its role.
      *
      * @param tags the tags, as described for {@link Hearsay#updateTags}.
      * @return this builder.
@@ -106,6 +106,19 @@ public interface HearsayBuilder
     default HearsayBuilder tags(final Map<String, String> tags)
     {
         return engine(context -> context.tags(tags));
+    }
+
+    /**
+     * Sets the availability zone or site of this node. A broadcast crosses to each other zone once and is relayed from
+     * there, and a node requests missing messages within its zone first. Nodes without a zone form one zone.
+     *
+     * @param name at most 63 letters, digits or the characters <code>_.-</code>. Any other name fails the build of the
+     *             node with an {@link IllegalArgumentException}.
+     * @return this builder.
+     */
+    default HearsayBuilder zone(final String name)
+    {
+        return engine(context -> context.option("hearsay.zone", name));
     }
 
     /**

@@ -235,7 +235,7 @@ final class EngineLauncher
                 MemberEntry.VERSION, version == null ? "" : version,
                 MemberEntry.TAGS, MemberTags.encode(MemberTags.parse(inputs.get(EngineProperty.TAGS))),
                 MemberEntry.STARTED, Long.toString(inputs.host.time()))),
-            new byte[0]).with(inputs.get(EngineProperty.METADATA));
+            new byte[0]).with(inputs.get(EngineProperty.METADATA)).withZone(inputs.get(EngineProperty.ZONE));
     }
 
     /** Returns the version from the module descriptor or the jar's manifest, or null if there is neither. */

@@ -406,7 +406,7 @@ public final class GossipEngine implements AutoCloseable
         }
 
         /**
-         * Sets the initial {@linkplain Member#tags() tags} of this node, such as its role or zone.
+         * Sets the initial {@linkplain Member#tags() tags} of this node, such as its role.
          *
          * @param tags keys of letters, digits or the characters <code>_./-</code>, and values without commas or
          *     control characters. Written as <code>key=value,key=value</code>, they may have up to 512 bytes in UTF-8.
@@ -601,7 +601,7 @@ public final class GossipEngine implements AutoCloseable
         }
 
         /**
-         * Sets the gossip fanout, which is the number of peers to which each message is pushed.
+         * Sets the number of peers to which each relay forwards this node's messages while they have a backlog.
          *
          * @param peers the number of peers, which is 3 by default.
          * @return this context.

@@ -22,7 +22,6 @@ import io.hearsay.perf.rig.RoundTripRig;
 import io.hearsay.perf.rig.TableSyncRig;
 import io.hearsay.perf.scale.MemoryRig;
 import io.hearsay.perf.scale.ScaleRig;
-import io.hearsay.perf.scale.StreamRig;
 import org.openjdk.jmh.runner.options.ChainedOptionsBuilder;
 import org.openjdk.jmh.runner.options.CommandLineOptionException;
 import org.openjdk.jmh.runner.options.CommandLineOptions;
@@ -43,7 +42,7 @@ public final class Benchmarks
     private static final List<Rig> RIGS = List.of(
         new DefaultsRig(),
         new ExchangeRig(), new HeadToHeadRig(), new MemoryRig(), new RegressionRig(), new RoundTripRig(),
-        new ScaleRig(), new ShapedLinkRig(), new StreamRig(), new TableSyncRig());
+        new ScaleRig(), new ShapedLinkRig(), new TableSyncRig());
     private static final String SHORT = "short";
     private static final Map<String, String[]> SHORT_PARAMETERS = Map.of(
         "algorithm", new String[]{"AES_256_OCB"},

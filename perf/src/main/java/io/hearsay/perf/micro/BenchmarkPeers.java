@@ -7,6 +7,7 @@ import io.hearsay.internal.core.testing.PassThroughProtection;
 import io.hearsay.internal.core.wire.AckFlyweight;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.core.wire.RouteFlyweight;
 import io.hearsay.internal.core.wire.StatusFlyweight;
 import org.agrona.BitUtil;
 import org.agrona.BufferUtil;
@@ -139,6 +140,14 @@ final class BenchmarkPeers implements InMemoryTransport.Link
         return new Push(peer, count, datagram.bytes());
     }
 
+    /** Creates a reusable push that the agent has to relay to the whole cluster. */
+    Push newRoutedPush(final int peer, final int count, final int fanout)
+    {
+        return new Push(peer, count, PacketBuilder.of(PacketFlyweight.PUSH_MESSAGE, peers[peer].id, 0, 0)
+            .route(0, RouteFlyweight.MAX_POSITION, fanout)
+            .batch(0, 0, 1, new byte[count][entryLength - BatchFlyweight.ENTRY_HEADER_LENGTH]).bytes());
+    }
+
     /** Queues a push with the sending peer's next messages for the next duty cycle. */
     void queue(final Push push)
     {
@@ -151,11 +160,14 @@ final class BenchmarkPeers implements InMemoryTransport.Link
     void queue(final Push push, final long origin, final long firstSequence)
     {
         final Peer peer = peers[push.peer];
+        final byte flags = PacketFlyweight.flags(push.buffer, 0);
         PacketFlyweight.putHeader(
             push.buffer, 0, PacketFlyweight.PUSH_MESSAGE, peer.id, peer.packetNumber++, nowUs);
+        PacketFlyweight.flags(push.buffer, 0, flags);
         if (push.count > 0)
         {
-            BatchFlyweight.putHeader(push.buffer, PacketFlyweight.BODY_OFFSET, origin, firstSequence, 0, 1, push.count);
+            BatchFlyweight.putHeader(
+                push.buffer, PacketFlyweight.firstBatch(push.buffer, 0), origin, firstSequence, 0, 1, push.count);
         }
         transport.enqueue(push.peer, push.buffer, push.buffer.capacity());
     }
@@ -245,7 +257,8 @@ final class BenchmarkPeers implements InMemoryTransport.Link
         }
         else if (type == PacketFlyweight.PUSH_MESSAGE)
         {
-            onPush(peer, packet, body, end);
+            onPush(peer, packet, PacketFlyweight.firstBatch(packet, offset), end);
+            peer.receivedLength += PacketFlyweight.firstBatch(packet, offset) - body;
             peer.pendingPacket = number;
         }
         else if (type == PacketFlyweight.PULL_SYNC &&

@@ -12,10 +12,6 @@ final class ReceiveFixture
 {
     private static final int PUSHING_PEERS = 7;
 
-    /** A relay skips peers whose pacer is not due, so it sends slightly fewer copies than the fanout. */
-    private static final int MIN_RELAYED_PERCENT = 90;
-    private static final int MAX_WARM_UP_ROUNDS = 20;
-
     private final DrivenAgent agent;
     private final BenchmarkPeers.Push[] single;
     private final BenchmarkPeers.Push[] batched;
@@ -43,21 +39,19 @@ final class ReceiveFixture
         return receivedCount;
     }
 
-    /**
-     * Fills the message log repeatedly until messages are relayed to {@code fanout} peers. The first RTT samples
-     * include class loading, so pacing suppresses many pushes at first.
-     */
+    /** Makes the agent relay all later batches, and fills the message log. */
     void warmUpRelay(final int fanout)
     {
-        int rounds = 0;
-        do
+        Arrays.setAll(batched, (peer) -> agent.wire().newRoutedPush(peer, DrivenAgent.MESSAGES_PER_DATAGRAM, fanout));
+        for (int peer = 0; peer < batched.length; peer++)
         {
-            warmUpCount = receivedCount;
-            warmUpCopies = agent.wire().sentCopies();
-            agent.receiveHeartbeats();
-            agent.fillLog(DrivenAgent.MESSAGES_PER_DATAGRAM, this::receiveBatch);
+            // A routed push does not start a stream.
+            receiveOne();
         }
-        while (!isRelayed(fanout) && ++rounds < MAX_WARM_UP_ROUNDS);
+        warmUpCount = receivedCount;
+        warmUpCopies = agent.wire().sentCopies();
+        agent.receiveHeartbeats();
+        agent.fillLog(DrivenAgent.MESSAGES_PER_DATAGRAM, this::receiveBatch);
     }
 
     /** Runs a duty cycle that receives a datagram with a single message. */
@@ -108,6 +102,7 @@ final class ReceiveFixture
     {
         final long expected = fanout * (receivedCount - warmUpCount);
         final long copies = agent.wire().sentCopies() - warmUpCopies;
-        return copies <= expected && copies >= expected * MIN_RELAYED_PERCENT / 100;
+        // The cut at the agent's own position can add one part.
+        return copies >= expected && copies <= (fanout == 0 ? 0 : expected + expected / fanout);
     }
 }

@@ -2,7 +2,6 @@ package io.hearsay.perf.micro;
 
 import java.util.concurrent.TimeUnit;
 
-import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -34,7 +33,7 @@ public class ReceivePathBenchmark
     private static final int PEERS = 7;
     private static final int FANOUT = 3;
 
-    /** A node in a full mesh, which receives messages directly from each publisher and does not relay them. */
+    /** A node that receives messages directly from each publisher and does not relay them. */
     @State(Scope.Thread)
     public static class Receiver
     {
@@ -56,7 +55,7 @@ public class ReceivePathBenchmark
         }
     }
 
-    /** A node in a large cluster, which relays each message to three random peers. */
+    /** A node in a large cluster, which relays each message to three or four peers. */
     @State(Scope.Thread)
     public static class Relay
     {
@@ -70,7 +69,7 @@ public class ReceivePathBenchmark
         @Setup
         public void setUp()
         {
-            fixture = new ReceiveFixture(peers, new Settings().set(EngineOption.FULL_MESH_MAX_PEERS, 0));
+            fixture = new ReceiveFixture(peers, new Settings());
             fixture.warmUpRelay(FANOUT);
         }
 

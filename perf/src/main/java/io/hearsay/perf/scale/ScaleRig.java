@@ -1,11 +1,9 @@
 package io.hearsay.perf.scale;
 
-import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
 
 import io.hearsay.perf.rig.Results;
 import io.hearsay.perf.rig.Rig;
@@ -13,86 +11,94 @@ import io.hearsay.perf.rig.RigOptions;
 import io.hearsay.perf.rig.Row;
 
 /**
- * Broadcasts one 100-byte message to hundreds of simulated nodes, and prints the theoretical dissemination time for
- * comparison. The results are averages per node: <i>copies</i> counts received payloads, <i>datagrams</i> excludes
- * periodic syncs and probes, and <i>KiB</i> is the memory without the log. The <i>RTT</i> columns show the time to
- * reach 99% and 100% of the nodes. The options and their defaults are:
- * <ul>
- * <li><code>nodes</code> (100,300): the cluster sizes;</li>
- * <li><code>loss</code> (0,1,5,20): the packet loss rates in percent;</li>
- * <li><code>runs</code> (3): the number of seeds;</li>
- * <li><code>chart</code>: an SVG file in which to plot the last cluster size at the first nonzero loss rate.</li>
- * </ul>
+ * Measures broadcast and membership in simulated clusters ({@link ScaleCluster}). The options are {@code nodes},
+ * {@code publishers}, {@code loss} in percent and {@code zones}, which are lists, {@code megabytes} per measurement,
+ * {@code runs}, and {@code logLength} for clusters that would not fit into memory. With {@code megabytes=0}, only
+ * membership is measured.
  */
 public final class ScaleRig implements Rig
 {
-    private static final double PERCENT = 100.0;
-    private static final double KIB = 1_024.0;
     private static final double SECOND_NS = 1e9;
-    private static final double MOST = 0.99;
+    private static final double MS_NS = 1e6;
+    private static final double PERCENT = 100;
+    private static final int MESSAGES_PER_MB = 1_000_000 / ScaleCluster.MESSAGE_LENGTH;
+    private static final Duration SETTLE = Duration.ofSeconds(3);
+    private static final Duration IDLE = Duration.ofSeconds(5);
+    private static final int SINGLE_LENGTH = 100;
 
-    @Override
-    public void run(final RigOptions options, final Results results, final PrintStream out) throws IOException
+    public void run(final RigOptions options, final Results results, final PrintStream out)
     {
-        final List<Integer> sizes = options.numbers("nodes", "100,300");
-        final List<Integer> losses = options.numbers("loss", "0,1,5,20");
-        final int runs = options.number("runs", 3);
-        for (final int size : sizes)
+        final String logLength = options.text("logLength", "");
+        final Map<String, String> overrides = logLength.isEmpty() ? Map.of() : Map.of("hearsay.logLength", logLength);
+        final int messages = options.number("megabytes", 10) * MESSAGES_PER_MB;
+        final List<Integer> losses = options.numbers("loss", "0,1");
+        final List<Integer> publisherCounts = options.numbers("publishers", "1,8");
+        final List<Integer> zoneCounts = options.numbers("zones", "1");
+        final int runs = options.number("runs", 1);
+        for (final int size : options.numbers("nodes", "16,64"))
         {
-            out.printf(
-                Locale.ROOT,
-                "%d nodes, expected without loss: push (Pittel) %.1f rounds, push-pull (Karp et al.) %.1f rounds%n",
-                size, GossipModel.pushRounds(size), GossipModel.pushPullRounds(size));
-            for (final int loss : losses)
+            for (int i = 0; i < zoneCounts.size() * runs; i++)
             {
-                for (int seed = 1; seed <= runs; seed++)
+                final int zones = zoneCounts.get(i / runs);
+                try (ScaleCluster cluster = new ScaleCluster(size, zones, overrides, 1 + i % runs))
                 {
-                    results.add(row(size, loss, seed));
+                    final Row membership = new Row().of("nodes", size).of("zones", zones)
+                        .metric("join s", cluster.awaitMembers() / SECOND_NS);
+                    cluster.run(SETTLE);
+                    if (messages > 0)
+                    {
+                        cluster.connectClients();
+                        membership.metric(
+                            "single ms", cluster.publish(1, 1, SINGLE_LENGTH, Duration.ofNanos(10_000)) / MS_NS);
+                        losses.forEach((loss) -> publisherCounts.forEach(
+                            (publishers) -> results.add(throughput(cluster, size, zones, loss, publishers, messages))));
+                    }
+                    results.add(measureFailure(cluster, size, membership));
                 }
             }
         }
-
-        final String chart = options.text("chart", "");
-        if (!chart.isEmpty())
-        {
-            final int loss = losses.stream().filter((each) -> each > 0).findFirst().orElse(0);
-            Files.writeString(Path.of(chart), chart(sizes.get(sizes.size() - 1), loss));
-        }
     }
 
-    private static Row row(final int size, final int loss, final int seed)
+    private static Row throughput(
+        final ScaleCluster cluster,
+        final int size,
+        final int zones,
+        final int loss,
+        final int publishers,
+        final int messages)
     {
-        final long startNs = System.nanoTime();
-        final BroadcastSimulation.Result result = simulate(size, loss, Dissemination.HEARSAY, seed);
-        return new Row()
-            .of("nodes", size)
-            .of("loss", loss + " %")
-            .metric("copies", result.copies())
-            .metric("datagrams", result.datagrams())
-            .metric("bytes", result.bytes())
-            .metric("99 % (RTT)", result.roundTrips(MOST, size - 1))
-            .metric("all (RTT)", result.roundTrips(1, size - 1))
-            .metric("KiB", result.bytesPerNode() / KIB)
-            .metric("seconds to simulate", (System.nanoTime() - startNs) / SECOND_NS);
+        cluster.loss(loss / PERCENT);
+        final long copies = cluster.sum("payload-copies");
+        final long datagrams = cluster.sentDatagrams();
+        final long crossZoneBytes = cluster.crossZoneBytes();
+        final long elapsedNs =
+            cluster.publish(publishers, messages / publishers, ScaleCluster.MESSAGE_LENGTH, Duration.ofMillis(1));
+        cluster.loss(0);
+        cluster.run(Duration.ofMillis(200));
+
+        final double count = messages / publishers * publishers;
+        final double bytes = count * ScaleCluster.MESSAGE_LENGTH;
+
+        return new Row().of("nodes", size).of("zones", zones).of("loss %", loss).of("publishers", publishers)
+            .metric("MB/s", count / MESSAGES_PER_MB / (elapsedNs / SECOND_NS))
+            .metric("copies", (cluster.sum("payload-copies") - copies) / count / (size - 1))
+            .metric("datagrams", (cluster.sentDatagrams() - datagrams) / count / (size - 1))
+            .metric("bytes per remote zone", (cluster.crossZoneBytes() - crossZoneBytes) / bytes / (zones - 1));
     }
 
-    private static BroadcastSimulation.Result simulate(
-        final int size, final int loss, final Dissemination dissemination, final long seed)
+    /** Measures the idle traffic, and then the time and traffic in which the failure of a third is detected. */
+    private static Row measureFailure(final ScaleCluster cluster, final int size, final Row row)
     {
-        try (BroadcastSimulation simulation = new BroadcastSimulation(size, loss / PERCENT, dissemination, seed))
-        {
-            return simulation.run();
-        }
-    }
+        cluster.run(SETTLE);
+        final long start = cluster.sentDatagrams();
+        cluster.run(IDLE);
+        final long end = cluster.sentDatagrams();
+        cluster.kill(size / 3);
+        final double seconds = cluster.awaitMembers() / SECOND_NS;
+        cluster.run(IDLE);
 
-    private static String chart(final int size, final int loss)
-    {
-        final CoverageChart chart = new CoverageChart(size, loss / PERCENT);
-        for (final Dissemination dissemination : Dissemination.values())
-        {
-            chart.add(dissemination.title(), simulate(size, loss, dissemination, 1));
-        }
-
-        return chart.svg();
+        return row.metric("idle/s", (double)(end - start) / size / IDLE.toSeconds())
+            .metric("detection s", seconds)
+            .metric("failure/s", (cluster.sentDatagrams() - end) / (seconds + IDLE.toSeconds()) / (size - size / 3));
     }
 }

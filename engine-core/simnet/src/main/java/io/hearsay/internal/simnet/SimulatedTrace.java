@@ -1,5 +1,10 @@
 package io.hearsay.internal.simnet;
 
+import java.io.Flushable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Locale;
+
 import io.hearsay.internal.core.wire.AckFlyweight;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
@@ -7,11 +12,6 @@ import io.hearsay.internal.core.wire.PacketValidator;
 import io.hearsay.internal.core.wire.RangeFlyweight;
 import io.hearsay.internal.core.wire.StatusFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
-
-import java.io.Flushable;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.util.Locale;
 
 /**
  * Writes a human-readable log of a simulation, with one line per event. The body of an unencrypted datagram is decoded
@@ -95,7 +95,7 @@ public final class SimulatedTrace
 
     private void describeBody(final byte type, final int end)
     {
-        final int body = PacketFlyweight.BODY_OFFSET;
+        final int body = PacketFlyweight.firstBatch(view, 0);
         if (PacketFlyweight.algorithm(view, 0) != CLEARTEXT_ALGORITHM || end < body ||
             !PacketValidator.isBodyValid(type, view, body, end - body))
         {

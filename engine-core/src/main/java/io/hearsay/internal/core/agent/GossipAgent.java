@@ -167,14 +167,13 @@ public final class GossipAgent implements Agent
             periodicSync::onCycle, // A new peer must get its start position before any push.
             push.streams::onCycle,
             this::send,
-            push.relay::onCycle,
             this::onTimers,
             // A node that is leaving no longer requests missing messages.
             () -> departure.hasStarted() ? 0 : pull.requester.onCycle(),
             membership.memberSync::onCycle,
             () -> departure.hasStarted() ? 0 : membership.tableSync.onCycle(),
             this::maintainTable,
-            pull.hotOrigins::onCycle,
+            pull.advertiser::onCycle,
             // Append messages to the journal before delivering them.
             journalCursor == null ? null : (DutyStep)journalCursor::onCycle,
             clients::deliver,
@@ -196,7 +195,7 @@ public final class GossipAgent implements Agent
             push.probeTimer::deadlineNs,
             pull.responder::deadlineNs,
             pull.lifecycle::deadlineNs,
-            pull.hotOrigins::deadlineNs,
+            pull.advertiser::deadlineNs,
             pull.ackSender::deadlineNs,
             () -> departure.hasStarted() ? departure.deadlineNs() :
                 Math.min(pull.requester.deadlineNs(), membership.tableSync.deadlineNs()),
@@ -205,6 +204,7 @@ public final class GossipAgent implements Agent
             () -> node.clock.nowNs() + tableMaintenance.idleNs(),
             () -> protection.hasPendingWork() ? node.clock.retryNs() : CycleClock.NEVER,
             prober::deadlineNs,
+            pull.suspicions::deadlineNs,
             pathMtuProber::deadlineNs,
             multicastProber::deadlineNs,
             keyExchange == null ? null : keyExchange::deadlineNs,
@@ -490,6 +490,7 @@ public final class GossipAgent implements Agent
             work += keyExchange.onCycle();
         }
         work += prober.onCycle();
+        work += pull.suspicions.onCycle();
         members.onCycle();
         work += departure.onCycle();
         work += pathMtuProber.onCycle();

@@ -13,9 +13,9 @@ import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.node.RttStats;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.replication.EntryReceiver;
 import io.hearsay.internal.core.spi.OriginAuthenticator;
 import io.hearsay.internal.core.spi.SenderKeys;
-import io.hearsay.internal.core.replication.EntryReceiver;
 import io.hearsay.internal.core.table.PrivateTableMemory;
 import io.hearsay.internal.core.table.TableClock;
 import io.hearsay.internal.core.table.TableHealth;
@@ -72,6 +72,7 @@ public final class NodeComponents
         entryReceiver = new EntryReceiver(table, tableHealth, store.origins(), clock::nowNs);
 
         peers = new PeerTable(context.transport(), settings, random, counters);
+        peers.localId(nodeId);
         topology = new Topology(localNode, peers, settings);
         rtt = new RttStats();
 
@@ -86,6 +87,6 @@ public final class NodeComponents
     {
         clock.update(monotonicNs, epochUs);
         tableClock.update(monotonicNs, epochUs);
-        topology.onCycle();
+        sender.reserveRoute(topology.mayRelay());
     }
 }

@@ -1,10 +1,11 @@
 package io.hearsay.internal.core.agent;
 
-import io.hearsay.internal.core.pull.HotOrigins;
+import io.hearsay.internal.core.pull.Advertiser;
 import io.hearsay.internal.core.pull.OriginLifecycle;
 import io.hearsay.internal.core.pull.PullRequester;
 import io.hearsay.internal.core.pull.PullResponder;
 import io.hearsay.internal.core.pull.StartPositions;
+import io.hearsay.internal.core.pull.Suspicions;
 import io.hearsay.internal.core.pull.SyncWriter;
 import io.hearsay.internal.core.reliability.AckSender;
 import io.hearsay.internal.core.spi.PacketTransport;
@@ -19,7 +20,8 @@ final class PullWiring
     final StartPositions startPositions;
     final PullRequester requester;
     final SyncWriter syncWriter;
-    final HotOrigins hotOrigins;
+    final Advertiser advertiser;
+    final Suspicions suspicions;
     final PullResponder responder;
 
     PullWiring(final NodeComponents node, final PacketTransport transport)
@@ -29,14 +31,16 @@ final class PullWiring
         lifecycle = new OriginLifecycle(node.clock, node.localNode, node.store, node.settings);
         startPositions =
             new StartPositions(node.clock, node.store, node.peers, node.settings, node.counters, ackSender);
-        requester = new PullRequester(
-            node.clock, node.topology, node.store, node.peers, node.sender, node.settings, node.counters, ackSender);
-        lifecycle.addHandler(startPositions);
-        lifecycle.addHandler(requester);
         syncWriter =
             new SyncWriter(node.clock, node.localNode, node.store, node.peers, node.sender, node.table, node.counters);
-        hotOrigins = new HotOrigins(node.clock, node.topology, node.rtt, node.store.origins(), node.peers, node.sender,
+        advertiser = new Advertiser(node.clock, node.topology, node.rtt, node.store.origins(), node.peers, node.sender,
             node.counters, syncWriter);
+        requester = new PullRequester(
+            node.clock, node.topology, node.store, node.peers, node.sender, node.settings, node.counters, ackSender,
+            advertiser);
+        lifecycle.addHandler(startPositions);
+        lifecycle.addHandler(requester);
+        suspicions = new Suspicions(node.clock, node.peers, node.sender, syncWriter);
         responder = new PullResponder(
             node.clock, node.localNode, node.store, node.peers, node.sender, node.settings, node.counters, syncWriter);
     }

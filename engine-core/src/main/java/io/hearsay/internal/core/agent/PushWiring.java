@@ -6,10 +6,10 @@ import io.hearsay.internal.core.push.Publisher;
 import io.hearsay.internal.core.push.PushWriter;
 import io.hearsay.internal.core.push.Pusher;
 import io.hearsay.internal.core.push.Relay;
+import io.hearsay.internal.core.push.RelayControl;
 import io.hearsay.internal.core.reliability.AckWindows;
 import io.hearsay.internal.core.reliability.OutboundStreams;
 import io.hearsay.internal.core.reliability.SlowMemberMonitor;
-import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.table.TableWriter;
 
 /**
@@ -37,13 +37,17 @@ final class PushWiring
             node.authenticator, node.counters, streams, pull.lifecycle, monitor);
         ackWindows = new AckWindows(
             node.settings.getInt(EngineOption.ACK_WINDOWS),
-            (originIndex) -> pull.hotOrigins.onNewMessages(originIndex, PacketTransport.NULL_ADDRESS),
+            pull.advertiser::advertise,
             node.counters);
         final PushWriter writer = new PushWriter(
             node.clock, node.topology, node.store.log(), node.peers, node.sender, node.counters, ackWindows);
-        pusher = new Pusher(node.clock, node.topology, node.store, streams, writer, pull.hotOrigins, monitor);
-        relay = new Relay(node.topology, node.store, node.peers, writer, pull.hotOrigins);
+        relay = new Relay(
+            node.clock, node.topology, node.store.origins(), node.peers, node.sender, node.counters, ackWindows);
+        final RelayControl relayControl = new RelayControl(
+            node.clock, node.topology, node.peers, node.sender, node.settings, streams.broadcast(), relay, monitor);
+        pusher = new Pusher(
+            node.clock, node.peers, node.store, streams, writer, pull.advertiser, monitor, relayControl);
         probeTimer = new ProbeTimer(
-            node.clock, node.topology, node.peers, node.sender, node.settings, streams, pull.syncWriter);
+            node.clock, node.topology, node.peers, node.sender, node.settings, streams, pull.syncWriter, relayControl);
     }
 }

@@ -32,7 +32,7 @@ final class ReceiveWiring
     {
         idRenewal = new IdRenewal(
             node.clock, node.localNode, node.store.origins(), node.peers, node.sender, node.random, node.counters,
-            node.errorHandler, push.streams, pull.lifecycle, pull.hotOrigins, probes.keyExchange, transport,
+            node.errorHandler, push.streams, pull.lifecycle, pull.advertiser, probes.keyExchange, transport,
             clockOffsetUs);
         final Acceptor acceptor = new Acceptor(
             node.clock, node.localNode, node.store, node.entryReceiver, membership.tableSync, membership.memberSync,
@@ -41,18 +41,19 @@ final class ReceiveWiring
         final SyncReceiver syncReceiver = new SyncReceiver(
             node.clock, node.localNode, node.rtt, node.store.origins(), node.sender, node.table, node.counters,
             pull.lifecycle, pull.startPositions, pull.requester, pull.syncWriter, membership.tableSync,
-            membership.memberSync, leases);
+            membership.memberSync, leases,
+            pull.suspicions);
         final AckReceiver ackReceiver = new AckReceiver(
             node.clock, node.localNode, node.rtt, node.peers, node.sender, node.settings, node.counters,
             push.ackWindows, push.streams, probes.pathMtuProber, probes.multicastProber);
         final PacketDispatcher dispatcher = new PacketDispatcher(
             node.localNode, node.peers, node.counters, acceptor, pull.ackSender, ackReceiver, syncReceiver,
-            pull.responder, membership.memberSync, leases);
+            pull.responder, membership.memberSync, leases, push.relay);
         final Rejections rejections =
             new Rejections(node.peers, node.counters, node.errorHandler, transport, protection);
         packetReceiver = new PacketReceiver(
             node.clock, node.localNode, node.store.origins(), node.peers, node.sender, node.authenticator,
             node.counters, protection, rejections, dispatcher, idRenewal, probes.keyExchange, probes.prober,
-            pull.hotOrigins);
+            pull.advertiser);
     }
 }

@@ -15,13 +15,9 @@ import static io.hearsay.internal.core.config.Unit.TIME;
  */
 public enum EngineOption
 {
-    FANOUT("fanout", COUNT, 3, 1, 64,
-        "Number of random peers to which a message is pushed when the cluster is too large for a full mesh."),
-    FULL_MESH_MAX_PEERS("fullMeshMaxPeers", COUNT, 63, 0, 64,
-        "Maximum number of peers for which a publisher pushes each message directly to all of them."),
-    EAGER_HOPS("eagerHops", COUNT, -1, -1, 255,
-        "Number of hops that a message is pushed before the remaining nodes pull it. Use -1 to derive the number " +
-        "from the cluster size, or 0 to disable push."),
+    FANOUT("fanout", COUNT, 4, 1, 64,
+        "Number of peers to which each relay forwards this node's messages while they have a backlog, and to which " +
+        "this node advertises messages that peers may have missed."),
     MAX_DATAGRAM_LENGTH("maxDatagramLength", BYTES, 0, 0, 8_192,
         "Maximum UDP payload length, at least 1152 bytes. Use 0 to derive the length from the interface MTU."),
     ACK_TIMEOUT("ackTimeout", TIME, 300_000_000L, 1_000_000L, 60_000_000_000L,

@@ -41,8 +41,11 @@ public enum EngineProperty
 
     METADATA("metadata", "", "Text of up to 1024 bytes that is published in the member list."),
 
+    ZONE("zone", "",
+        "Name of the node's availability zone or site, of up to 63 letters, digits and the characters _.- A " +
+        "broadcast crosses to each other zone once."),
     TAGS("tags", "",
-        "Key-value pairs of up to 512 bytes that are published in the member list, such as zone=a,role=web."),
+        "Key-value pairs of up to 512 bytes that are published in the member list, such as role=web,tier=1."),
 
     CLUSTER("cluster", "",
         "Cluster name, which is an input to key derivation. Nodes with different cluster names reject each other's " +
@@ -89,8 +92,8 @@ public enum EngineProperty
         "Idle strategy of the engine thread: blocking, backoff, sleeping, yielding or spinning.");
 
     private static final Set<EngineProperty> SUPPORTED = EnumSet.of(
-        BIND, ADVERTISE, MULTICAST, DISCOVERY, DIRECTORY, NODE_NAME, TAGS, CLUSTER, ALGORITHM,
-        ACCEPTED_ALGORITHMS, KEY_FILE, PASSPHRASE_FILE, INSECURE, IDENTITY, TRUST, JOURNAL, JOURNAL_SYNC);
+        BIND, ADVERTISE, MULTICAST, DISCOVERY, DIRECTORY, NODE_NAME, ZONE, TAGS, CLUSTER, ALGORITHM,
+        KEY_FILE, PASSPHRASE_FILE, INSECURE, IDENTITY, TRUST, JOURNAL, JOURNAL_SYNC);
 
     private final String name;
     private final String defaultValue;

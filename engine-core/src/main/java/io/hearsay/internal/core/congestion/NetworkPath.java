@@ -318,6 +318,12 @@ public final class NetworkPath
         return ackedNs;
     }
 
+    /** Returns the send time of the oldest unacknowledged packet, or {@link Long#MAX_VALUE} if there is none. */
+    public long oldestSentNs()
+    {
+        return first == NONE ? Long.MAX_VALUE : packets.sentNs(first);
+    }
+
     /** Returns all entries to the shared pool. */
     public void clear()
     {

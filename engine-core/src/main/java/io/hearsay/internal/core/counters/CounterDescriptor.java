@@ -135,6 +135,10 @@ public enum CounterDescriptor
         "internal member or table record."),
 
     PUSHES_SENT(60, "pushes-sent", "datagrams", "Push datagrams sent, counting each copy."),
+    PUSHES_RELAYED(85, "pushes-relayed", "datagrams",
+        "Push datagrams sent on behalf of other publishers, counting each copy."),
+    RELAYS_DROPPED(86, "relays-dropped", "datagrams",
+        "Relayed pushes that were not sent because this node was overloaded. Their recipients pull the messages."),
     PUSHES_ACKNOWLEDGED(61, "pushes-acknowledged", "pushes", "Pushes acknowledged by a majority of their recipients."),
     PUSHES_WITHOUT_MAJORITY(62, "pushes-without-majority", "pushes",
         "Pushes that completed without a majority of ACKs, which triggers additional syncs."),
@@ -152,7 +156,7 @@ public enum CounterDescriptor
         "Probe ACKs not sent because the socket send buffer was full."),
 
     SYNCS_SENT(70, "syncs-sent", "datagrams", "Sync datagrams sent, which advertise available messages."),
-    HOT_SYNCS_SENT(71, "hot-syncs-sent", "datagrams",
+    TRIGGERED_SYNCS_SENT(71, "triggered-syncs-sent", "datagrams",
         "Sync datagrams sent to advertise recent messages that peers may have missed."),
     PERIODIC_SYNCS_SENT(72, "periodic-syncs-sent", "datagrams", "Periodic anti-entropy sync datagrams sent."),
     SYNCS_RECEIVED(73, "syncs-received", "datagrams", "Sync datagrams received."),
@@ -332,8 +336,8 @@ public enum CounterDescriptor
     ORIGIN_RETAINED(ORIGIN, GAUGE, 304, "retained", "messages", "Messages from the origin that are in the log."),
     ORIGIN_LOST(ORIGIN, TOTAL, 305, "lost", "messages", "Messages from the origin that were declared lost."),
     ORIGIN_DUPLICATES(ORIGIN, TOTAL, 306, "duplicates", "messages", "Duplicate messages from the origin."),
-    ORIGIN_HOT(ORIGIN, GAUGE, 307, "hot", "boolean",
-        "1 while additional syncs advertise the origin's recent messages, otherwise 0."),
+    ORIGIN_REPAIRING(ORIGIN, GAUGE, 307, "repairing", "boolean",
+        "1 while this node requests missing messages of the origin, otherwise 0."),
     ORIGIN_LAST_SEEN(ORIGIN, GAUGE, 308, "last-seen", "ms",
         "Unix time of the last message from the origin."),
 

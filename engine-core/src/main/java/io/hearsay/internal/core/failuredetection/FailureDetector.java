@@ -1,16 +1,22 @@
 package io.hearsay.internal.core.failuredetection;
 
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
- * Decides whether each peer is live, based on timeouts and direct probes. A peer is in one of three states:
+ * Decides whether each peer is live, based on timeouts and direct probes. A node monitors only a fixed number of
+ * neighbors, as in Rapid (Suresh et al., 2018), so idle traffic does not grow with the cluster. It checks any other
+ * peer when there is a reason to suspect that peer. Only this node's own probes can lead to a verdict, so a false
+ * report is harmless. A peer is in one of these states:
  * <ul>
  * <li><em>Healthy</em>: the peer sent a packet within the last half of <code>peerTimeout</code>.</li>
- * <li><em>Suspect</em>: the peer has been silent for longer. It is still live, and is probed every hundredth of
- * <code>peerTimeout</code>.</li>
- * <li><em>Failed</em>: the peer has been silent for <code>peerTimeout</code> or has left. It is not live, and is probed
- * every <code>probeInterval</code>. For one more <code>peerTimeout</code> after a failure, it is probed ten times as
- * often, because after a short outage the peer can still catch up from the log.</li>
+ * <li><em>Idle</em>: the peer has been silent for longer, but is neither a neighbor nor suspected. It is live.</li>
+ * <li><em>Suspect</em>: any other silent peer. It is still live, and is probed every hundredth of
+ * <code>peerTimeout</code> if it is a neighbor, or every twentieth otherwise.</li>
+ * <li><em>Failed</em>: the peer has not responded to probes for half of <code>peerTimeout</code>, or has left. It is
+ * not live, and is probed every <code>probeInterval</code>, or less often if many peers have failed. A neighbor is
+ * probed ten times as often for one more <code>peerTimeout</code>, because after a short outage it can still catch up
+ * from the log.</li>
  * </ul>
  * Each state has a queue in deadline order, so only the head of each queue has to be checked. The caller polls the
  * queues and sends the probes. {@link LocalHealth} extends the suspicion period while this node suffers pauses.
@@ -22,6 +28,20 @@ public final class FailureDetector<P extends Liveness<P>>
     private static final long US_NS = 1_000L;
     private static final int PROBES_PER_TIMEOUT = 100;
     private static final int RECENT_PROBES_PER_INTERVAL = 10;
+    private static final int DISTANT_PROBES_PER_TIMEOUT = 20;
+    private static final int MAX_FAILED_PROBES_PER_INTERVAL = 32;
+
+    /** The number of tenths of <code>peerTimeout</code> for which a neighbor is probed before it is reported. */
+    private static final int WAITS_BEFORE_REPORT = 3;
+
+    /** The number of other nodes' reports that make this node's report unnecessary. One report may be lost. */
+    private static final int ENOUGH_REPORTS = 2;
+
+    /**
+     * The number of unresponsive neighbors within <code>peerTimeout</code> at which all peers become suspect. So few
+     * nodes are then reachable that many failed peers have no neighbor to report them.
+     */
+    private static final int NEIGHBORS_TO_SUSPECT_ALL = 12;
     /**
      * The divisor that caps how much one unacknowledged probe counts toward declaring a peer failed. The failure
      * detector sums the time spent waiting for ACKs, but counts at most <code>peerTimeout / WAITS_PER_TIMEOUT</code>
@@ -31,6 +51,8 @@ public final class FailureDetector<P extends Liveness<P>>
 
     private final Liveness.Queue<P> healthy = new Liveness.Queue<>();
     private final Liveness.Queue<P> suspect = new Liveness.Queue<>();
+    private final Liveness.Queue<P> idle = new Liveness.Queue<>();
+    private final Liveness.Queue<P> distantSuspect = new Liveness.Queue<>();
     private final Liveness.Queue<P> recentlyFailed = new Liveness.Queue<>();
     private final Liveness.Queue<P> failed = new Liveness.Queue<>();
     private final ExpectedPeers expected = new ExpectedPeers();
@@ -40,9 +62,29 @@ public final class FailureDetector<P extends Liveness<P>>
     private final long retryIntervalNs;
     private final long maxWaitNs;
     private final long probeIntervalNs;
+    private final long distantIntervalNs;
+    private final Predicate<P> isNeighbor;
+    private final Consumer<P> reportHandler;
+    private long failedProbeDueNs;
+    private long unresponsiveSinceNs;
+    private int unresponsiveCount;
+    private long idleCheckedNs;
 
-    public FailureDetector(final long peerTimeoutNs, final long probeIntervalNs, final Consumer<P> failureHandler)
+    /**
+     * Creates a detector.
+     *
+     * @param reportHandler receives each unresponsive neighbor that this node should report to the other nodes.
+     */
+    public FailureDetector(
+        final long peerTimeoutNs,
+        final long probeIntervalNs,
+        final Predicate<P> isNeighbor,
+        final Consumer<P> reportHandler,
+        final Consumer<P> failureHandler)
     {
+        this.isNeighbor = isNeighbor;
+        this.reportHandler = reportHandler;
+        distantIntervalNs = peerTimeoutNs / DISTANT_PROBES_PER_TIMEOUT;
         this.probeIntervalNs = probeIntervalNs;
         this.failureHandler = failureHandler;
         suspectAfterNs = peerTimeoutNs / 2;
@@ -53,7 +95,7 @@ public final class FailureDetector<P extends Liveness<P>>
 
     public int liveCount()
     {
-        return healthy.size() + suspect.size();
+        return healthy.size() + idle.size() + suspect.size() + distantSuspect.size();
     }
 
     public ExpectedPeers expected()
@@ -63,7 +105,7 @@ public final class FailureDetector<P extends Liveness<P>>
 
     public boolean isLive(final P peer)
     {
-        return healthy.contains(peer) || suspect.contains(peer);
+        return healthy.contains(peer) || idle.contains(peer) || suspect.contains(peer) || distantSuspect.contains(peer);
     }
 
     public boolean hasFailed(final P peer)
@@ -75,6 +117,12 @@ public final class FailureDetector<P extends Liveness<P>>
     public void onCycle(final long nowNs)
     {
         localHealth.onCycle(nowNs);
+        if (idle.first() != null && nowNs - idleCheckedNs >= suspectAfterNs)
+        {
+            // A peer that fails before its neighbors have learned of it is never reported, so all peers get a turn.
+            idleCheckedNs = nowNs;
+            suspect(idle.first(), nowNs);
+        }
         if (!expected.isEmpty())
         {
             expected.expire(nowNs);
@@ -98,6 +146,43 @@ public final class FailureDetector<P extends Liveness<P>>
         healthy.addLast(peer);
     }
 
+    /** Starts probing a live peer as soon as it has been silent for half of <code>peerTimeout</code>. */
+    public void suspect(final P peer, final long nowNs)
+    {
+        peer.markSuspected();
+        if (idle.contains(peer))
+        {
+            peer.restartProbeTimer(nowNs);
+            (isNeighbor.test(peer) ? suspect : distantSuspect).addLast(peer);
+        }
+    }
+
+    /** Handles another node's report that a peer is unresponsive. */
+    public void onReport(final P peer, final long nowNs)
+    {
+        peer.countReport();
+        suspect(peer, nowNs);
+    }
+
+    /** Starts probing a peer that has become a neighbor, if the peer is silent. */
+    public void onNeighbor(final P peer, final long nowNs)
+    {
+        if (idle.contains(peer) || distantSuspect.contains(peer))
+        {
+            peer.restartProbeTimer(nowNs);
+            suspect.addLast(peer);
+        }
+    }
+
+    /** Probes a failed peer without the usual delay, because another node considers the peer live. */
+    public void onSeenElsewhere(final P peer)
+    {
+        if (failed.contains(peer))
+        {
+            recentlyFailed.addLast(peer);
+        }
+    }
+
     /**
      * Handles a peer's departure from the cluster by treating the peer as failed. This node keeps probing the peer's
      * address, in case another node starts there.
@@ -114,25 +199,39 @@ public final class FailureDetector<P extends Liveness<P>>
     }
 
     /**
-     * Returns a previously healthy peer that has been silent for half of <code>peerTimeout</code>, or null if there is
-     * none. The peer becomes suspect, and the caller should probe it.
+     * Returns a previously healthy peer that has been silent for half of <code>peerTimeout</code> and has become
+     * suspect, or null if there is none. The caller should probe the peer.
      */
     public P pollHealthy(final long nowNs)
     {
-        final P peer = healthy.first();
-        return peer == null || nowNs - peer.lastSeenNs() < suspectAfterNs ?
-            null : onProbeDue(peer, nowNs - peer.lastSeenNs() - suspectAfterNs, nowNs);
+        for (P peer = healthy.first(); peer != null && nowNs - peer.lastSeenNs() >= suspectAfterNs;)
+        {
+            final boolean isMonitored = isNeighbor.test(peer);
+            if (isMonitored || peer.isSuspected())
+            {
+                final long waitedNs = nowNs - peer.lastSeenNs() - suspectAfterNs;
+
+                return onProbeDue(peer, isMonitored ? suspect : distantSuspect, waitedNs, nowNs);
+            }
+            idle.addLast(peer);
+            peer = healthy.first();
+        }
+
+        return null;
     }
 
     /**
-     * Returns a suspect (recently silent) peer that is due for another probe, or null if there is none. If the peer has
-     * been silent for <code>peerTimeout</code>, also marks the peer as failed.
+     * Returns a suspect peer that is due for another probe, or null if there is none. If the peer has not responded for
+     * half of <code>peerTimeout</code>, also marks the peer as failed.
      */
     public P pollSuspect(final long nowNs)
     {
-        final P peer = suspect.first();
-        return peer == null || nowNs - peer.probedNs() < retryIntervalNs ?
-            null : onProbeDue(peer, nowNs - peer.probedNs(), nowNs);
+        final long dueNs = dueNs(suspect, retryIntervalNs);
+        final long distantDueNs = dueNs(distantSuspect, distantIntervalNs);
+        final Liveness.Queue<P> queue = dueNs <= distantDueNs ? suspect : distantSuspect;
+
+        return nowNs < Math.min(dueNs, distantDueNs) ?
+            null : onProbeDue(queue.first(), queue, nowNs - queue.first().probedNs(), nowNs);
     }
 
     /** Returns a failed peer that is due for a probe, or null if there is none. */
@@ -141,9 +240,15 @@ public final class FailureDetector<P extends Liveness<P>>
         final P recent = recentlyFailed.first();
         final P peer = recent != null && nowNs - recent.probedNs() >= probeIntervalNs / RECENT_PROBES_PER_INTERVAL ?
             recent : failed.first();
-        if (peer == null || peer != recent && nowNs - peer.probedNs() < probeIntervalNs)
+        if (peer == null || peer != recent && nowNs < failedDueNs())
         {
             return null;
+        }
+        if (peer != recent)
+        {
+            // The allowance accumulates for one interval, so that a few failed peers never wait for each other.
+            failedProbeDueNs =
+                Math.max(failedProbeDueNs, nowNs - probeIntervalNs) + probeIntervalNs / MAX_FAILED_PROBES_PER_INTERVAL;
         }
         peer.restartProbeTimer(nowNs);
         (peer == recent && nowNs - peer.lastSeenNs() < 4 * suspectAfterNs ? recentlyFailed : failed).addLast(peer);
@@ -157,9 +262,9 @@ public final class FailureDetector<P extends Liveness<P>>
         return Math.min(
             Math.min(
                 oldest == null ? Long.MAX_VALUE : oldest.lastSeenNs() + suspectAfterNs,
-                dueNs(suspect, retryIntervalNs)),
+                Math.min(dueNs(suspect, retryIntervalNs), dueNs(distantSuspect, distantIntervalNs))),
             Math.min(
-                dueNs(recentlyFailed, probeIntervalNs / RECENT_PROBES_PER_INTERVAL), dueNs(failed, probeIntervalNs)));
+                dueNs(recentlyFailed, probeIntervalNs / RECENT_PROBES_PER_INTERVAL), failedDueNs()));
     }
 
     private long dueNs(final Liveness.Queue<P> queue, final long intervalNs)
@@ -167,21 +272,54 @@ public final class FailureDetector<P extends Liveness<P>>
         return queue.first() == null ? Long.MAX_VALUE : queue.first().probedNs() + intervalNs;
     }
 
-    private P onProbeDue(final P peer, final long waitedNs, final long nowNs)
+    private long failedDueNs()
     {
+        return Math.max(failedProbeDueNs, dueNs(failed, probeIntervalNs));
+    }
+
+    private P onProbeDue(final P peer, final Liveness.Queue<P> queue, final long waitedNs, final long nowNs)
+    {
+        final long reportAfterUs = WAITS_BEFORE_REPORT * maxWaitNs / US_NS;
+        final boolean wasReportDue = peer.waitedUs() >= reportAfterUs;
         peer.restartProbeTimer(nowNs);
         peer.addWait((int)(Math.min(waitedNs, maxWaitNs) / US_NS / localHealth.multiplier()));
+        peer.wasNeighbor(queue == suspect);
         if (peer.waitedUs() >= (suspectAfterNs - retryIntervalNs) / US_NS)
         {
             // The peer is marked as failed now, because its failure timeout would expire before the next probe is due.
-            markFailed(peer, recentlyFailed);
+            markFailed(peer, queue == suspect ? recentlyFailed : failed);
+            return peer;
         }
-        else
+
+        peer.countProbe();
+        queue.addLast(peer);
+        if (queue == suspect && !wasReportDue && peer.waitedUs() >= reportAfterUs)
         {
-            peer.countProbe();
-            suspect.addLast(peer);
+            onUnresponsiveNeighbor(peer, nowNs);
         }
+
         return peer;
+    }
+
+    private void onUnresponsiveNeighbor(final P peer, final long nowNs)
+    {
+        if (peer.reportCount() < ENOUGH_REPORTS)
+        {
+            reportHandler.accept(peer);
+        }
+
+        if (nowNs - unresponsiveSinceNs > 2 * suspectAfterNs)
+        {
+            unresponsiveSinceNs = nowNs;
+            unresponsiveCount = 0;
+        }
+        if (++unresponsiveCount >= NEIGHBORS_TO_SUSPECT_ALL)
+        {
+            while (idle.first() != null)
+            {
+                suspect(idle.first(), nowNs);
+            }
+        }
     }
 
     private void markFailed(final P peer, final Liveness.Queue<P> queue)

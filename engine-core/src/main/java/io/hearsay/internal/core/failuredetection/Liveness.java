@@ -11,6 +11,11 @@ public abstract class Liveness<P extends Liveness<P>>
     private long lastSeenNs;
     private long probedNs;
     private short unackedProbes;
+
+    /** The evidence against the peer since its last packet. */
+    private boolean isSuspected;
+    private byte reportCount;
+    private boolean wasNeighbor;
     /**
      * The total time, in microseconds, that this node has waited for probe ACKs since it last received a packet from
      * the peer.
@@ -30,15 +35,45 @@ public abstract class Liveness<P extends Liveness<P>>
         return unackedProbes;
     }
 
+    /** Returns true if the peer was a neighbor when it was last probed as a suspect. */
+    public final boolean wasNeighbor()
+    {
+        return wasNeighbor;
+    }
+
+    final void wasNeighbor(final boolean value)
+    {
+        wasNeighbor = value;
+    }
+
     /** Records that an authenticated packet arrived from the peer. */
-    protected void markSeen(final long nowNs)
+    protected final void markSeen(final long nowNs)
     {
         lastSeenNs = nowNs;
-        if (unackedProbes > 0)
-        {
-            unackedProbes = 0;
-            waitedUs = 0;
-        }
+        unackedProbes = 0;
+        waitedUs = 0;
+        isSuspected = false;
+        reportCount = 0;
+    }
+
+    final boolean isSuspected()
+    {
+        return isSuspected;
+    }
+
+    final void markSuspected()
+    {
+        isSuspected = true;
+    }
+
+    final int reportCount()
+    {
+        return reportCount;
+    }
+
+    final void countReport()
+    {
+        reportCount = (byte)Math.min(Byte.MAX_VALUE, reportCount + 1);
     }
 
     long probedNs()

@@ -24,6 +24,7 @@ final class KnownMember
     private long lastSeenNs;
     private boolean isPresent;
     private boolean wasPresent;
+    private boolean wasNeighbor;
     private boolean hasUnreportedChange;
     private boolean hasLeft;
     private long markedLeftNs;
@@ -130,6 +131,17 @@ final class KnownMember
     boolean wasPresent()
     {
         return wasPresent;
+    }
+
+    /** Returns true if this node was monitoring the member when the member last failed. */
+    boolean wasNeighbor()
+    {
+        return wasNeighbor;
+    }
+
+    void wasNeighbor(final boolean value)
+    {
+        wasNeighbor = value;
     }
 
     boolean hasUnreportedChange()

@@ -45,8 +45,9 @@ final class MemberRows
      * while this node is still trying to make contact.
      *
      * @param isExpected true if receipts wait for the member although it has not made contact.
+     * @param isResponsive true unless the member has ignored probes. A member that is not monitored may be silent.
      */
-    void write(final KnownMember member, final boolean isExpected, final boolean hasLeft)
+    void write(final KnownMember member, final boolean isExpected, final boolean hasLeft, final boolean isResponsive)
     {
         final boolean isAwaited = member.isCurrent() && !member.wasPresent() && !isExpected &&
             clock.nowNs() - member.learnedNs() < peerTimeoutNs;
@@ -57,7 +58,7 @@ final class MemberRows
 
         final int row = member.row();
         rows.begin(row, member.id());
-        rows.set(row, CounterDescriptor.MEMBER_STATE, state(member, isExpected, hasLeft));
+        rows.set(row, CounterDescriptor.MEMBER_STATE, state(member, isExpected, hasLeft, isResponsive));
         rows.set(row, CounterDescriptor.MEMBER_LAST_SEEN,
             member.lastSeenNs() == 0 ? 0 : clock.nowMs() - (clock.nowNs() - member.lastSeenNs()) / CycleClock.MS_NS);
         rows.set(row, CounterDescriptor.MEMBER_UNREACHABLE_MEMBERS, member.unreachableCount());
@@ -74,7 +75,8 @@ final class MemberRows
         }
     }
 
-    private int state(final KnownMember member, final boolean isExpected, final boolean hasLeft)
+    private int state(
+        final KnownMember member, final boolean isExpected, final boolean hasLeft, final boolean isResponsive)
     {
         if (!member.isPresent() && hasLeft)
         {
@@ -84,7 +86,7 @@ final class MemberRows
         {
             return MemberEntry.STATE_FAILED;
         }
-        return clock.nowNs() - member.lastSeenNs() >= peerTimeoutNs / 2 + peerTimeoutNs / 10 ?
+        return !isResponsive && clock.nowNs() - member.lastSeenNs() >= peerTimeoutNs / 2 + peerTimeoutNs / 10 ?
             MemberEntry.STATE_SUSPECT : MemberEntry.STATE_ALIVE;
     }
 

@@ -53,7 +53,7 @@ public final class MemberSync
     private final MemberRegistry registry;
     private final InternalPublisher publisher;
     private final BatchReader reader;
-    private final long recentlyLeftNs;
+    private final long recentlyAbsentNs;
     private final ArrayDeque<Transfer> transfers = new ArrayDeque<>();
     private final ExpandableArrayBuffer record = new ExpandableArrayBuffer();
 
@@ -88,7 +88,7 @@ public final class MemberSync
         this.members = members;
         this.publisher = publisher;
         registry = members.registry();
-        recentlyLeftNs = 2 * settings.get(EngineOption.PEER_TIMEOUT);
+        recentlyAbsentNs = 2 * settings.get(EngineOption.PEER_TIMEOUT);
         reader = new BatchReader(
             MemberRecordFlyweight.HEADER_LENGTH + MemberRecordFlyweight.MAX_DESCRIPTION_LENGTH,
             clock::nowNs,
@@ -216,9 +216,9 @@ public final class MemberSync
         final ArrayDeque<KnownMember> selected = new ArrayDeque<>();
         for (final KnownMember member : registry.all())
         {
-            // The digests may differ because the peer has missed a departure.
+            // The digests may differ because the peer has missed a departure or the report of a failure.
             final boolean isRelevant =
-                member.isCurrent() || member.hasLeft() && member.absenceNs(clock.nowNs()) < recentlyLeftNs;
+                member.isCurrent() || member.absenceNs(clock.nowNs()) < recentlyAbsentNs;
             if (includesHistory && !member.isCurrent())
             {
                 selected.addLast(member);

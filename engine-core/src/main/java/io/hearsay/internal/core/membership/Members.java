@@ -15,6 +15,7 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.peer.MemberRing;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.replication.InternalPublisher;
@@ -44,6 +45,7 @@ public final class Members
     /** The number of intervals whose checks one cycle makes up for after a sleep. */
     private static final int MAX_INTERVALS = 16;
     private static final int MAX_UNREACHABLE = 8;
+    private static final long UNREACHABLE_PERIOD_PER_PEER_NS = 10 * CycleClock.MS_NS;
 
     /** A node that misses a departure can consider the member live for up to four peer timeouts under local pauses. */
     private static final int TIMEOUTS_TO_DISPROVE_DEPARTURE = 5;
@@ -73,6 +75,7 @@ public final class Members
     private final ArrayDeque<KnownMember> urgent = new ArrayDeque<>();
     private Consumer<KnownMember> removalHandler = member -> {};
     private long checkNs;
+    private long unreachableUpdatedNs;
     private int next;
     private int presentCount;
     private long recoveryCount;
@@ -212,7 +215,21 @@ public final class Members
         }
 
         merge(id, version, description, absenceNs, hasLeft);
+        compareVerdicts(peers.find(id), hasLeft || absenceNs >= peerTimeoutNs, absenceNs);
         return true;
+    }
+
+    /** Checks a peer soon if another node's record of that peer contradicts the local verdict. */
+    private void compareVerdicts(final Peer peer, final boolean isAbsent, final long absenceNs)
+    {
+        if (peer != null && isAbsent)
+        {
+            peers.detector().suspect(peer, clock.nowNs());
+        }
+        else if (peer != null && absenceNs == 0 && !peer.hasDeparted())
+        {
+            peers.detector().onSeenElsewhere(peer);
+        }
     }
 
     private void merge(
@@ -277,9 +294,10 @@ public final class Members
 
         final long elapsedIntervals = Math.min(MAX_INTERVALS, (clock.nowNs() - checkNs) / CHECK_INTERVAL_NS);
         checkNs = clock.nowNs();
-        if (isReachabilityChanged)
+        if (isReachabilityDue())
         {
             isReachabilityChanged = false;
+            unreachableUpdatedNs = clock.nowNs();
             updateUnreachable();
         }
         final List<KnownMember> members = registry.all();
@@ -310,17 +328,31 @@ public final class Members
             return clock.nowNs();
         }
 
-        final boolean isChanged = isReachabilityChanged || uncheckedCount > 0 || peerChangeCount != peers.changeCount();
+        final boolean isChanged = isReachabilityDue() || uncheckedCount > 0 || peerChangeCount != peers.changeCount();
         final long intervalNs = isChanged ? CHECK_INTERVAL_NS :
             CycleClock.HOUSEKEEPING_NS / (1 + registry.all().size() / (MAX_INTERVALS * MEMBERS_PER_CHECK));
         return Math.min(announcer.deadlineNs(), checkNs + intervalNs);
     }
 
-    /** Adds the members that this node cannot reach to its description, which helps operators to find partitions. */
+    /**
+     * Returns true if the list of unreachable members should be updated now. In a large cluster, each node has one turn
+     * per period, so that a mass failure does not make all nodes broadcast their records at the same time.
+     */
+    private boolean isReachabilityDue()
+    {
+        final int count = peers.peerCount();
+        final long periodNs = count * UNREACHABLE_PERIOD_PER_PEER_NS;
+
+        return isReachabilityChanged && (count <= MemberRing.NEIGHBOR_COUNT ||
+            Math.floorMod(clock.nowNs() + (localNode.id() >>> 2), periodNs) < 2 * CycleClock.HOUSEKEEPING_NS &&
+            clock.nowNs() - unreachableUpdatedNs > 2 * CycleClock.HOUSEKEEPING_NS);
+    }
+
+    /** Adds the neighbors that this node cannot reach to its description, which helps operators to find partitions. */
     private void updateUnreachable()
     {
         final String unreachable = registry.all().stream()
-            .filter(member -> member.wasPresent() && !member.isPresent() && member.isRecent() && !hasLeft(member) &&
+            .filter(member -> member.wasNeighbor() && !member.isPresent() && member.isRecent() && !hasLeft(member) &&
                 !isReplaced(member))
             .map(member -> member.entry().get(MemberEntry.NAME))
             .sorted().limit(MAX_UNREACHABLE).reduce("", Members::appendName);
@@ -345,6 +377,8 @@ public final class Members
         final KnownMember member = registry.find(id);
         if (member != null && member.isPresent())
         {
+            final Peer peer = peers.find(id);
+            member.wasNeighbor(peer == null || peer.wasNeighbor());
             notifyListener(member, false);
             urgent.add(member);
         }
@@ -364,6 +398,14 @@ public final class Members
         if (isLocal || peer != null)
         {
             member.onSeen(isLocal ? clock.nowNs() : peer.lastSeenNs());
+        }
+        if (isLocal)
+        {
+            peers.ring().localZone(member.entry().get(MemberEntry.ZONE));
+        }
+        else if (peer != null)
+        {
+            peers.ring().assignZone(peer, member.entry().get(MemberEntry.ZONE));
         }
         if (isPresent)
         {
@@ -386,7 +428,8 @@ public final class Members
         }
         else if (isListed)
         {
-            rows.write(member, peers.expected().contains(member.id()), hasLeft(member));
+            final boolean isResponsive = peer != null && peer.unackedProbes() < 2;
+            rows.write(member, peers.expected().contains(member.id()), hasLeft(member), isResponsive);
         }
         else
         {

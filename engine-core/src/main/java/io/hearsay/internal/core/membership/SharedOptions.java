@@ -15,9 +15,6 @@ final class SharedOptions
 {
     /** Options that should have the same value on all nodes of a cluster. */
     private static final List<EngineOption> SHARED_OPTIONS = List.of(
-        EngineOption.FANOUT,
-        EngineOption.FULL_MESH_MAX_PEERS,
-        EngineOption.EAGER_HOPS,
         EngineOption.ACK_TIMEOUT,
         EngineOption.ACK_DELAY,
         EngineOption.SYNC_INTERVAL,

@@ -75,6 +75,12 @@ public final class LogBudget
         return pinnable / 4;
     }
 
+    /** Returns the space for pushes that arrive out of order. The rest of the space is reserved for pull responses. */
+    public long pushReorderSpace()
+    {
+        return Math.max(0, reorderSpace() - Math.max(MessageLog.MAX_RECORD_LENGTH, reorderCapacity() / 4));
+    }
+
     /** Returns the space for messages that arrive in order, assuming that no client reads any further. */
     public long receiveSpace()
     {

@@ -179,7 +179,6 @@ public final class MessageStore implements EvictionHandler
 
     public void evictOrigin(final Origin origin)
     {
-        origin.sync.clearHot();
         counters.add(CounterDescriptor.TOMBSTONES_EVICTED, origins.evict(origin, clock.nowNs()));
         counters.increment(CounterDescriptor.ORIGINS_EVICTED);
     }

@@ -8,6 +8,7 @@ import io.hearsay.internal.core.spi.OriginAuthenticator;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.core.wire.RouteFlyweight;
 import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -56,6 +57,7 @@ public final class PacketSender
     private long firstLeavingPacketNumber = LAST_PACKET_NUMBER;
     private boolean isHalted;
     private boolean isNew = true;
+    private int routeLength;
 
     public PacketSender(
         final long nodeId,
@@ -90,6 +92,12 @@ public final class PacketSender
         minPathMtu = shortest;
     }
 
+    /** Sets whether {@link #batchCapacity()} leaves space for a route. */
+    public void reserveRoute(final boolean isReserved)
+    {
+        routeLength = isReserved ? RouteFlyweight.LENGTH : 0;
+    }
+
     /** Returns the packet buffer. The caller writes the packet body at {@link PacketFlyweight#BODY_OFFSET}. */
     public UnsafeBuffer packet()
     {
@@ -102,7 +110,7 @@ public final class PacketSender
      */
     public int batchCapacity()
     {
-        return capacity(sharedPathMtu);
+        return capacity(sharedPathMtu) - routeLength;
     }
 
     /**
@@ -308,7 +316,7 @@ public final class PacketSender
     {
         final boolean hasDestinationId = type == PacketFlyweight.PUSH_ACK || type == PacketFlyweight.PULL_REQUEST;
         final long id = hasDestinationId ? packet.getLong(PacketFlyweight.BODY_OFFSET, BIG_ENDIAN) : 0;
-        return seal(type, id, bodyLength, 0, requestsAck, nowUs);
+        return seal(type, id, bodyLength, 0, requestsAck ? PacketFlyweight.ACK_NOW : 0, nowUs);
     }
 
     /**
@@ -318,7 +326,15 @@ public final class PacketSender
      */
     public long sealProbe(final long id, final int paddingLength, final long nowUs)
     {
-        return seal(PacketFlyweight.PUSH_MESSAGE, id, 0, paddingLength, false, nowUs);
+        return seal(PacketFlyweight.PUSH_MESSAGE, id, 0, paddingLength, 0, nowUs);
+    }
+
+    /** Seals a PushMessage whose body begins with a route, and returns its packet number. */
+    public long sealRouted(final int bodyLength, final boolean requestsAck, final long nowUs)
+    {
+        final int flags = PacketFlyweight.ROUTED | (requestsAck ? PacketFlyweight.ACK_NOW : 0);
+
+        return seal(PacketFlyweight.PUSH_MESSAGE, 0, bodyLength, 0, flags, nowUs);
     }
 
     private long seal(
@@ -326,7 +342,7 @@ public final class PacketSender
         final long id,
         final int bodyLength,
         final int paddingLength,
-        final boolean requestsAck,
+        final int flags,
         final long nowUs)
     {
         final long packetNumber = nextPacketNumber++;
@@ -335,7 +351,7 @@ public final class PacketSender
         PacketFlyweight.flags(packet, 0, (byte)(
             (hasLeavingFlag(packetNumber) ? PacketFlyweight.LEAVING : 0) |
                 (isNew ? PacketFlyweight.NEW : 0) |
-                (requestsAck ? PacketFlyweight.ACK_NOW : 0) | (hasMacs ? PacketFlyweight.HAS_MACS : 0)));
+                flags | (hasMacs ? PacketFlyweight.HAS_MACS : 0)));
         if (paddingLength > 0)
         {
             PacketFlyweight.padding(packet, 0, paddingLength);

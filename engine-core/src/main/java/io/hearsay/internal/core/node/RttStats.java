@@ -7,6 +7,9 @@ import io.hearsay.internal.core.peer.Peer;
  */
 public final class RttStats
 {
+    private static final long MIN_SYNC_INTERVAL_NS = 100_000;
+    private static final long UNKNOWN_SYNC_INTERVAL_NS = 10_000_000;
+
     private long rttNs;
 
     /** Returns the smoothed RTT across all peers, or 0 if there is no sample yet. */
@@ -15,14 +18,10 @@ public final class RttStats
         return rttNs;
     }
 
-    public long quietSyncIntervalNs()
-    {
-        return Formulas.quietSyncIntervalNs(rttNs);
-    }
-
+    /** Returns the minimum interval between two unscheduled syncs, which is twice the RTT. */
     public long syncIntervalNs()
     {
-        return Formulas.syncIntervalNs(rttNs);
+        return rttNs == 0 ? UNKNOWN_SYNC_INTERVAL_NS : Math.max(MIN_SYNC_INTERVAL_NS, 2 * rttNs);
     }
 
     /** Moves the average toward the RTT of a peer that has just sent an ACK. */

@@ -264,7 +264,7 @@ public final class Origin
         table.set(row, CounterDescriptor.ORIGIN_RETAINED, retainedCount);
         table.set(row, CounterDescriptor.ORIGIN_LOST, window.lostCount());
         table.set(row, CounterDescriptor.ORIGIN_DUPLICATES, duplicateCount);
-        table.set(row, CounterDescriptor.ORIGIN_HOT, sync.isHot());
+        table.set(row, CounterDescriptor.ORIGIN_REPAIRING, sync.isRepairing());
         table.set(row, CounterDescriptor.ORIGIN_LAST_SEEN, nowMs - (nowNs - lastSeenNs) / 1_000_000);
     }
 

@@ -1,11 +1,11 @@
 package io.hearsay.internal.core.origin;
 
+import java.util.ArrayDeque;
+import java.util.Arrays;
+
 import io.hearsay.internal.core.ids.SecretHash;
 import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.Long2ObjectHashMap;
-
-import java.util.ArrayDeque;
-import java.util.Arrays;
 
 /**
  * Stores up to <code>maxOrigins</code> origins (message streams). The limit may be exceeded only to add this node's new
@@ -18,6 +18,9 @@ import java.util.Arrays;
 public final class OriginTable
 {
     private static final long MISSING = -1;
+
+    /** Limits how many real messages a false status can hide behind a tombstone. */
+    private static final long MAX_UNVERIFIED_COUNT = 1_024;
 
     private final Long2ObjectHashMap<Origin> originById = new Long2ObjectHashMap<>();
     private final Long2LongHashMap tombstones = new Long2LongHashMap(16, 0.65f, MISSING);
@@ -168,7 +171,11 @@ public final class OriginTable
         origins[origin.index()] = null;
         free.push(origin);
         pointToPointCount -= origin.isPointToPoint() ? 1 : 0;
-        return origin.window.highest() == 0 ? 0 : addTombstone(origin.id(), origin.window.highest(), nowNs);
+        // The tombstone covers a reported gap, which the next status would otherwise make this node report again.
+        final long known = origin.window.highest();
+        final long highest = Math.max(known, Math.min(known + MAX_UNVERIFIED_COUNT, origin.sync.reportedUpTo()));
+
+        return highest == 0 ? 0 : addTombstone(origin.id(), highest, nowNs);
     }
 
     /**

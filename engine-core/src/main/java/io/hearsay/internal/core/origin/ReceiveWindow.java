@@ -130,6 +130,12 @@ public final class ReceiveWindow
         return highest - base - acceptedCount - lostCount;
     }
 
+    /** Returns the number of received messages above {@link #contiguous()}. */
+    public long outOfOrderCount()
+    {
+        return highest - contiguous - missingCount();
+    }
+
     long lostCount()
     {
         return lostCount;

@@ -96,12 +96,19 @@ public final class AckState
     /** Returns the time at which the pending ACK is due, or <code>Long.MAX_VALUE</code> if none is pending. */
     public long dueNs(final long intervalNs)
     {
-        return !isPending ? Long.MAX_VALUE : isUrgent || quickAcks > 0 ? Long.MIN_VALUE : sentNs + intervalNs;
+        return !isPending ? Long.MAX_VALUE : isUrgent || quickAcks > 0 && unackedCount > 0 ?
+            Long.MIN_VALUE : sentNs + intervalNs;
     }
 
     public boolean isPending()
     {
         return isPending;
+    }
+
+    /** Returns true if the pending ACK covers a packet, and not only messages that other nodes have forwarded. */
+    public boolean hasUnackedPackets()
+    {
+        return unackedCount > 0;
     }
 
     /** Returns true if the last ACK advertised a window of 0, so that the peer is waiting for an update. */

@@ -5,6 +5,7 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterTable;
 import io.hearsay.internal.core.failuredetection.Liveness;
 import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.core.wire.RouteFlyweight;
 
 /**
  * A remote node from which this node has received an authenticated packet. Stores the node's ID, address, RTT and
@@ -18,12 +19,18 @@ public final class Peer extends Liveness<Peer>
     private static final int MAX_CONSECUTIVE_LOSSES = 2;
     private static final int MAX_TIMEOUT_DOUBLINGS = 16;
 
+    /** The time after which an overdue peer is tried again, in case only one packet was lost. */
+    private static final long MAX_OVERDUE_NS = 1_000_000_000L;
+
     private final long id;
     private final NetworkPath path;
     private final AckState acks = new AckState();
     private final PeerProgress broadcastProgress = new PeerProgress();
     private final PeerProgress pointToPointProgress = new PeerProgress();
     private int address;
+
+    /** The zone in the peer's member record, or null until that record is known. */
+    private String zone;
     /** Index of this peer in the peer array of {@link KnownAddresses}. */
     private int index;
     private long verificationNs;
@@ -99,6 +106,21 @@ public final class Peer extends Liveness<Peer>
         return id;
     }
 
+    public long position()
+    {
+        return RouteFlyweight.position(id);
+    }
+
+    String zone()
+    {
+        return zone;
+    }
+
+    void zone(final String name)
+    {
+        zone = name;
+    }
+
     public int address()
     {
         return address;
@@ -145,6 +167,17 @@ public final class Peer extends Liveness<Peer>
     public void resetAckTimeout()
     {
         timeoutCount = 0;
+    }
+
+    /**
+     * Returns true if the peer has sent nothing since a packet whose ACK is overdue. Other peers are then preferred.
+     */
+    public boolean isOverdue(final long nowNs)
+    {
+        final long sentNs = path.oldestSentNs();
+        final long dueNs = nowNs - 2 * path.rtt().timeoutNs();
+
+        return sentNs > lastSeenNs() && sentNs < dueNs && sentNs > dueNs - MAX_OVERDUE_NS;
     }
 
     /** Records whether the packets that an ACK covers have all been lost. If that repeats, multicast is suspended. */

@@ -19,6 +19,8 @@ public final class PeerProgress
     private boolean needsStart = true;
     private boolean isCatchingUp;
     private long lagMark;
+    private long received;
+    private long receivedNs;
 
     /** Discards the member's progress, because the stream has been replaced. */
     public void reset()
@@ -26,6 +28,7 @@ public final class PeerProgress
         start = UNKNOWN;
         acked = UNKNOWN;
         highestSkipped = 0;
+        received = 0;
         needsStart = true;
         isCatchingUp = false;
     }
@@ -55,6 +58,28 @@ public final class PeerProgress
     public long position()
     {
         return acked == UNKNOWN ? start : acked;
+    }
+
+    /**
+     * Returns the member's position plus the number of later messages that it has received. Unlike the position, this
+     * value is hardly delayed by reordering or by the repair of a lost message.
+     */
+    public long received()
+    {
+        return Math.max(received, position());
+    }
+
+    /** Records a value for {@link #received()}. */
+    public void onReceived(final long count, final long nowNs)
+    {
+        receivedNs = count > received() ? nowNs : receivedNs;
+        received = Math.max(received, count);
+    }
+
+    /** Returns the time since which the member has been behind without receiving any message. */
+    public long stalledSinceNs()
+    {
+        return Math.max(waitingSinceNs, receivedNs);
     }
 
     /** Returns true unless the member's latest ACK reported a position. */

@@ -1,5 +1,6 @@
 package io.hearsay.internal.core.peer;
 
+import java.util.ArrayList;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import java.util.random.RandomGenerator;
@@ -47,12 +48,14 @@ public final class PeerTable
     private final ProbeSchedule probes;
     private final PeerRegistry registry;
     private final DiscoveredAddresses discovery;
+    private final MemberRing ring = new MemberRing();
     private final OpenProbes openProbes = new OpenProbes();
     private final IdlePeerReaper idlePeerReaper;
     private final SentPackets sentPackets;
     private final int maxPeers;
     private PeerHandler handler;
     private LongConsumer failureListener = (id) -> {};
+    private LongConsumer suspicionListener = (id) -> {};
     private long firstContactNs = Long.MAX_VALUE;
     private long changeCount;
 
@@ -65,7 +68,12 @@ public final class PeerTable
         this.random = random;
         this.counters = counters;
         maxPeers = settings.getInt(MAX_PEERS);
-        detector = new FailureDetector<>(settings.get(PEER_TIMEOUT), settings.get(PROBE_INTERVAL), this::onFailed);
+        detector = new FailureDetector<>(
+            settings.get(PEER_TIMEOUT),
+            settings.get(PROBE_INTERVAL),
+            ring::isNeighbor,
+            (peer) -> suspicionListener.accept(peer.id()),
+            this::onFailed);
         probes = new ProbeSchedule(addresses, localAddresses, detector, settings);
         sentPackets = new SentPackets(PACKETS_PER_ACK_WINDOW * settings.getInt(EngineOption.ACK_WINDOWS) + MIN_PACKETS);
         registry = new PeerRegistry(
@@ -77,6 +85,17 @@ public final class PeerTable
     public DiscoveredAddresses discovery()
     {
         return discovery;
+    }
+
+    public MemberRing ring()
+    {
+        return ring;
+    }
+
+    /** Sets the ID of this node, which determines its position in the ring. */
+    public void localId(final long id)
+    {
+        ring.localId(id);
     }
 
     /** Returns the estimated number of nodes in the cluster, including this node. */
@@ -477,6 +496,13 @@ public final class PeerTable
     {
         idlePeerReaper.onCycle(nowNs);
         detector.onCycle(nowNs);
+        if (ring.pollNeighborChange())
+        {
+            for (int i = 0; i < ring.neighborCount(); i++)
+            {
+                detector.onNeighbor(ring.neighbor(i), nowNs);
+            }
+        }
         return probes.next(nowNs);
     }
 
@@ -499,6 +525,23 @@ public final class PeerTable
     public int select(final int[] selected, final int count, final int excluded, final int excluded2)
     {
         return addresses.select(random, selected, count, excluded, excluded2);
+    }
+
+    /** Returns a random responsive peer in this node's zone other than the given peer, or null if there is none. */
+    public Peer selectLocal(final Peer excluded, final long nowNs)
+    {
+        final ArrayList<Peer> zone = ring.local();
+        final int start = zone.isEmpty() ? 0 : random.nextInt(zone.size());
+        for (int i = 0; i < zone.size(); i++)
+        {
+            final Peer peer = zone.get((start + i) % zone.size());
+            if (peer != excluded && !peer.isOverdue(nowNs))
+            {
+                return peer;
+            }
+        }
+
+        return null;
     }
 
     /**
@@ -540,6 +583,7 @@ public final class PeerTable
     {
         changeCount++;
         detector.expected().remove(peer.id());
+        ring.add(peer);
         if (handler != null)
         {
             handler.onLive(peer);
@@ -549,6 +593,7 @@ public final class PeerTable
     private void onNotLive(final Peer peer)
     {
         changeCount++;
+        ring.remove(peer);
         if (handler != null)
         {
             handler.onNotLive(peer);
@@ -566,6 +611,17 @@ public final class PeerTable
     {
         failureListener = listener;
         detector.expected().expiryHandler(listener);
+    }
+
+    /** Sets the listener that receives the ID of each unresponsive neighbor that other nodes should check. */
+    public void suspicionListener(final LongConsumer listener)
+    {
+        suspicionListener = listener;
+    }
+
+    public FailureDetector<Peer> detector()
+    {
+        return detector;
     }
 
     /** Returns the pool of unacknowledged packets that the paths to all peers share. */

@@ -63,7 +63,7 @@ public final class MulticastProber
             intervalNs = minIntervalNs;
             nextNs = Math.min(nextNs, clock.nowNs() + minIntervalNs);
         }
-        if (clock.nowNs() - nextNs < 0 || !topology.isFullMesh() || !sender.isReady(clock.nowNs()))
+        if (clock.nowNs() - nextNs < 0 || topology.exceedsDirectLimit() || !sender.isReady(clock.nowNs()))
         {
             return 0;
         }
@@ -82,7 +82,7 @@ public final class MulticastProber
     /** Returns the time of the next probe. */
     public long deadlineNs()
     {
-        return hasMulticast && peerCount > 0 && topology.isFullMesh() ? nextNs : CycleClock.NEVER;
+        return hasMulticast && peerCount > 0 && !topology.exceedsDirectLimit() ? nextNs : CycleClock.NEVER;
     }
 
     /**

@@ -146,6 +146,7 @@ final class LossDetector
         }
         counters.add(CounterDescriptor.GAPS_DECLARED, Math.max(0, last - first + 1));
         availability.onReported(last);
+        origin.sync.onGapReported(last);
         restartTimeout();
         return true;
     }

@@ -26,6 +26,7 @@ public final class PullRequester implements OriginHandler
     private final CycleClock clock;
     private final OriginTable origins;
     private final PeerTable peers;
+    private final Advertiser advertiser;
     private final Supplier<StreamRepair> factory;
 
     /** The indexes of the streams that are being repaired. Such streams are never evicted. */
@@ -43,11 +44,13 @@ public final class PullRequester implements OriginHandler
         final PacketSender sender,
         final Settings settings,
         final EngineCounters counters,
-        final AckSender ackSender)
+        final AckSender ackSender,
+        final Advertiser advertiser)
     {
         this.clock = clock;
         origins = store.origins();
         this.peers = peers;
+        this.advertiser = advertiser;
         final RequestWriter writer = new RequestWriter(clock, peers, sender, counters);
         factory = () -> new StreamRepair(clock, topology, store, peers, settings, counters, writer, ackSender);
     }
@@ -68,10 +71,22 @@ public final class PullRequester implements OriginHandler
         activateIfNeeded(origin);
     }
 
+    /** Handles a batch of a routed push. It is a duplicate if it contains no new message. */
+    public void onRouted(final Origin origin, final boolean isDuplicate)
+    {
+        repairAt(origin.index()).onRouted(isDuplicate);
+        activateIfNeeded(origin);
+    }
+
     /** Handles a batch of new messages from a pull response. The peer is null if the sender is unknown. */
     public void onResponse(final Origin origin, final Peer peer, final long last, final int count, final int length)
     {
         repairAt(origin.index()).onResponse(origin, peer, last, count, length);
+        final Peer publisher = peers.find(origin.publisher());
+        if (publisher == null || !peers.isLive(publisher))
+        {
+            advertiser.advertise(origin.index());
+        }
         activateIfNeeded(origin);
     }
 

@@ -70,27 +70,25 @@ final class RequestWriter
     }
 
     /**
-     * Sends the request unless it is empty, and returns the number of packets sent.
-     *
-     * @param samplesRtt true to request an ACK. A node that only receives messages has no other RTT samples.
+     * Sends the request unless it is empty, and returns the number of packets sent. The packet requests an ACK, because
+     * a node that only receives messages has no other RTT samples.
      */
-    int sendTo(final Peer peer, final boolean samplesRtt)
+    int sendTo(final Peer peer)
     {
         if (at == RANGES_OFFSET)
         {
             return 0;
         }
+
         sender.packet().putLong(PacketFlyweight.BODY_OFFSET, peer.id(), BIG_ENDIAN);
         final long packetNumber =
-            sender.seal(PacketFlyweight.PULL_REQUEST, at - PacketFlyweight.BODY_OFFSET, samplesRtt, clock.nowUs());
+            sender.seal(PacketFlyweight.PULL_REQUEST, at - PacketFlyweight.BODY_OFFSET, true, clock.nowUs());
         if (sender.sendTo(peer.address(), clock.nowNs()))
         {
             counters.increment(CounterDescriptor.REQUESTS_SENT);
-            if (samplesRtt)
-            {
-                peer.path().onControlSent(packetNumber, clock.nowNs());
-            }
+            peer.path().onControlSent(packetNumber, clock.nowNs());
         }
+
         return 1;
     }
 }

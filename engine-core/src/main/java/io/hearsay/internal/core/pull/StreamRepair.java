@@ -36,8 +36,12 @@ final class StreamRepair
      */
     private static final int QUICK_ROUNDS = 8;
 
-    /** The time for which relayed messages are requested only from other peers, and not from the publisher. */
-    private static final long RELAY_REPAIR_NS = 10 * CycleClock.MS_NS;
+    /** The same limit for a relayed stream, whose holes are often shared by the neighbors for a few milliseconds. */
+    private static final int QUICK_RELAYED_ROUNDS = 2;
+    private static final int RELAYED_ROUNDS_PER_DOUBLING = 8;
+
+    /** Extends the wait for a busy neighbor, because each further random neighbor would read its journal as well. */
+    private static final int RELAYED_PATIENCE_FACTOR = 8;
 
     private final CycleClock clock;
     private final Topology topology;
@@ -47,6 +51,7 @@ final class StreamRepair
     private final RequestWriter writer;
     private final AckSender ackSender;
     private final Availability availability = new Availability();
+    private final RelayedRepair relayed = new RelayedRepair();
     private final LossDetector lossDetector;
     private final long maxRoundNs;
     private long pushedNs;
@@ -58,7 +63,11 @@ final class StreamRepair
     private long ripeningUpTo;
     private long ripeNs;
 
+    private boolean isRelayed;
     private Peer source;
+
+    /** The highest sequence number to request from the source. It keeps members from staying with the publisher. */
+    private long sourceLimit;
     private boolean isSourceExhausted;
     private long requestedUpTo;
     private long respondedUpTo;
@@ -71,9 +80,9 @@ final class StreamRepair
     /** The time at which the source was selected or last responded. */
     private long chosenNs;
 
-    /** The number of rounds since the stream last advanced, and the time at which it did. */
+    /** The number of rounds since the stream last advanced, and the time of the first of them. */
     private int attempts;
-    private long advancedNs;
+    private long firstAttemptNs;
 
     /** The number of consecutive rounds without a response. */
     private int timeouts;
@@ -104,6 +113,7 @@ final class StreamRepair
     void reset()
     {
         availability.reset();
+        relayed.reset();
         pushedNs = 0;
         meanLength = INITIAL_MEAN_LENGTH;
         begin();
@@ -127,6 +137,12 @@ final class StreamRepair
     void onPush()
     {
         pushedNs = clock.nowNs();
+    }
+
+    void onRouted(final boolean isDuplicate)
+    {
+        onPush();
+        relayed.onRouted(isDuplicate, clock.nowNs());
     }
 
     /** Records new messages from a pull response. */
@@ -166,7 +182,8 @@ final class StreamRepair
         if (peer == source && (first > next || highest < next))
         {
             isSourceExhausted = true;
-            roundEndNs = roundCount > 0 || timeouts < QUICK_ROUNDS || availability.isAdvertised(next) ? 0 : roundEndNs;
+            final int quickRounds = isRelayed ? QUICK_RELAYED_ROUNDS : QUICK_ROUNDS;
+            roundEndNs = roundCount > 0 || timeouts < quickRounds || availability.isAdvertised(next) ? 0 : roundEndNs;
         }
         else if (!wasAdvertised && availability.isAdvertised(next) && (isSourceExhausted || timeouts > 0))
         {
@@ -207,7 +224,9 @@ final class StreamRepair
             onAdvanced(origin);
             lossDetector.restartTimeout();
         }
-        if (lossDetector.check(origin, wanted(origin), attempts))
+        // Requests to neighbors can fail in quick succession, and do not show whether a message is lost.
+        final int failures = isRelayed ? attempts / RelayedRepair.ATTEMPTS_PER_PUBLISHER_TURN : attempts;
+        if (lossDetector.check(origin, wanted(origin), failures))
         {
             onAdvanced(origin);
             ackSender.onProgress(origin);
@@ -217,6 +236,9 @@ final class StreamRepair
         }
         final Peer known = peers.find(origin.publisher());
         final Peer publisher = known != null && peers.isLive(known) ? known : null;
+        isRelayed = publisher != null && !origin.isPointToPoint() &&
+            (relayed.isActive(nowNs) || topology.exceedsDirectLimit() ||
+            !peers.ring().isLocal(publisher) && !peers.ring().local().isEmpty());
         ripen(origin, publisher);
         if (ripeUpTo <= lastContiguous || !writer.isReady())
         {
@@ -231,11 +253,11 @@ final class StreamRepair
         {
             return 0;
         }
-        if (outstandingCount <= maxOutstandingCount / 2 && requestedUpTo < ripeUpTo)
+        if (outstandingCount <= maxOutstandingCount / 2 && requestedUpTo < Math.min(ripeUpTo, sourceLimit))
         {
-            requestedUpTo = addHoles(origin, requestedUpTo + 1, ripeUpTo);
+            requestedUpTo = addHoles(origin, requestedUpTo + 1, Math.min(ripeUpTo, sourceLimit));
         }
-        return writer.sendTo(source, topology.isFullMesh() || timeouts > 0);
+        return writer.sendTo(source);
     }
 
     /** Returns the time at which more holes can be requested. The timeouts need no more precision than a retry. */
@@ -249,7 +271,6 @@ final class StreamRepair
     {
         lastContiguous = origin.window.contiguous();
         attempts = 0;
-        advancedNs = clock.nowNs();
     }
 
     /**
@@ -260,19 +281,22 @@ final class StreamRepair
     {
         if (clock.nowNs() >= ripeNs)
         {
-            final boolean isDirect = publisher != null && topology.isFullMesh();
-            final boolean isInFlight = isDirect && clock.nowNs() - pushedNs < publisher.path().rtt().timeoutNs();
+            final long reorderNs =
+                isRelayed ? relayed.reorderNs(clock.nowNs()) : publisher == null ? 0 : publisher.rttNs() / 4;
+            final boolean isInFlight = publisher != null &&
+                clock.nowNs() - pushedNs < publisher.path().rtt().timeoutNs() + (isRelayed ? reorderNs : 0);
             ripeUpTo = Math.min(ripeningUpTo, wanted(origin));
             ripeningUpTo = isInFlight ? origin.window.highest() : wanted(origin);
-            ripeNs = clock.nowNs() + (isDirect ? publisher.rttNs() / 4 : 0);
+            ripeNs = clock.nowNs() + reorderNs;
         }
     }
 
     private void beginRound(final Origin origin, final Peer publisher)
     {
         final long next = lastContiguous + 1;
+        final int roundsPerDoubling = isRelayed && isSourceExhausted ? RELAYED_ROUNDS_PER_DOUBLING : 2;
         final boolean isResponding = roundCount > 0 && !isSourceExhausted && requestedUpTo >= next &&
-            peers.isLive(source) && !isRelayed(origin, source);
+            peers.isLive(source);
         if (source != null && roundCount == 0 && requestedUpTo >= next)
         {
             counters.add(CounterDescriptor.REQUESTS_EXPIRED, isSourceExhausted || roundEndNs == 0 ? 0 : 1);
@@ -286,7 +310,11 @@ final class StreamRepair
         final long wantedCount = Math.max(
             Math.max(MIN_OUTSTANDING_LENGTH / meanLength, timeouts > 0 ? maxOutstandingCount : 0),
             OUTSTANDING_GAIN * roundCount);
-        maxOutstandingCount = Math.min(wantedCount, 2 * store.budget().reorderCapacity() / meanLength);
+        // A journal that has stored relayed messages returns them out of order even without a loss.
+        final long space = isRelayed ?
+            Math.max(MessageLog.MAX_RECORD_LENGTH, store.budget().reorderSpace()) :
+            2 * store.budget().reorderCapacity();
+        maxOutstandingCount = Math.min(wantedCount, space / meanLength);
         if (isResponding)
         {
             final long stillOutstanding = outstandingCount;
@@ -300,6 +328,7 @@ final class StreamRepair
             {
                 source = chooseSource(origin, publisher, next);
                 chosenNs = clock.nowNs();
+                sourceLimit = isRelayed && source == publisher ? ripeUpTo : Long.MAX_VALUE;
             }
             isSourceExhausted = false;
             final boolean isAdvertiser = source != null && source == availability.advertiser();
@@ -308,11 +337,12 @@ final class StreamRepair
             outstandingCount = 0;
         }
         final long timeoutNs = source == null ? RttEstimator.GRANULARITY_NS : source.path().rtt().timeoutNs();
+        final int doublings = Math.min(MAX_DOUBLINGS, timeouts / roundsPerDoubling);
         roundEndNs = clock.nowNs() +
-            Math.max(timeoutNs, Math.min(maxRoundNs, timeoutNs << Math.min(MAX_DOUBLINGS, timeouts / 2)));
+            Math.max(timeoutNs, Math.min(maxRoundNs, timeoutNs << doublings));
         roundCount = 0;
         roundStartNs = clock.nowNs();
-        attempts++;
+        firstAttemptNs = attempts++ == 0 ? clock.nowNs() : firstAttemptNs;
     }
 
     /**
@@ -321,9 +351,11 @@ final class StreamRepair
      */
     private boolean isSourceBusy(final Origin origin, final Peer publisher, final long next)
     {
-        return source != null && !isSourceExhausted && requestedUpTo >= next && !isRelayed(origin, source) &&
-            (source == publisher || source == availability.advertiser()) && source.path().ackedNs() >= roundStartNs &&
-            clock.nowNs() - chosenNs < maxRoundNs;
+        return source != null && !isSourceExhausted && requestedUpTo >= next &&
+            (isRelayed || source == publisher || source == availability.advertiser()) &&
+            source.path().ackedNs() >= roundStartNs &&
+
+            clock.nowNs() - chosenNs < (isRelayed ? RELAYED_PATIENCE_FACTOR : 1) * maxRoundNs;
     }
 
     /**
@@ -338,23 +370,21 @@ final class StreamRepair
         {
             return isAtPublisher ? publisher : null;
         }
-        final boolean isPublisherTurn = topology.isFullMesh() ? timeouts % 3 != 2 :
-            attempts % 2 == 1 && clock.nowNs() - advancedNs > RELAY_REPAIR_NS;
-        if (isAtPublisher && isPublisherTurn)
+        if (isAtPublisher && isRelayed)
+        {
+            final long elapsedNs = clock.nowNs() - firstAttemptNs;
+            final Peer neighbor = RelayedRepair.isPublisherTurn(peers.ring(), publisher, attempts, elapsedNs) ?
+                null : peers.selectLocal(publisher, clock.nowNs());
+
+            return neighbor == null ? publisher : neighbor;
+        }
+        if (isAtPublisher && timeouts % 3 != 2)
         {
             return publisher;
         }
         final boolean isAdvertised = publisher == null ?
             availability.hasAdvertiser(next) : availability.isAdvertised(next);
         return isAdvertised && timeouts % 4 != 3 ? availability.advertiser() : writer.randomPeer();
-    }
-
-    /**
-     * Returns true if the peer publishes the stream through relays, and should therefore serve as little as possible.
-     */
-    private boolean isRelayed(final Origin origin, final Peer peer)
-    {
-        return !topology.isFullMesh() && !origin.isPointToPoint() && peer.id() == origin.publisher();
     }
 
     /** Adds the holes in a range to the request, and returns the sequence number up to which the range was covered. */
@@ -366,7 +396,7 @@ final class StreamRepair
         final boolean isReorderFull = store.budget().reorderSpace() < MessageLog.MAX_RECORD_LENGTH &&
             (source.id() == origin.publisher() ?
                 availability.unavailableUpTo() >= next : !availability.isAdvertised(next));
-        final long end = isReorderFull || isRelayed(origin, source) ?
+        final long end = isReorderFull ?
             window.endOfHole(next, to) : to;
         long missing = window.nextMissing(from);
         while (missing <= end && outstandingCount < maxOutstandingCount && writer.hasCapacity())

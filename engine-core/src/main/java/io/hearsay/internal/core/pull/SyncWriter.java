@@ -103,6 +103,14 @@ public final class SyncWriter
         digestCount += 2;
     }
 
+    /** Adds the report that a node is unresponsive. Like a digest, it must be added before any stream. */
+    void addSuspicion(final long nodeId)
+    {
+        RangeFlyweight.put(buffer, at, nodeId, RangeFlyweight.SUSPICION, RangeFlyweight.SUSPICION);
+        at += RangeFlyweight.LENGTH;
+        digestCount++;
+    }
+
     /**
      * Adds the status of a broadcast stream for any receiver. Returns false if this node knows no message of the
      * stream.

@@ -26,15 +26,13 @@ public final class ProbeTimer
     private static final int MEMBERS_PER_SCAN = 64;
     private static final long NOT_WAITING = Long.MAX_VALUE;
 
-    /** The additional time that relayed messages get to reach a member. */
-    private static final long RELAY_DELAY_NS = 20 * CycleClock.MS_NS;
-
     private final CycleClock clock;
     private final Topology topology;
     private final PeerTable peers;
     private final PacketSender sender;
     private final OutboundStreams streams;
     private final SyncWriter writer;
+    private final RelayControl relayControl;
     private final long ackTimeoutNs;
     private long scannedNs;
     private int next;
@@ -46,7 +44,8 @@ public final class ProbeTimer
         final PacketSender sender,
         final Settings settings,
         final OutboundStreams streams,
-        final SyncWriter writer)
+        final SyncWriter writer,
+        final RelayControl relayControl)
     {
         this.clock = clock;
         this.topology = topology;
@@ -54,6 +53,7 @@ public final class ProbeTimer
         this.sender = sender;
         this.streams = streams;
         this.writer = writer;
+        this.relayControl = relayControl;
         ackTimeoutNs = settings.get(EngineOption.ACK_TIMEOUT);
     }
 
@@ -107,12 +107,13 @@ public final class ProbeTimer
     {
         final NetworkPath path = member.path();
         final PeerProgress progress = member.broadcastProgress();
-        final long delayNs = topology.isFullMesh() ? 0 : RELAY_DELAY_NS;
+        final long delayNs = relayControl.deliveryNs() + topology.relayedAckIntervalNs();
         return Math.min(
             !path.isResponsive() || path.pushWindow() == 0 ? 0 :
             path.inFlight() > 0 ? path.waitingSinceNs() : NOT_WAITING,
             progress.acked() < streams.broadcast().origin().sendWindow().sent() ?
-            progress.waitingSinceNs() + delayNs : NOT_WAITING);
+            (relayControl.isRelaying() ? progress.stalledSinceNs() + delayNs : progress.waitingSinceNs()) :
+            NOT_WAITING);
     }
 
     private long pointToPointWaitingSinceNs(final OutboundStream stream)
@@ -131,7 +132,7 @@ public final class ProbeTimer
 
     private long timeoutNs(final Peer member)
     {
-        return member.path().rtt().timeoutNs() + topology.ackIntervalNs();
+        return member.path().rtt().timeoutNs() + topology.ackDelayNs();
     }
 
     private int check(final Peer member, final long waitingSinceNs)
@@ -148,6 +149,7 @@ public final class ProbeTimer
             member.path().onOutage(clock.nowNs());
         }
         member.onAckTimeout(clock.nowNs());
+        peers.detector().suspect(member, clock.nowNs());
         writer.begin();
         writer.addLocalStreams(member);
         writer.sendWithAckRequest(member);

@@ -35,7 +35,6 @@ public final class PushWriter
     private final AckWindows ackWindows;
     private final BatchSlice slice = new BatchSlice();
     private final Peer[] targets;
-    private final int[] addresses;
     private int targetCount;
     private int length;
     private int entriesLength;
@@ -56,8 +55,7 @@ public final class PushWriter
         this.sender = sender;
         this.counters = counters;
         this.ackWindows = ackWindows;
-        targets = new Peer[topology.maxFanout()];
-        addresses = new int[2 * topology.syncFanout()];
+        targets = new Peer[Topology.MAX_DIRECT_MEMBERS];
     }
 
     /** Starts a packet without recipients. Returns false if no packet can be sent in this duty cycle. */
@@ -74,12 +72,6 @@ public final class PushWriter
         return sender.isReady(clock.nowNs());
     }
 
-    /** Returns true if a peer takes part in pushes. Any other peer has to pull the messages later. */
-    boolean isReachable(final Peer peer)
-    {
-        return peer.isVerified() && peer.path().isResponsive() && peers.isLive(peer);
-    }
-
     void addTarget(final Peer peer)
     {
         if (targetCount < targets.length)
@@ -88,23 +80,15 @@ public final class PushWriter
         }
     }
 
-    /** Selects up to {@code fanout} random peers whose windows are open, excluding two addresses. */
-    void addRandomTargets(final int excluded, final int excluded2)
-    {
-        final int count = peers.select(addresses, addresses.length, excluded, excluded2);
-        for (int i = 0; i < count && targetCount < topology.syncFanout(); i++)
-        {
-            final Peer peer = peers.at(addresses[i]);
-            if (isReachable(peer) && peer.path().canPush(clock.nowNs()))
-            {
-                addTarget(peer);
-            }
-        }
-    }
-
     boolean hasTargets()
     {
         return targetCount > 0;
+    }
+
+    /** Returns the length of the packet body. */
+    int length()
+    {
+        return length;
     }
 
     /** Returns the length of the added messages without their batch headers. */
@@ -156,12 +140,11 @@ public final class PushWriter
         {
             requestsAck |= targets[i].path().needsAck(length);
             multicastCount += targets[i].isMulticastReachable() ? 1 : 0;
-            timeoutNs = Math.max(timeoutNs, targets[i].path().rtt().timeoutNs() + topology.ackIntervalNs());
+            timeoutNs = Math.max(timeoutNs, targets[i].path().rtt().timeoutNs() + topology.ackDelayNs());
         }
         final long nowNs = clock.nowNs();
         final long number = sender.seal(PacketFlyweight.PUSH_MESSAGE, length, requestsAck, clock.nowUs());
-        final boolean isMulticast = multicastCount > 1 && topology.isFullMesh() &&
-            sender.sendTo(PacketTransport.MULTICAST, nowNs);
+        final boolean isMulticast = multicastCount > 1 && sender.sendTo(PacketTransport.MULTICAST, nowNs);
         for (int i = 0; i < targetCount; i++)
         {
             if (!isMulticast || !targets[i].isMulticastReachable())

@@ -3,80 +3,59 @@ package io.hearsay.internal.core.push;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.MessageStore;
-import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.SendWindow;
 import io.hearsay.internal.core.peer.Peer;
-import io.hearsay.internal.core.pull.HotOrigins;
+import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.pull.Advertiser;
 import io.hearsay.internal.core.reliability.OutboundStream;
 import io.hearsay.internal.core.reliability.OutboundStreams;
 import io.hearsay.internal.core.reliability.SlowMemberMonitor;
-import io.hearsay.internal.core.spi.PacketTransport;
 
 /**
  * Pushes the new messages of the streams that this node publishes. Each message is pushed once; a member that misses it
  * pulls it.
  * <p>
- * In a full mesh, a packet goes to all reachable members, so the member with the smallest window sets the pace. In a
- * larger cluster, a packet goes to random peers that relay it, and the publisher stays within a fixed distance of the
- * slowest responsive member.
+ * A direct push goes to all reachable members, so the member with the smallest window sets the pace.
+ * {@link RelayControl} decides when broadcasts go through relays instead.
  */
 public final class Pusher
 {
-    /** Determines how a member affects pushes, like the state of {@code tracker.Progress} in etcd's Raft library. */
-    private enum MemberState
-    {
-        /** The member receives every push, so the stream waits for its windows. */
-        REPLICATING,
-
-        /**
-         * The member is too far behind to store all pushes, and pulls the others. The stream may leave it out while
-         * the member advances twice as fast as the stream.
-         */
-        CATCHING_UP,
-
-        /** The member's path does not seem to carry pushes. It is sent a push if possible, but is not waited for. */
-        PROBING,
-
-        /** The member is not responding, and is sent no pushes. */
-        SUSPENDED
-    }
-
     private static final int MAX_PACKETS_PER_CYCLE = 32;
-    private static final long CATCH_UP_AFTER_NS = 100 * CycleClock.MS_NS;
-
-    /** The number of bytes by which a publisher may be ahead of the members if its messages are relayed. */
-    private static final long RELAY_WINDOW = 128 * 1024;
 
     private final CycleClock clock;
-    private final Topology topology;
+    private final PeerTable peers;
     private final MessageStore store;
     private final OutboundStreams streams;
     private final PushWriter writer;
-    private final HotOrigins hotOrigins;
+    private final Advertiser advertiser;
     private final SlowMemberMonitor monitor;
+    private final RelayControl relayControl;
     private int first;
 
     public Pusher(
         final CycleClock clock,
-        final Topology topology,
+        final PeerTable peers,
         final MessageStore store,
         final OutboundStreams streams,
         final PushWriter writer,
-        final HotOrigins hotOrigins,
-        final SlowMemberMonitor monitor)
+        final Advertiser advertiser,
+        final SlowMemberMonitor monitor,
+        final RelayControl relayControl)
     {
         this.clock = clock;
-        this.topology = topology;
+        this.peers = peers;
         this.store = store;
         this.streams = streams;
         this.writer = writer;
-        this.hotOrigins = hotOrigins;
+        this.advertiser = advertiser;
         this.monitor = monitor;
+        this.relayControl = relayControl;
     }
 
     public int onCycle()
     {
+        relayControl.update();
         int packets = 0;
         first = first + 1 < streams.size() ? first + 1 : 0;
         for (int i = 0; i < streams.size(); i++)
@@ -105,7 +84,7 @@ public final class Pusher
             final OutboundStream stream = streams.get(i);
             if (stream.origin().sendWindow().unsentLength() > 0)
             {
-                deadlineNs = Math.min(deadlineNs, clock.retryNs());
+                deadlineNs = relayControl.pacedUntilNs(Math.min(deadlineNs, clock.retryNs()));
                 for (int j = 0; j < stream.members().size(); j++)
                 {
                     deadlineNs = stream.members().get(j).path().pacedUntilNs(deadlineNs, clock.nowNs());
@@ -118,22 +97,16 @@ public final class Pusher
     /** Selects the recipients of the next packet, which may be none. Returns false if the stream has to wait. */
     private boolean selectTargets(final OutboundStream stream)
     {
-        if (!stream.origin().isPointToPoint())
+        if (isRelayed(stream.origin()))
         {
-            if (topology.eagerHops() == 0)
-            {
-                return true;
-            }
-            if (!topology.isFullMesh())
-            {
-                return selectRelays(stream);
-            }
+            return relayControl.canSend();
         }
+
         final long sent = stream.origin().sendWindow().sent();
         for (int i = 0; i < stream.members().size(); i++)
         {
             final Peer member = stream.members().get(i);
-            final MemberState state = stateOf(member);
+            final MemberState state = MemberState.of(member, peers, clock.nowNs());
             stream.progressOf(member).onPush(state == MemberState.CATCHING_UP, sent);
             if (state != MemberState.SUSPENDED && member.path().canPush(clock.nowNs()))
             {
@@ -143,40 +116,19 @@ public final class Pusher
                 state == MemberState.CATCHING_UP && !stream.progressOf(member).isGaining(sent))
             {
                 monitor.onLimited(member, member.path().pushWindow() == 0);
+                if (!stream.origin().isPointToPoint())
+                {
+                    relayControl.checkBacklog();
+                }
                 return false;
             }
         }
         return true;
     }
 
-    private MemberState stateOf(final Peer member)
+    private boolean isRelayed(final Origin origin)
     {
-        if (!writer.isReachable(member))
-        {
-            return MemberState.SUSPENDED;
-        }
-        if (member.isLosingPushes())
-        {
-            return MemberState.PROBING;
-        }
-        return member.path().isReorderLimited(CATCH_UP_AFTER_NS, clock.nowNs()) ?
-            MemberState.CATCHING_UP : MemberState.REPLICATING;
-    }
-
-    private boolean selectRelays(final OutboundStream stream)
-    {
-        final SendWindow window = stream.origin().sendWindow();
-        final long meanLength = window.retainedFootprint() / (stream.origin().window.highest() - window.released());
-        if ((window.sent() - stream.responsiveWatermark()) * meanLength >= RELAY_WINDOW)
-        {
-            if (stream.slowest() != null)
-            {
-                monitor.onLimited(stream.slowest(), stream.slowest().path().pushWindow() == 0);
-            }
-            return false;
-        }
-        writer.addRandomTargets(PacketTransport.NULL_ADDRESS, PacketTransport.NULL_ADDRESS);
-        return true;
+        return !origin.isPointToPoint() && relayControl.isRelaying();
     }
 
     private void push(final Origin origin)
@@ -191,10 +143,16 @@ public final class Pusher
             sent += added;
         }
         window.onSent(sent, writer.entriesLength());
+        if (isRelayed(origin))
+        {
+            relayControl.send(sent, writer.length());
+            return;
+        }
+
         writer.send(origin);
         if (!writer.hasTargets())
         {
-            hotOrigins.onNewMessages(origin.index(), PacketTransport.NULL_ADDRESS);
+            advertiser.advertise(origin.index());
         }
     }
 }

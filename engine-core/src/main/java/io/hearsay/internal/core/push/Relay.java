@@ -1,91 +1,263 @@
 package io.hearsay.internal.core.push;
 
-import io.hearsay.internal.core.log.LogCursor;
-import io.hearsay.internal.core.log.MessageLog;
-import io.hearsay.internal.core.log.RecordDescriptor;
-import io.hearsay.internal.core.node.MessageStore;
+import java.util.ArrayList;
+
+import io.hearsay.internal.core.congestion.NetworkPath;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.origin.OriginTable;
+import io.hearsay.internal.core.peer.MemberRing;
+import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
-import io.hearsay.internal.core.pull.HotOrigins;
+import io.hearsay.internal.core.reliability.AckWindows;
 import io.hearsay.internal.core.wire.BatchFlyweight;
-import org.agrona.concurrent.UnsafeBuffer;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.core.wire.PacketValidator;
+import io.hearsay.internal.core.wire.RouteFlyweight;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.collections.Hashing;
 
 /**
- * Passes on the broadcasts that this node receives. A message is pushed to random peers until it has traveled {@code
- * eagerHops} hops, and is advertised after that. Relaying affects only speed, so it never waits for a window: messages
- * that cannot be pushed immediately are advertised instead.
+ * Sends routed pushes, both for this node's broadcasts and on behalf of other publishers.
+ * <p>
+ * A routed push assigns its receiver an <em>arc</em> of the members of its zone. The receiver cuts the arc at its own
+ * position and into parts, and pushes to one member of each part, which does the same. Every part is smaller than the
+ * arc, so no packet can loop, even if the nodes disagree about the members. The choice within a part is pseudorandom
+ * and changes with every burst, which spreads the load over all uplinks.
+ * <p>
+ * A relay keeps no state and never waits. A member that it fails to reach pulls the messages.
  */
 public final class Relay
 {
+    private static final int BATCHES_OFFSET = PacketFlyweight.BODY_OFFSET + RouteFlyweight.LENGTH;
+    private static final long MIN_ACK_WINDOW_NS = 5 * CycleClock.MS_NS;
+
+    /** The entries for packets in flight that other publishers' messages must leave to this node's messages. */
+    private static final int RESERVED_PACKETS = 4 * Topology.MAX_DIRECT_MEMBERS;
+
+    private final CycleClock clock;
     private final Topology topology;
-    private final MessageStore store;
+    private final OriginTable origins;
     private final PeerTable peers;
-    private final PushWriter writer;
-    private final HotOrigins hotOrigins;
-    private final MessageLog log;
-    private final LogCursor cursor = new LogCursor((record) -> {});
+    private final MemberRing ring;
+    private final PacketSender sender;
+    private final EngineCounters counters;
+    private final AckWindows ackWindows;
+
+    /** The batches of the current push. Sealing encrypts in place, so each packet needs a new copy. */
+    private final ExpandableArrayBuffer batches = new ExpandableArrayBuffer();
+    private final ArrayList<Peer> leaves = new ArrayList<>();
+    private int length;
+    private int reserve;
+    private long publisher;
+    private int burst;
+    private int copyCount;
+    private long firstNumber;
+    private int relayCount;
+    private long timeoutNs;
 
     public Relay(
+        final CycleClock clock,
         final Topology topology,
-        final MessageStore store,
+        final OriginTable origins,
         final PeerTable peers,
-        final PushWriter writer,
-        final HotOrigins hotOrigins)
+        final PacketSender sender,
+        final EngineCounters counters,
+        final AckWindows ackWindows)
     {
+        this.clock = clock;
         this.topology = topology;
-        this.store = store;
+        this.origins = origins;
         this.peers = peers;
-        this.writer = writer;
-        this.hotOrigins = hotOrigins;
-        log = store.log();
-        log.add(cursor, log.head());
+        this.ring = peers.ring();
+        this.sender = sender;
+        this.counters = counters;
+        this.ackWindows = ackWindows;
     }
 
-    public int onCycle()
+    /**
+     * Sends this node's batches, which are at the start of the sender's packet body, to all zones.
+     *
+     * @param hasBacklog true to optimize for throughput, in which case the publisher sends only one copy per zone.
+     */
+    void publish(final int batchesLength, final int burstNumber, final boolean hasBacklog)
     {
-        final UnsafeBuffer buffer = log.buffer();
-        int packets = 0;
-        for (; cursor.position() < log.head(); cursor.position(log.next(cursor.position())))
+        begin(sender.packet(), PacketFlyweight.BODY_OFFSET, batchesLength, burstNumber);
+        reserve = 0;
+        final ArrayList<Peer> local = ring.local();
+        if (hasBacklog)
         {
-            final int record = log.offset(cursor.position());
-            final int batch = record + RecordDescriptor.BODY_OFFSET;
-            if (RecordDescriptor.kind(buffer, record) != RecordDescriptor.BATCH ||
-                RecordDescriptor.is(buffer, record, (byte)(RecordDescriptor.LOCAL | RecordDescriptor.MOVED)) ||
-                BatchFlyweight.isPointToPoint(buffer, batch))
-            {
-                continue;
-            }
-            final int originIndex = RecordDescriptor.originIndex(buffer, record);
-            if (BatchFlyweight.hops(buffer, batch) < topology.eagerHops() && !RecordDescriptor.is(buffer, record,
-                RecordDescriptor.BY_PULL) && push(store.origins().at(originIndex), record))
-            {
-                packets++;
-            }
-            else if (!topology.isFullMesh() || topology.eagerHops() == 0 ||
-                !RecordDescriptor.is(buffer, record, RecordDescriptor.FROM_ORIGIN))
-            {
-                hotOrigins.onNewMessages(originIndex, RecordDescriptor.source(buffer, record));
-            }
+            delegate(local, 0, local.size(), 0, RouteFlyweight.MAX_POSITION, topology.fanout());
         }
-        return packets;
+        else
+        {
+            cut(0, RouteFlyweight.MAX_POSITION, latencyFanout(local.size()));
+        }
+
+        for (int i = 0; i < ring.remote().size(); i++)
+        {
+            final ArrayList<Peer> zone = ring.remote().get(i);
+            final int fanout = hasBacklog ? topology.fanout() : latencyFanout(zone.size());
+            delegate(zone, 0, zone.size(), 0, RouteFlyweight.MAX_POSITION, fanout);
+        }
+        for (int i = 0; i < ring.unassigned().size(); i++)
+        {
+            addLeaf(ring.unassigned().get(i));
+        }
+        end(CounterDescriptor.PUSHES_SENT);
     }
 
-    /** Returns true if all messages of the record were pushed. */
-    private boolean push(final Origin origin, final int record)
+    /** Forwards the valid body of a routed push to the arc in its route. */
+    public void forward(final DirectBuffer buffer, final int body, final int bodyLength)
     {
-        final int count = BatchFlyweight.count(log.buffer(), record + RecordDescriptor.BODY_OFFSET);
-        int pushed = 0;
-        while (pushed < count && writer.begin())
+        final int burstNumber = RouteFlyweight.burst(buffer, body);
+        begin(buffer, body + RouteFlyweight.LENGTH, bodyLength - RouteFlyweight.LENGTH, burstNumber);
+        reserve = RESERVED_PACKETS;
+        for (int at = 0; at < length; at = PacketValidator.endOfBatch(batches, at, length))
         {
-            writer.addRandomTargets(RecordDescriptor.source(log.buffer(), record), peers.addressOf(origin.publisher()));
-            if (!writer.hasTargets())
-            {
-                break;
-            }
-            pushed += writer.add(record, pushed);
-            writer.send(origin);
+            BatchFlyweight.hops(batches, at, Math.min(BatchFlyweight.hops(batches, at) + 1, 255));
         }
-        return pushed == count;
+        cut(RouteFlyweight.first(buffer, body), RouteFlyweight.last(buffer, body), RouteFlyweight.fanout(buffer, body));
+        end(CounterDescriptor.PUSHES_RELAYED);
+    }
+
+    /** Returns the fanout that reaches a zone soonest: one hop if the zone is small, and otherwise two. */
+    private static int latencyFanout(final int size)
+    {
+        return size <= Topology.MAX_DIRECT_MEMBERS ? Topology.MAX_DIRECT_MEMBERS : (int)Math.ceil(Math.sqrt(size));
+    }
+
+    private void begin(final DirectBuffer buffer, final int offset, final int batchesLength, final int burstNumber)
+    {
+        batches.putBytes(0, buffer, offset, batchesLength);
+        length = batchesLength;
+        publisher = BatchFlyweight.origin(batches, 0);
+        burst = burstNumber;
+        copyCount = 0;
+        relayCount = 0;
+        timeoutNs = MIN_ACK_WINDOW_NS;
+    }
+
+    private void cut(final long first, final long last, final int fanout)
+    {
+        final int count = MemberRing.indexOf(ring.local(), last + 1) - MemberRing.indexOf(ring.local(), first);
+        final int partSize = Math.max(1, (count + fanout - 1) / fanout);
+        split(first, Math.min(last, ring.localPosition() - 1), partSize, fanout);
+        split(Math.max(first, ring.localPosition() + 1), last, partSize, fanout);
+    }
+
+    /**
+     * Delegates a range in parts that leave no position out, because a relay may know members that this node does not.
+     */
+    private void split(final long first, final long last, final int partSize, final int fanout)
+    {
+        final ArrayList<Peer> zone = ring.local();
+        final int end = MemberRing.indexOf(zone, last + 1);
+        long partFirst = first;
+        for (int from = MemberRing.indexOf(zone, first); from < end;)
+        {
+            final long partLast = from + partSize < end ? zone.get(from + partSize - 1).position() : last;
+            final int to = MemberRing.indexOf(zone, partLast + 1);
+            delegate(zone, from, to, partFirst, partLast, fanout);
+            partFirst = partLast + 1;
+            from = to;
+        }
+    }
+
+    /** Sends the batches to one of the members with the indexes from {@code from} to {@code to}, exclusive. */
+    private void delegate(
+        final ArrayList<Peer> zone, final int from, final int to, final long first, final long last, final int fanout)
+    {
+        if (to - from == 1)
+        {
+            addLeaf(zone.get(from));
+            return;
+        }
+
+        final Peer relay = select(zone, from, to);
+        if (relay == null || !prepare(first, last, fanout))
+        {
+            return;
+        }
+
+        final int bodyLength = RouteFlyweight.LENGTH + length;
+        final NetworkPath path = relay.path();
+        final boolean requestsAck = path.needsAck(bodyLength);
+        final long number = sender.sealRouted(bodyLength, requestsAck, clock.nowUs());
+        firstNumber = relayCount++ == 0 ? number : firstNumber;
+        timeoutNs = Math.max(timeoutNs, path.rtt().timeoutNs() + topology.ackDelayNs());
+        copyCount += sender.sendTo(relay.address(), clock.nowNs()) ? 1 : 0;
+        path.onSent(number, bodyLength, requestsAck, clock.nowNs());
+    }
+
+    /** Selects a relay, preferably one whose path has free window and no overdue ACK. Returns null if there is none. */
+    private Peer select(final ArrayList<Peer> zone, final int from, final int to)
+    {
+        final int count = to - from;
+        final long seed = Hashing.hash(Hashing.hash(publisher + burst) + ring.localPosition() + from);
+        Peer fallback = null;
+        for (int i = 0; i < count; i++)
+        {
+            final Peer peer = zone.get(from + Math.floorMod(seed + i, count));
+            final NetworkPath path = peer.path();
+            if (peer.id() != publisher && peer.isVerified() && path.isResponsive() && !peer.isBelowMinimumMtu())
+            {
+                if (!peer.isOverdue(clock.nowNs()) && path.inFlight() < path.congestionWindow() &&
+                    RouteFlyweight.LENGTH + length <= sender.bodyLength(sender.pathMtu(peer)))
+                {
+                    return peer;
+                }
+                fallback = fallback == null ? peer : fallback;
+            }
+        }
+
+        return fallback;
+    }
+
+    private void addLeaf(final Peer peer)
+    {
+        if (peer.id() != publisher && peer.isVerified() && peer.path().isResponsive())
+        {
+            leaves.add(peer);
+        }
+    }
+
+    /** Writes the body of a packet. Returns false if the packet has to be dropped. */
+    private boolean prepare(final long first, final long last, final int fanout)
+    {
+        if (!sender.isReady(clock.nowNs()) || fanout > 0 && peers.sentPackets().freeCount() <= reserve)
+        {
+            counters.increment(CounterDescriptor.RELAYS_DROPPED);
+            return false;
+        }
+        RouteFlyweight.put(sender.packet(), PacketFlyweight.BODY_OFFSET, first, last, fanout, burst);
+        sender.packet().putBytes(BATCHES_OFFSET, batches, 0, length);
+
+        return true;
+    }
+
+    private void end(final CounterDescriptor counter)
+    {
+        if (!leaves.isEmpty() && prepare(0, 0, 0))
+        {
+            sender.sealRouted(RouteFlyweight.LENGTH + length, false, clock.nowUs());
+            for (int i = 0; i < leaves.size(); i++)
+            {
+                copyCount += sender.sendTo(leaves.get(i).address(), clock.nowNs()) ? 1 : 0;
+            }
+        }
+        leaves.clear();
+        counters.add(counter, copyCount);
+
+        final Origin origin = origins.find(publisher);
+        if (relayCount > 0 && origin != null && ackWindows.isMostlyFree())
+        {
+            ackWindows.openRange(firstNumber, origin.index(), relayCount, clock.nowNs() + timeoutNs);
+        }
     }
 }

@@ -15,10 +15,10 @@ import io.hearsay.internal.core.pull.OriginLifecycle;
 import io.hearsay.internal.core.pull.PullRequester;
 import io.hearsay.internal.core.pull.StartPositions;
 import io.hearsay.internal.core.reliability.AckSender;
+import io.hearsay.internal.core.replication.EntryReceiver;
 import io.hearsay.internal.core.replication.TableSync;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.spi.OriginAuthenticator;
-import io.hearsay.internal.core.replication.EntryReceiver;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.FragmentFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
@@ -85,7 +85,7 @@ public final class Acceptor
         packet = received;
         acceptedCount = 0;
         final boolean isPull = packet.type == PacketFlyweight.PULL_RESPONSE;
-        int batch = packet.body;
+        int batch = packet.firstBatch();
         for (int i = 0; i < packet.batchCount; i++)
         {
             final boolean isFromOrigin = BatchFlyweight.origin(packet.buffer, batch) == packet.sender ||
@@ -154,7 +154,8 @@ public final class Acceptor
         final ReceiveWindow window = origin.window;
         final long first = BatchFlyweight.firstSequence(buffer, batch);
         final long last = first + BatchFlyweight.count(buffer, batch) - 1;
-        final long contiguous = window.contiguous();
+        final int acceptedBefore = acceptedCount;
+        final boolean isDuplicate = packet.isRouted() && last > window.base() && window.nextMissing(first) > last;
         int entry = batch + BatchFlyweight.HEADER_LENGTH;
         for (long sequence = first; sequence <= last;)
         {
@@ -177,11 +178,15 @@ public final class Acceptor
             sequence = end + 1;
             entry = sliceEnd;
         }
-        if ((recordFlags & RecordDescriptor.BY_PULL) == 0 || window.hasHoles())
+        if (packet.isRouted())
+        {
+            requester.onRouted(origin, isDuplicate);
+        }
+        else if ((recordFlags & RecordDescriptor.BY_PULL) == 0 || window.hasHoles())
         {
             requester.onBatch(origin, recordFlags == RecordDescriptor.FROM_ORIGIN);
         }
-        if (window.contiguous() > contiguous && (recordFlags & RecordDescriptor.FROM_ORIGIN) == 0)
+        if (packet.isRouted() || acceptedCount > acceptedBefore && (recordFlags & RecordDescriptor.FROM_ORIGIN) == 0)
         {
             ackSender.onProgress(origin);
         }
@@ -228,7 +233,9 @@ public final class Acceptor
     {
         final int length = RecordDescriptor.BODY_OFFSET + BatchFlyweight.HEADER_LENGTH + entriesLength;
         final boolean isNext = first == origin.window.contiguous() + 1;
-        final int offset = !reportInterrupted(origin, first, count, batch, entries) ? MessageLog.FULL :
+        // Relays do not know the push window, and keep pushing to a node that is catching up.
+        final boolean isOverWindow = !isNext && packet.isRouted() && length > store.budget().pushReorderSpace();
+        final int offset = isOverWindow || !reportInterrupted(origin, first, count, batch, entries) ? MessageLog.FULL :
             isNext ? store.claim(length, count) : store.claimReordered(length, count);
         if (offset == MessageLog.FULL)
         {

@@ -1,5 +1,7 @@
 package io.hearsay.internal.core.receive;
 
+import java.util.function.LongConsumer;
+
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.congestion.NetworkPath;
@@ -17,8 +19,6 @@ import io.hearsay.internal.core.reliability.AckWindows;
 import io.hearsay.internal.core.reliability.OutboundStreams;
 import io.hearsay.internal.core.wire.AckFlyweight;
 import org.agrona.DirectBuffer;
-
-import java.util.function.LongConsumer;
 
 /**
  * Processes PushAck packets. A cumulative ACK updates the path and the member's progress. The ACK of a probe confirms
@@ -86,7 +86,7 @@ public final class AckReceiver
         }
         final DirectBuffer buffer = packet.buffer;
         final int body = packet.body;
-        if (streams.onAck(peer, buffer, body))
+        if (streams.onAck(peer, buffer, body, packet.bodyLength))
         {
             peer.resetAckTimeout();
         }

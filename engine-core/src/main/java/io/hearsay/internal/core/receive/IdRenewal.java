@@ -12,7 +12,7 @@ import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.peer.PeerTable;
-import io.hearsay.internal.core.pull.HotOrigins;
+import io.hearsay.internal.core.pull.Advertiser;
 import io.hearsay.internal.core.pull.OriginLifecycle;
 import io.hearsay.internal.core.reliability.OutboundStreams;
 import io.hearsay.internal.core.spi.PacketTransport;
@@ -63,7 +63,7 @@ public final class IdRenewal
     private final ErrorHandler errorHandler;
     private final OutboundStreams streams;
     private final OriginLifecycle lifecycle;
-    private final HotOrigins hotOrigins;
+    private final Advertiser advertiser;
     /**
      * The component that exchanges per-node encryption keys with peers, or null if all nodes encrypt with the shared
      * cluster key.
@@ -88,7 +88,7 @@ public final class IdRenewal
         final ErrorHandler errorHandler,
         final OutboundStreams streams,
         final OriginLifecycle lifecycle,
-        final HotOrigins hotOrigins,
+        final Advertiser advertiser,
         final KeyExchange keyExchange,
         final PacketTransport transport,
         final long clockOffsetUs)
@@ -103,7 +103,7 @@ public final class IdRenewal
         this.errorHandler = errorHandler;
         this.streams = streams;
         this.lifecycle = lifecycle;
-        this.hotOrigins = hotOrigins;
+        this.advertiser = advertiser;
         this.keyExchange = keyExchange;
         this.transport = transport;
         this.clockOffsetUs = clockOffsetUs;
@@ -209,7 +209,7 @@ public final class IdRenewal
         changeId();
         lifecycle.onRenewal();
         streams.onRenewal();
-        hotOrigins.onNewMessages(before.index(), PacketTransport.NULL_ADDRESS);
+        advertiser.advertise(before.index());
         if (keyExchange != null)
         {
             keyExchange.rotateKey();
@@ -245,6 +245,7 @@ public final class IdRenewal
         while (id == 0 || origins.find(id) != null || peers.find(id) != null);
         localNode.switchTo(origins.add(id, clock.nowNs()));
         localNode.origin().startNew(clock.nowNs());
+        peers.localId(id);
         sender.renewId(id);
     }
 }

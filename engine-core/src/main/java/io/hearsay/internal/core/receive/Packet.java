@@ -6,6 +6,7 @@ import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.KeyFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.PacketValidator;
+import io.hearsay.internal.core.wire.RouteFlyweight;
 import org.agrona.DirectBuffer;
 
 /**
@@ -71,6 +72,10 @@ final class Packet
         {
             return CounterDescriptor.REJECTED_FLAGS;
         }
+        if (isRouted())
+        {
+            return readRouted();
+        }
         if (bodyLength > 0 && PacketFlyweight.hasBatches(type))
         {
             return readBatches();
@@ -92,6 +97,29 @@ final class Packet
         return (flags & PacketFlyweight.ACK_NOW) != 0;
     }
 
+    boolean isRouted()
+    {
+        return (flags & PacketFlyweight.ROUTED) != 0;
+    }
+
+    /** Returns true if the packet is routed and this node must relay it. */
+    boolean hasArc()
+    {
+        return isRouted() && RouteFlyweight.fanout(buffer, body) > 0;
+    }
+
+    int firstBatch()
+    {
+        return isRouted() ? body + RouteFlyweight.LENGTH : body;
+    }
+
+    /** Returns the publisher of the first batch, which must exist. */
+    long publisher()
+    {
+        return BatchFlyweight.isPointToPoint(buffer, firstBatch()) ?
+            sender : BatchFlyweight.origin(buffer, firstBatch());
+    }
+
     boolean isProbe()
     {
         return type == PacketFlyweight.PUSH_MESSAGE && bodyLength == 0;
@@ -106,7 +134,7 @@ final class Packet
     private CounterDescriptor readBatches()
     {
         final int end = body + bodyLength;
-        int at = body;
+        int at = firstBatch();
         while (at < end)
         {
             final int batchEnd = PacketValidator.endOfBatch(buffer, at, end);
@@ -121,5 +149,27 @@ final class Packet
         }
 
         return null;
+    }
+
+    /** Validates a routed packet, which carries the broadcasts of exactly one publisher. */
+    private CounterDescriptor readRouted()
+    {
+        if (type != PacketFlyweight.PUSH_MESSAGE || bodyLength <= RouteFlyweight.LENGTH ||
+            RouteFlyweight.first(buffer, body) > RouteFlyweight.last(buffer, body))
+        {
+            return CounterDescriptor.MALFORMED_BODY;
+        }
+
+        final CounterDescriptor violation = readBatches();
+        for (int i = 0; violation == null && i < batchCount; i++)
+        {
+            final int batch = i == 0 ? firstBatch() : batchEnds[i - 1];
+            if (BatchFlyweight.isPointToPoint(buffer, batch) || BatchFlyweight.origin(buffer, batch) != publisher())
+            {
+                return CounterDescriptor.MALFORMED_BODY;
+            }
+        }
+
+        return violation;
     }
 }

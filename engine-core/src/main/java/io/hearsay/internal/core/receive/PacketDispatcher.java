@@ -6,6 +6,7 @@ import io.hearsay.internal.core.membership.MemberSync;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.pull.PullResponder;
+import io.hearsay.internal.core.push.Relay;
 import io.hearsay.internal.core.reliability.AckSender;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.RangeFlyweight;
@@ -27,6 +28,7 @@ public final class PacketDispatcher
     private final PullResponder responder;
     private final MemberSync memberSync;
     private final StreamLeases leases;
+    private final Relay relay;
 
     public PacketDispatcher(
         final LocalNode localNode,
@@ -38,7 +40,8 @@ public final class PacketDispatcher
         final SyncReceiver syncReceiver,
         final PullResponder responder,
         final MemberSync memberSync,
-        final StreamLeases leases)
+        final StreamLeases leases,
+        final Relay relay)
     {
         this.localNode = localNode;
         this.peers = peers;
@@ -50,6 +53,7 @@ public final class PacketDispatcher
         this.responder = responder;
         this.memberSync = memberSync;
         this.leases = leases;
+        this.relay = relay;
     }
 
     void onPacket(final Packet packet)
@@ -65,8 +69,9 @@ public final class PacketDispatcher
             case PacketFlyweight.PULL_REQUEST -> onRequest(packet);
             default -> onMessages(packet);
         }
-        if (packet.peer != null && packet.type != PacketFlyweight.PUSH_ACK &&
-            (packet.batchCount > 0 || packet.requestsAck()))
+        final boolean isAckEliciting = packet.isRouted() ?
+            packet.hasArc() : packet.batchCount > 0 || packet.requestsAck();
+        if (packet.peer != null && packet.type != PacketFlyweight.PUSH_ACK && isAckEliciting)
         {
             ackSender.onPacket(packet.peer, packet.number, packet.batchCount > 0 ?
                 packet.bodyLength : 0, packet.requestsAck());
@@ -90,6 +95,20 @@ public final class PacketDispatcher
     private void onMessages(final Packet packet)
     {
         counters.add(CounterDescriptor.RESPONSES_RECEIVED, packet.type == PacketFlyweight.PULL_RESPONSE ? 1 : 0);
+        if (packet.batchCount == 0)
+        {
+            return;
+        }
+
+        final long publisher = packet.publisher();
+        if (packet.hasArc() && packet.peer != null && publisher != localNode.id())
+        {
+            relay.forward(packet.buffer, packet.body, packet.bodyLength);
+        }
+        if (packet.isRouted() || publisher == packet.sender)
+        {
+            ackSender.onData(packet.isRouted() ? peers.find(publisher) : packet.peer, packet.bodyLength);
+        }
         acceptor.accept(packet);
     }
 

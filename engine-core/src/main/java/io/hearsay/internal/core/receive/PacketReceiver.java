@@ -12,11 +12,10 @@ import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.probe.Prober;
-import io.hearsay.internal.core.pull.HotOrigins;
+import io.hearsay.internal.core.pull.Advertiser;
 import io.hearsay.internal.core.spi.OriginAuthenticator;
 import io.hearsay.internal.core.spi.PacketHandler;
 import io.hearsay.internal.core.spi.PacketProtection;
-import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.spi.SenderKeys;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.PacketValidator;
@@ -53,7 +52,7 @@ public final class PacketReceiver implements PacketHandler
      */
     private final KeyExchange keyExchange;
     private final Prober prober;
-    private final HotOrigins hotOrigins;
+    private final Advertiser advertiser;
     /** Offset, in the packet being decrypted, of the MAC that the sender computed for this node. */
     private int macOffset;
 
@@ -71,7 +70,7 @@ public final class PacketReceiver implements PacketHandler
         final IdRenewal idRenewal,
         final KeyExchange keyExchange,
         final Prober prober,
-        final HotOrigins hotOrigins)
+        final Advertiser advertiser)
     {
         this.clock = clock;
         this.localNode = localNode;
@@ -86,7 +85,7 @@ public final class PacketReceiver implements PacketHandler
         this.idRenewal = idRenewal;
         this.keyExchange = keyExchange;
         this.prober = prober;
-        this.hotOrigins = hotOrigins;
+        this.advertiser = advertiser;
         if (authenticator != null)
         {
             protection.senderCheck(this::isFromSender);
@@ -223,7 +222,7 @@ public final class PacketReceiver implements PacketHandler
         final Origin origin = origins.find(originId);
         if (origin != null)
         {
-            hotOrigins.onNewMessages(origin.index(), PacketTransport.NULL_ADDRESS);
+            advertiser.advertise(origin.index());
         }
     }
 }

@@ -13,6 +13,7 @@ import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.pull.OriginLifecycle;
 import io.hearsay.internal.core.pull.PullRequester;
 import io.hearsay.internal.core.pull.StartPositions;
+import io.hearsay.internal.core.pull.Suspicions;
 import io.hearsay.internal.core.pull.SyncWriter;
 import io.hearsay.internal.core.replication.TableSync;
 import io.hearsay.internal.core.table.TableReplica;
@@ -41,6 +42,7 @@ public final class SyncReceiver
     private final TableSync tableSync;
     private final MemberSync memberSync;
     private final StreamLeases leases;
+    private final Suspicions suspicions;
     private final IntArrayList replyOrigins = new IntArrayList(16, Origin.NONE);
 
     public SyncReceiver(
@@ -57,7 +59,8 @@ public final class SyncReceiver
         final SyncWriter writer,
         final TableSync tableSync,
         final MemberSync memberSync,
-        final StreamLeases leases)
+        final StreamLeases leases,
+        final Suspicions suspicions)
     {
         this.clock = clock;
         this.localNode = localNode;
@@ -73,6 +76,7 @@ public final class SyncReceiver
         this.tableSync = tableSync;
         this.memberSync = memberSync;
         this.leases = leases;
+        this.suspicions = suspicions;
     }
 
     void onSync(final Peer peer, final DirectBuffer buffer, final int offset, final int length)
@@ -88,6 +92,10 @@ public final class SyncReceiver
             else if (RangeFlyweight.isMembers(buffer, at))
             {
                 memberSync.onDigest(buffer, at);
+            }
+            else if (RangeFlyweight.first(buffer, at) == RangeFlyweight.SUSPICION)
+            {
+                suspicions.onReport(RangeFlyweight.origin(buffer, at));
             }
             else
             {

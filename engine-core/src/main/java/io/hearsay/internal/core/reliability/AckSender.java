@@ -6,7 +6,6 @@ import java.util.function.LongToIntFunction;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
-import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.MessageStore;
@@ -85,13 +84,23 @@ public final class AckSender
      */
     public void onPacket(final Peer peer, final long packetNumber, final int length, final boolean requestsAck)
     {
-        final long nowNs = clock.nowNs();
-        if (length > 0)
-        {
-            shares.onData(peer.acks(), length, peer.path().rtt().smoothedNs() + topology.ackIntervalNs(), nowNs);
-        }
-        peer.acks().onPacket(packetNumber, length, requestsAck, nowNs);
+        peer.acks().onPacket(packetNumber, length, requestsAck, clock.nowNs());
         enqueue(peer);
+    }
+
+    /** Charges messages to their publisher's share of the receive window. The publisher is null if it is unknown. */
+    public void onData(final Peer publisher, final int length)
+    {
+        if (publisher != null)
+        {
+            final long flightNs = publisher.path().rtt().smoothedNs() + topology.ackDelayNs();
+            shares.onData(publisher.acks(), length, flightNs, clock.nowNs());
+        }
+    }
+
+    private long intervalNs(final AckState acks)
+    {
+        return acks.hasUnackedPackets() ? topology.ackDelayNs() : topology.relayedAckIntervalNs();
     }
 
     /** Schedules an ACK to the publisher of a stream whose contiguous sequence number has advanced. */
@@ -150,7 +159,7 @@ public final class AckSender
         {
             final Peer peer = queue.get(i);
             final AckState acks = peer.acks();
-            final boolean isDue = acks.isDue(topology.ackIntervalNs(), clock.nowNs()) ||
+            final boolean isDue = acks.isDue(intervalNs(acks), clock.nowNs()) ||
                 acks.isWindowClosed() && pushWindow(origins.find(peer.id()), inbound(peer), receiveWindow(acks)) > 0;
             if (isDue && sender.isReady(clock.nowNs()) && !peer.isRemoved())
             {
@@ -173,7 +182,7 @@ public final class AckSender
         for (int i = 0; i < queue.size(); i++)
         {
             final AckState acks = queue.get(i).acks();
-            deadlineNs = Math.min(deadlineNs, Math.min(acks.dueNs(topology.ackIntervalNs()), clock.retryNs()));
+            deadlineNs = Math.min(deadlineNs, Math.min(acks.dueNs(intervalNs(acks)), clock.retryNs()));
         }
         return deadlineNs;
     }
@@ -192,9 +201,9 @@ public final class AckSender
         putStream(body + AckFlyweight.BROADCAST_OFFSET, broadcast, peer.id());
         putStream(body + AckFlyweight.POINT_TO_POINT_OFFSET, pointToPoint,
             OriginTable.pointToPointId(peer.id(), localNode.id()));
-        send(peer.address(), AckFlyweight.LENGTH);
-        acks.onSent(pushWindow == 0, topology.isFullMesh() ?
-            QUICK_ACK_COUNT : 0, topology.ackIntervalNs(), clock.nowNs());
+        final long outOfOrder = broadcast == null ? 0 : broadcast.window.outOfOrderCount();
+        send(peer.address(), AckFlyweight.putOutOfOrder(sender.packet(), body, outOfOrder));
+        acks.onSent(pushWindow == 0, QUICK_ACK_COUNT, topology.ackDelayNs(), clock.nowNs());
     }
 
     /** Sends an ACK that covers no packets to the address in a publisher's member entry. */
@@ -259,9 +268,8 @@ public final class AckSender
     {
         final boolean hasHoles = broadcast != null && broadcast.window.hasHoles() ||
             pointToPoint != null && pointToPoint.window.hasHoles();
-        final long reserved = Math.max(MessageLog.MAX_RECORD_LENGTH, store.budget().reorderCapacity() / 4);
-        final long space = Math.max(0, store.budget().reorderSpace() - reserved);
-        return hasHoles ? Math.min(receiveWindow, shares.equalShare(space)) : receiveWindow;
+        return hasHoles ?
+            Math.min(receiveWindow, shares.equalShare(store.budget().pushReorderSpace())) : receiveWindow;
     }
 
     private void send(final int address, final int bodyLength)

@@ -17,6 +17,7 @@ import org.agrona.collections.Long2LongHashMap;
 public final class AckWindows
 {
     private static final long CLOSED = 0;
+    private static final long NO_PACKET = -1;
 
     private final IntConsumer noMajorityHandler;
     private final EngineCounters counters;
@@ -24,6 +25,10 @@ public final class AckWindows
     private final long[] packetNumbers;
     private final long[] deadlinesNs;
     private final int[] originIndexes;
+    private final int[] packetCounts;
+
+    /** Maps each further packet of a push that was sealed once per relay to the first packet. */
+    private final Long2LongHashMap firstByPacket = new Long2LongHashMap(NO_PACKET);
     private final int mask;
     private long head;
     private long tail;
@@ -43,11 +48,18 @@ public final class AckWindows
         packetNumbers = new long[slots];
         deadlinesNs = new long[slots];
         originIndexes = new int[slots];
+        packetCounts = new int[slots];
     }
 
     public boolean hasCapacity()
     {
         return head - tail <= mask;
+    }
+
+    /** Returns true if an optional window can be opened without taking the space that direct pushes need. */
+    public boolean isMostlyFree()
+    {
+        return head - tail <= mask / 2;
     }
 
     public int openCount()
@@ -62,12 +74,25 @@ public final class AckWindows
         packetNumbers[slot] = packetNumber;
         deadlinesNs[slot] = deadlineNs;
         originIndexes[slot] = originIndex;
+        packetCounts[slot] = 1;
         missingAcksByPacket.put(packetNumber, recipientCount / 2 + 1);
     }
 
-    /** Counts one recipient's ACK. The caller must report each recipient at most once per packet. */
-    public void onAck(final long packetNumber)
+    /** Opens the window of a push whose recipients were each sent one of the packets with consecutive numbers. */
+    public void openRange(final long firstNumber, final int originIndex, final int count, final long deadlineNs)
     {
+        open(firstNumber, originIndex, count, deadlineNs);
+        packetCounts[(int)(head - 1) & mask] = count;
+        for (int i = 1; i < count; i++)
+        {
+            firstByPacket.put(firstNumber + i, firstNumber);
+        }
+    }
+
+    /** Counts one recipient's ACK. The caller must report each recipient at most once per packet. */
+    public void onAck(final long ackedNumber)
+    {
+        final long packetNumber = firstByPacket.getOrDefault(ackedNumber, ackedNumber);
         final long missing = missingAcksByPacket.get(packetNumber);
         if (missing > 1)
         {
@@ -97,6 +122,10 @@ public final class AckWindows
                 counters.increment(CounterDescriptor.PUSHES_WITHOUT_MAJORITY);
                 noMajorityHandler.accept(originIndexes[slot]);
                 expired++;
+            }
+            for (int i = 1; i < packetCounts[slot]; i++)
+            {
+                firstByPacket.remove(packetNumbers[slot] + i);
             }
         }
         return expired;

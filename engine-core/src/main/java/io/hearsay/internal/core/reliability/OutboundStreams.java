@@ -121,10 +121,16 @@ public final class OutboundStreams implements PeerHandler
     }
 
     /** Applies the cumulative ACKs in the body of a PushAck. Returns true if either of them has advanced. */
-    public boolean onAck(final Peer peer, final DirectBuffer buffer, final int body)
+    public boolean onAck(final Peer peer, final DirectBuffer buffer, final int body, final int length)
     {
         boolean hasAdvanced =
             onAck(peer.broadcastProgress(), localNode.origin(), buffer, body + AckFlyweight.BROADCAST_OFFSET);
+        final long contiguous = AckFlyweight.contiguous(buffer, body + AckFlyweight.BROADCAST_OFFSET);
+        final long outOfOrder = AckFlyweight.outOfOrder(buffer, body, length);
+        if (contiguous >= 0 && outOfOrder > 0 && outOfOrder < localNode.origin().window.highest() - contiguous)
+        {
+            peer.broadcastProgress().onReceived(contiguous + outOfOrder, clock.nowNs());
+        }
         broadcast.onAck(peer.broadcastProgress().acked());
         final int at = body + AckFlyweight.POINT_TO_POINT_OFFSET;
         if (AckFlyweight.contiguous(buffer, at) > peer.pointToPointProgress().acked())

@@ -41,6 +41,9 @@ public record MemberEntry(Map<String, String> attributes, byte[] metadata)
     /** The name of the attribute that contains the member's tags in the format of {@link MemberTags}. */
     public static final String TAGS = "tags";
 
+    /** The name of the attribute that contains the member's zone. It is absent if no zone is configured. */
+    public static final String ZONE = "zone";
+
     public static final int MAX_METADATA_LENGTH = 1_024;
 
     /** Member state: this node recently received a packet from the member. */
@@ -104,6 +107,22 @@ public record MemberEntry(Map<String, String> attributes, byte[] metadata)
     public String get(final String attribute)
     {
         return attributes.getOrDefault(attribute, "");
+    }
+
+    /**
+     * Returns a copy of this entry with a zone, or this entry if the name is empty.
+     *
+     * @throws IllegalArgumentException if the name is not valid as the value of a Kubernetes label.
+     */
+    public MemberEntry withZone(final String zone)
+    {
+        if (!zone.matches("[A-Za-z0-9_.-]{0,63}"))
+        {
+            throw new IllegalArgumentException("hearsay.zone=" + zone +
+                " is invalid. Use at most 63 letters, digits or the characters _.- as in eu-west-1a.");
+        }
+
+        return zone.isEmpty() ? this : with(ZONE, zone);
     }
 
     /** Returns the names of the members that the node reports as unreachable. */

@@ -17,6 +17,7 @@ import static java.nio.ByteOrder.BIG_ENDIAN;
  *      28       4  push window in bytes
  *      32      16  broadcast stream: contiguous (8), highest sequence not received or not stored (8)
  *      48      16  point-to-point stream: the same two fields
+ *     64       8  optional: the number of broadcasts above contiguous that have been received
  * </pre>
  */
 public final class AckFlyweight
@@ -31,6 +32,8 @@ public final class AckFlyweight
     public static final int BROADCAST_OFFSET = PUSH_WINDOW_OFFSET + Integer.BYTES;
     public static final int POINT_TO_POINT_OFFSET = BROADCAST_OFFSET + 2 * Long.BYTES;
     public static final int LENGTH = POINT_TO_POINT_OFFSET + 2 * Long.BYTES;
+    public static final int OUT_OF_ORDER_OFFSET = LENGTH;
+    public static final int EXTENDED_LENGTH = OUT_OF_ORDER_OFFSET + Long.BYTES;
 
     /** The packet number or contiguous sequence number of a node that has nothing to acknowledge yet. */
     public static final long NONE = -1;
@@ -106,5 +109,22 @@ public final class AckFlyweight
     public static long highestSkipped(final DirectBuffer buffer, final int streamOffset)
     {
         return buffer.getLong(streamOffset + Long.BYTES, BIG_ENDIAN);
+    }
+
+    /** Appends the number of broadcasts that arrived out of order, unless it is 0. Returns the length of the body. */
+    public static int putOutOfOrder(final MutableDirectBuffer buffer, final int offset, final long count)
+    {
+        if (count == 0)
+        {
+            return LENGTH;
+        }
+        buffer.putLong(offset + OUT_OF_ORDER_OFFSET, count, BIG_ENDIAN);
+
+        return EXTENDED_LENGTH;
+    }
+
+    public static long outOfOrder(final DirectBuffer buffer, final int offset, final int length)
+    {
+        return length == EXTENDED_LENGTH ? buffer.getLong(offset + OUT_OF_ORDER_OFFSET, BIG_ENDIAN) : 0;
     }
 }

@@ -78,6 +78,9 @@ public final class PacketFlyweight
      */
     public static final byte HAS_MACS = 0x10;
 
+    /** The flag that marks a PushMessage whose body begins with a {@linkplain RouteFlyweight route}. */
+    public static final byte ROUTED = 0x20;
+
     public static final int MAX_PACKET_LENGTH = 8_192;
 
     /**
@@ -168,6 +171,12 @@ public final class PacketFlyweight
     public static boolean hasBatches(final byte type)
     {
         return type == PUSH_MESSAGE || type == PULL_RESPONSE;
+    }
+
+    /** Returns the offset of the first batch in a packet that carries batches. */
+    public static int firstBatch(final DirectBuffer buffer, final int offset)
+    {
+        return offset + BODY_OFFSET + ((flags(buffer, offset) & ROUTED) == 0 ? 0 : RouteFlyweight.LENGTH);
     }
 
     /** Returns the value of the packet's size field, which is the datagram length excluding the first six bytes. */

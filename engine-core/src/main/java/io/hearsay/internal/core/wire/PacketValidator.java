@@ -56,7 +56,7 @@ public final class PacketValidator
     /** Returns true if this release supports every critical (must-understand) flag that is set in a packet. */
     public static boolean arePacketFlagsKnown(final byte flags)
     {
-        return (flags & CRITICAL_FLAGS & ~PacketFlyweight.HAS_MACS) == 0;
+        return (flags & CRITICAL_FLAGS & ~(PacketFlyweight.HAS_MACS | PacketFlyweight.ROUTED)) == 0;
     }
 
     /** Returns true if this release supports every critical (must-understand) flag that is set in a batch. */
@@ -74,7 +74,8 @@ public final class PacketValidator
                 return areBatchesValid(buffer, offset, length);
 
             case PacketFlyweight.PUSH_ACK:
-                return length == AckFlyweight.PROBE_LENGTH || length == AckFlyweight.LENGTH;
+                return length == AckFlyweight.PROBE_LENGTH || length == AckFlyweight.LENGTH ||
+                    length == AckFlyweight.EXTENDED_LENGTH;
 
             case PacketFlyweight.PULL_SYNC:
                 return isSyncValid(buffer, offset, length);

@@ -1,9 +1,9 @@
 package io.hearsay.internal.core.wire;
 
-import static java.nio.ByteOrder.BIG_ENDIAN;
-
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
+
+import static java.nio.ByteOrder.BIG_ENDIAN;
 
 /**
  * Accessors for a big-endian range record in a PullSync or PullRequest. The record identifies an inclusive range of
@@ -43,6 +43,9 @@ public final class RangeFlyweight
 
     /** The value that identifies the record of the one member whose ID is in the origin field. */
     public static final long MEMBER_LOOKUP = MEMBER_HISTORY + 1;
+
+    /** The value that marks the node whose ID is in the origin field as unresponsive. */
+    public static final long SUSPICION = MEMBER_LOOKUP + 1;
 
     /** Length of the destination node ID that precedes the records of a PullRequest. */
     public static final int TO_LENGTH = Long.BYTES;

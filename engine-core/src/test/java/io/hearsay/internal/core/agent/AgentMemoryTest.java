@@ -19,8 +19,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  */
 class AgentMemoryTest
 {
-    private static final double MAX_PEER_LENGTH = 768;
-    private static final double MAX_IDLE_ORIGIN_LENGTH = 768;
+    private static final double MAX_PEER_LENGTH = 832;
+    private static final double MAX_IDLE_ORIGIN_LENGTH = 832;
     private static final double MAX_BATCHED_OVERHEAD = 16;
 
     /**
@@ -31,7 +31,7 @@ class AgentMemoryTest
     private static final int GAP_MS = (int)(EngineOption.GAP_TIMEOUT.defaultValue() / 1_000_000) + 1_000;
 
     @Test
-    void shouldUseAtMost768BytesPerPeer()
+    void shouldUseAtMost832BytesPerPeer()
     {
         final MemoryGrowth growth = AgentMemory.ofPeers();
         assertTrue(growth.typical() >= 100, "The measured size is implausibly small: " + growth.typical());
@@ -39,7 +39,7 @@ class AgentMemoryTest
     }
 
     @Test
-    void shouldUseAtMost768BytesPerIdleOriginIncludingTableSlot()
+    void shouldUseAtMost832BytesPerIdleOriginIncludingTableSlot()
     {
         final MemoryGrowth origin = AgentMemory.ofIdleOrigins();
         final MemoryGrowth tableSlot = AgentMemory.ofOriginCapacity();

@@ -4,10 +4,10 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.List;
 
-import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.node.GossipContext;
+import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.core.testing.FakeTransport;
@@ -18,6 +18,7 @@ import io.hearsay.internal.core.wire.AckFlyweight;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.MemberRecordFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.core.wire.PacketValidator;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
@@ -178,7 +179,9 @@ class GossipAgentTest
         assertAcked(4, onlySent(ACK));
 
         receive(node.from(PEER, PUSH).batch(PEER, 6, 1, payload(1), payload(2)));
-        assertAcked(4, onlySent(ACK));
+        final UnsafeBuffer reordered = onlySent(ACK);
+        assertAcked(4, reordered);
+        assertEquals(2, AckFlyweight.outOfOrder(reordered, BODY, AckFlyweight.EXTENDED_LENGTH));
         receive(node.from(PEER, PUSH).batch(PEER, 5, 1, payload(0), payload(1), payload(2), payload(3)));
         assertAcked(8, onlySent(ACK));
         receive(node.from(PEER, PUSH).batch(PEER, 4, 1, payload(0)));
@@ -213,17 +216,46 @@ class GossipAgentTest
     @Test
     void shouldSaturateHopCount()
     {
-        agent = new GossipAgent(node.context(new Settings().set(EngineOption.EAGER_HOPS, 255)), TestMembers.LOCAL);
+        agent = new GossipAgent(node.context(new Settings()), TestMembers.LOCAL);
         discover(ADDRESS, 4);
         receive(4, node.from(PEER + 1, PUSH).bytes());
         receive(node.from(PEER, SYNC).status(9, 1, 0));
-        receive(node.from(PEER, PUSH).batch(9, 1, 254, payload(1)));
-        final UnsafeBuffer push = firstSent(PUSH, 4);
-        assertEquals(255, BatchFlyweight.hops(push, BODY));
-
         receive(node.from(PEER, PUSH).batch(9, 2, 255, payload(2)));
         receive(node.from(PEER, REQUEST).to(NodeFixture.NODE_ID).range(9, 2, 2));
         assertEquals(255, BatchFlyweight.hops(firstSent(RESPONSE, ADDRESS), BODY));
+    }
+
+    @Test
+    void shouldRejectInvalidRoutes()
+    {
+        final byte[] first = payload(1);
+        for (final PacketBuilder packet : List.of(
+            node.from(PEER, PUSH).route(0, 9, 1),
+            node.from(PEER, PUSH).route(9, 8, 1).batch(PEER, 1, 1, first),
+            node.from(PEER, RESPONSE).route(0, 9, 1).batch(PEER, 1, 1, first),
+            node.from(PEER, PUSH).route(0, 9, 1).batch(PEER, 1, 1, first).batch(9, 1, 1, first),
+            node.from(PEER, PUSH).route(0, 9, 1).batch(NodeFixture.NODE_ID, Origin.MAX_SEQUENCE + 1, 1, first)))
+        {
+            assertRejected(CounterDescriptor.MALFORMED_BODY, packet.bytes());
+        }
+    }
+
+    @Test
+    void shouldNotCountProbingPeersAsSenders()
+    {
+        connectPeer();
+        for (int i = 1; i <= 8; i++)
+        {
+            // The padding is where a batch would begin, and must not be read as one.
+            final byte[] probe = node.from(PEER + i, PUSH).to(PEER + i).bytes();
+            PacketFlyweight.padding(new UnsafeBuffer(probe), 0, Long.BYTES);
+            receive(10 + i, probe);
+        }
+        node.transport.takeSent();
+
+        receive(node.from(PEER, SYNC).status(PEER, 1, 0).ackNow());
+
+        assertTrue(AckFlyweight.receiveWindow(firstSent(ACK, ADDRESS), BODY) > 0);
     }
 
     @Test
@@ -271,8 +303,8 @@ class GossipAgentTest
         for (int bit = 4; bit < 8; bit++)
         {
             assertRejected(
-                // Flag bit 4 announces trailing MACs, which this packet does not have.
-                bit == 4 ? CounterDescriptor.MALFORMED_BODY : CounterDescriptor.REJECTED_FLAGS,
+                // Flag bits 4 and 5 announce trailing MACs and a route, which this packet does not have.
+                bit <= 5 ? CounterDescriptor.MALFORMED_BODY : CounterDescriptor.REJECTED_FLAGS,
                 flip(valid, PacketFlyweight.FLAGS_OFFSET * 8 + bit));
             assertRejected(
                 // Flag bit 4 announces an origin authenticator, which this batch does not have.
@@ -386,7 +418,6 @@ class GossipAgentTest
             }
             assertTrue(other.count(CounterDescriptor.PROBES_SENT) >= 2, "Probes at " + startNs);
             assertEquals(1, other.count(CounterDescriptor.ACKS_SENT), "Acks at " + startNs);
-            assertTrue(other.count(CounterDescriptor.HOT_SYNCS_SENT) > 2, "Hot syncs at " + startNs);
             assertTrue(other.count(CounterDescriptor.PERIODIC_SYNCS_SENT) >= 1, "Periodic syncs at " + startNs);
         }
     }
@@ -466,7 +497,8 @@ class GossipAgentTest
 
     private static void assertAcked(final long expected, final UnsafeBuffer ack)
     {
-        assertEquals(BODY + AckFlyweight.LENGTH + PassThroughProtection.TAG_LENGTH, ack.capacity());
+        assertTrue(PacketValidator.isBodyValid(
+            ACK, ack, BODY, ack.capacity() - BODY - PassThroughProtection.TAG_LENGTH));
         assertEquals(expected, AckFlyweight.contiguous(ack, BODY + AckFlyweight.BROADCAST_OFFSET));
     }
 

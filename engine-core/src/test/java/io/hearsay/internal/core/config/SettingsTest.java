@@ -1,11 +1,5 @@
 package io.hearsay.internal.core.config;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertSame;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -13,6 +7,12 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class SettingsTest
 {
@@ -93,7 +93,7 @@ class SettingsTest
         final IllegalStateException exception =
             assertThrows(IllegalStateException.class, () -> settings.set(EngineOption.FANOUT, 4));
         assertTrue(exception.getMessage().contains("hearsay.fanout"), exception.getMessage());
-        assertEquals(3, settings.getInt(EngineOption.FANOUT));
+        assertEquals(4, settings.getInt(EngineOption.FANOUT));
     }
 
     @ParameterizedTest

@@ -49,7 +49,8 @@ class LocalHealthTest
 
     private long suspicionNs(final boolean hasPause)
     {
-        final FailureDetector<Node> detector = new FailureDetector<>(RECOVERY_NS, SECOND_NS, (ignore) -> {});
+        final FailureDetector<Node> detector = new FailureDetector<>(
+            RECOVERY_NS, SECOND_NS, (any) -> true, (any) -> {}, (ignore) -> {});
         final Node peer = new Node();
         peer.markSeen(nowNs);
         detector.markHealthy(peer);

@@ -74,7 +74,7 @@ class ProbeScheduleTest
     }
 
     @Test
-    void shouldShareWholeProbeBudgetEvenly()
+    void shouldLimitProbesToFailedPeersAndShareThemEvenly()
     {
         addFailedPeers(0, DEAD_COUNT);
         for (int address = 1_000; address < 1_400; address++)
@@ -83,11 +83,11 @@ class ProbeScheduleTest
         }
         runUntilNs(nowNs + 30 * SECOND_NS);
         assertEquals(3_000, sum(0, 2_000), 100);
-        assertEquals(1_500, sum(0, DEAD_COUNT), 50);
+        assertEquals(30 * 32, sum(0, DEAD_COUNT), 32);
         for (int address = 0; address < DEAD_COUNT; address++)
         {
-            assertTrue(probes[address] >= 3 && probes[address] <= 4, address + ": " + probes[address]);
-            assertTrue(probes[1_000 + address] >= 3 && probes[1_000 + address] <= 4);
+            assertTrue(probes[address] >= 2 && probes[address] <= 3, address + ": " + probes[address]);
+            assertTrue(probes[1_000 + address] >= 5 && probes[1_000 + address] <= 6);
         }
     }
 
@@ -118,14 +118,16 @@ class ProbeScheduleTest
     }
 
     @Test
-    void shouldLimitProbesToFourPerPeerAndSecondInLargeCluster()
+    void shouldProbeOnlyNeighborsUntilMostAreUnresponsive()
     {
         addLivePeers(0, 1_000);
         runUntilNs(nowNs + 3 * SECOND_NS);
 
-        runUntilNs(nowNs + SECOND_NS);
+        runUntilNs(nowNs + SECOND_NS / 2);
+        assertEquals(MemberRing.NEIGHBOR_COUNT + 1, Arrays.stream(probes).filter((count) -> count > 0).count());
 
-        assertEquals(4_000, sum(0, 1_000));
+        runUntilNs(nowNs + 2 * SECOND_NS);
+        assertEquals(1_000, Arrays.stream(probes).filter((count) -> count > 0).count());
     }
 
     private void addFailedPeers(final int from, final int to)

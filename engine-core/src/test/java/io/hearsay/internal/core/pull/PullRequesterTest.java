@@ -1,5 +1,7 @@
 package io.hearsay.internal.core.pull;
 
+import java.util.List;
+
 import io.hearsay.internal.core.agent.ComponentFixture;
 import io.hearsay.internal.core.agent.NodeComponents;
 import io.hearsay.internal.core.config.Settings;
@@ -9,8 +11,6 @@ import io.hearsay.internal.core.testing.FakeTransport;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import java.util.List;
-
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -19,7 +19,9 @@ class PullRequesterTest
     private final ComponentFixture fixture = new ComponentFixture(new Settings());
     private final NodeComponents node = fixture.node;
     private final PullRequester requester = new PullRequester(node.clock, node.topology, node.store, node.peers,
-        node.sender, node.settings, node.counters, fixture.newAckSender(Integer.MAX_VALUE));
+        node.sender, node.settings, node.counters, fixture.newAckSender(Integer.MAX_VALUE),
+        new Advertiser(node.clock, node.topology, node.rtt, node.store.origins(), node.peers, node.sender,
+        node.counters, null));
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

@@ -1,17 +1,12 @@
 package io.hearsay.internal.core.push;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.TreeSet;
-import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 import io.hearsay.internal.core.agent.AgentFixture;
 import io.hearsay.internal.core.agent.NodeFixture;
-import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
-import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.testing.FakeTransport;
 import io.hearsay.internal.core.testing.PassThroughProtection;
 import io.hearsay.internal.core.testing.TestPort;
@@ -23,7 +18,6 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
-import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -32,34 +26,12 @@ class PusherTest
     private static final byte PUSH = PacketFlyweight.PUSH_MESSAGE;
     private static final int BODY = PacketFlyweight.BODY_OFFSET;
     private static final long PEER = 77;
-    private static final long ORIGIN = 9;
-    private static final int RELAYED_COUNT = 700;
     private static final int LOCAL_COUNT = 1_000;
 
-    private final AgentFixture fixture = new AgentFixture(new Settings().set(EngineOption.FULL_MESH_MAX_PEERS, 0), 128);
-    private final TreeSet<Long> relayed = new TreeSet<>();
+    private final AgentFixture fixture = new AgentFixture(new Settings(), 128);
     private final List<Long> local = new ArrayList<>();
     private long largestNumber;
     private int receivedLength;
-
-    @Test
-    void shouldAdvertiseBatchThatExceedsWindowsOfRelayTargets()
-    {
-        fixture.discover(IntStream.range(10, 210).toArray());
-        fixture.receive(11, fixture.node.from(PEER + 1, PUSH));
-        fixture.receive(10, fixture.node.from(PEER, PacketFlyweight.PULL_SYNC).status(ORIGIN, 1, 0));
-        fixture.run(SECOND_NS / 10);
-        final long syncs = fixture.count(CounterDescriptor.HOT_SYNCS_SENT);
-        final byte[][] payloads = new byte[RELAYED_COUNT][];
-        Arrays.setAll(payloads, (i) -> payload(i + 1));
-
-        fixture.receive(10, fixture.node.from(PEER, PUSH).batch(ORIGIN, 1, 2, payloads));
-
-        takePushes();
-        assertTrue(relayed.size() > 1 && relayed.size() < RELAYED_COUNT, "relayed: " + relayed.size());
-        assertEquals(relayed.size(), relayed.last());
-        assertTrue(fixture.count(CounterDescriptor.HOT_SYNCS_SENT) > syncs);
-    }
 
     @Test
     void shouldPushEachMessageOnceAsAcksOpenWindow()
@@ -120,15 +92,8 @@ class PusherTest
         {
             final long sequence = BatchFlyweight.firstSequence(buffer, batch) + i;
             assertEquals(sequence, buffer.getLong(entry + BatchFlyweight.ENTRY_HEADER_LENGTH));
-            if (BatchFlyweight.origin(buffer, batch) == ORIGIN)
-            {
-                assertTrue(relayed.add(sequence), "relayed twice: " + sequence);
-            }
-            else
-            {
-                assertEquals(NodeFixture.NODE_ID, BatchFlyweight.origin(buffer, batch));
-                local.add(sequence);
-            }
+            assertEquals(NodeFixture.NODE_ID, BatchFlyweight.origin(buffer, batch));
+            local.add(sequence);
             entry = BatchFlyweight.skipEntries(buffer, entry, 1);
         }
     }

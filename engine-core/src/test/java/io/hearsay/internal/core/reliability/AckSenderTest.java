@@ -105,7 +105,9 @@ class AckSenderTest
     {
         assertEquals(SOCKET_BUFFER_LENGTH * 3 / 4, AckFlyweight.receiveWindow(ackFor(1), 0));
 
-        sender.onPacket(fixture.addPeer(4), 1, 100, false);
+        final Peer other = fixture.addPeer(4);
+        sender.onData(other, 100);
+        sender.onPacket(other, 1, 100, false);
         assertEquals(SOCKET_BUFFER_LENGTH * 3 / 8, AckFlyweight.receiveWindow(nextAck(), 0));
 
         fixture.advance(SECOND_NS);
@@ -185,6 +187,7 @@ class AckSenderTest
 
     private UnsafeBuffer ackFor(final long packetNumber)
     {
+        sender.onData(peer, 100);
         sender.onPacket(peer, packetNumber, 100, false);
         return nextAck();
     }

@@ -1,16 +1,17 @@
 package io.hearsay.internal.core.testing;
 
+import java.nio.ByteOrder;
+import java.util.Arrays;
+
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.wire.AckFlyweight;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.RangeFlyweight;
+import io.hearsay.internal.core.wire.RouteFlyweight;
 import io.hearsay.internal.core.wire.StatusFlyweight;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
-
-import java.nio.ByteOrder;
-import java.util.Arrays;
 
 /**
  * Builds a packet field by field for tests. The builder performs no validation, so it can also produce malformed
@@ -95,6 +96,16 @@ public final class PacketBuilder
     public PacketBuilder ackNow()
     {
         PacketFlyweight.flags(buffer, 0, (byte)(PacketFlyweight.flags(buffer, 0) | PacketFlyweight.ACK_NOW));
+        return this;
+    }
+
+    /** Appends a route, which must precede the batches, and sets the corresponding flag. */
+    public PacketBuilder route(final long first, final long last, final int fanout)
+    {
+        PacketFlyweight.flags(buffer, 0, (byte)(PacketFlyweight.flags(buffer, 0) | PacketFlyweight.ROUTED));
+        RouteFlyweight.put(buffer, length, first, last, fanout, 0);
+        length += RouteFlyweight.LENGTH;
+
         return this;
     }
 

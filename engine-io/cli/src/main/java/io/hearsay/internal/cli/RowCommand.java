@@ -151,7 +151,7 @@ final class RowCommand
             .number("missing", counter(CounterDescriptor.ORIGIN_MISSING))
             .number("retained", counter(CounterDescriptor.ORIGIN_RETAINED))
             .number("lost", counter(CounterDescriptor.ORIGIN_LOST))
-            .text("hot", yesOrNo(CounterDescriptor.ORIGIN_HOT))
+            .text("repair", yesOrNo(CounterDescriptor.ORIGIN_REPAIRING))
             .number("seen", ago(CounterDescriptor.ORIGIN_LAST_SEEN, nowMs));
     }
 

@@ -95,7 +95,7 @@ class HearsayCommandTest
         assertTrue(out.toString().contains("hearsay.logLength=16m"));
         assertFalse(out.toString().contains("hearsay.fanout"));
         assertEquals(0, run("node", "--help-diagnostic"));
-        assertTrue(out.toString().contains("hearsay.fanout=3"));
+        assertTrue(out.toString().contains("hearsay.fanout=4"));
         assertTrue(out.toString().contains("hearsay.bind=0.0.0.0:7400"));
         for (final String command : List.of("list", "add", "use", "remove"))
         {

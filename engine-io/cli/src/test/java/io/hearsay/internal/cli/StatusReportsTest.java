@@ -256,15 +256,15 @@ class StatusReportsTest
         final List<StatusRow> rows = List.of(
             row(-1, "", CounterDescriptor.ORIGIN_CONTIGUOUS, 123_456_789_012L, CounterDescriptor.ORIGIN_MISSING, 9_999,
                 CounterDescriptor.ORIGIN_RETAINED, 10_000, CounterDescriptor.ORIGIN_LOST, 999_999,
-                CounterDescriptor.ORIGIN_HOT, 1, CounterDescriptor.ORIGIN_LAST_SEEN, NOW_MS - 90_000_000),
+                CounterDescriptor.ORIGIN_REPAIRING, 1, CounterDescriptor.ORIGIN_LAST_SEEN, NOW_MS - 90_000_000),
             row(0xCD, "local", CounterDescriptor.ORIGIN_LAST_SEEN, NOW_MS));
 
         assertEquals(
             """
 
-            origin            stream    contiguous  missing  retained    lost  hot   seen
-            00000000000000cd  local              0        0         0       0  no   0.0 s
-            ffffffffffffffff  remote  123456789012     9999     10000  999999  yes   25 h
+            origin            stream    contiguous  missing  retained    lost  repair   seen
+            00000000000000cd  local              0        0         0       0  no      0.0 s
+            ffffffffffffffff  remote  123456789012     9999     10000  999999  yes      25 h
             """,
             text(RowCommand.lines(CounterScope.ORIGIN, rows, NOW_MS, false)));
     }

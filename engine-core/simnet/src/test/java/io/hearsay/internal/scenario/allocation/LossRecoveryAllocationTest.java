@@ -31,11 +31,11 @@ class LossRecoveryAllocationTest
     private static final long CYCLE_NS = 50_000;
     private static final List<CounterDescriptor> COVERED_COUNTERS = List.of(
         CounterDescriptor.MESSAGES_BY_PULL,
-        CounterDescriptor.DUPLICATES_DROPPED,
+        CounterDescriptor.PUSHES_RELAYED,
         CounterDescriptor.PUSHES_ACKNOWLEDGED,
         CounterDescriptor.PUSHES_WITHOUT_MAJORITY,
         CounterDescriptor.MESSAGES_CONFIRMED,
-        CounterDescriptor.HOT_SYNCS_SENT,
+        CounterDescriptor.TRIGGERED_SYNCS_SENT,
         CounterDescriptor.PERIODIC_SYNCS_SENT,
         CounterDescriptor.REQUESTS_SENT,
         CounterDescriptor.RESPONSES_SENT,
@@ -59,7 +59,6 @@ class LossRecoveryAllocationTest
                 i,
                 new Settings()
                     .set(EngineOption.LOG_LENGTH, 1 << 18)
-                    .set(EngineOption.FULL_MESH_MAX_PEERS, 0)
                     .set(EngineOption.MAX_ORIGINS, 64)
                     .set(EngineOption.MAX_PEERS, 64),
                 null,

@@ -1,5 +1,7 @@
 package io.hearsay.internal.scenario.journal;
 
+import java.util.List;
+
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
@@ -18,8 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-
-import java.util.List;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
@@ -147,7 +147,7 @@ class JournalCatchUpScenarioTest
     void shouldNotDeclareGapForQueuedRequests()
     {
         final SimulatedCluster cluster = new SimulatedCluster(8).set(EngineOption.GAP_TIMEOUT, SECOND_NS / 2)
-            .set(EngineOption.FANOUT, 1).set(EngineOption.FULL_MESH_MAX_PEERS, 0);
+            .zones(2);
         start(cluster, 3, 0.01);
         publish(cluster, 0, 100);
         cluster.runUntil(cluster::isComplete, 10 * SECOND_NS);
@@ -294,7 +294,7 @@ class JournalCatchUpScenarioTest
     void shouldContinueWhileDiskIsFull(final long seed, final int nodeCount)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed)
-            .set(EngineOption.FULL_MESH_MAX_PEERS, 8).set(EngineOption.CLIENT_LIVENESS_TIMEOUT, SECOND_NS);
+            .zones(2).set(EngineOption.CLIENT_LIVENESS_TIMEOUT, SECOND_NS);
         start(cluster, nodeCount, 0.01);
         final SimulatedNode full = cluster.node(1);
         final SimulatedJournal journal = cluster.journal(1);
@@ -591,7 +591,7 @@ class JournalCatchUpScenarioTest
 
     private static SimulatedCluster cluster(final long seed, final int nodeCount, final double loss)
     {
-        return start(new SimulatedCluster(seed).set(EngineOption.FULL_MESH_MAX_PEERS, 8), nodeCount, loss);
+        return start(new SimulatedCluster(seed).zones(nodeCount > 9 ? 2 : 0), nodeCount, loss);
     }
 
     private static SimulatedCluster start(final SimulatedCluster cluster, final int nodeCount, final double loss)

@@ -57,7 +57,7 @@ class MemberListScenarioTest
         final long fullNs = medianLatencyNs(full);
         final long seededNs = medianLatencyNs(seeded);
 
-        assertTrue(seededNs <= fullNs * 11 / 10, seededNs + " ns instead of " + fullNs);
+        assertTrue(seededNs <= fullNs * 13 / 10, seededNs + " ns instead of " + fullNs);
     }
 
     /** Runs the cluster for two seconds, and then returns the median time for a message to reach all nodes. */
@@ -209,15 +209,15 @@ class MemberListScenarioTest
     void shouldLogOptionsThatDifferBetweenMembers()
     {
         final SimulatedCluster cluster = newCluster(7).start(2);
-        cluster.set(EngineOption.FANOUT, 5).start(1);
+        cluster.set(EngineOption.ACK_DELAY, 0).start(1);
         cluster.run(SECOND_NS);
 
         for (int i = 0; i < 2; i++)
         {
             assertEquals(
                 List.of(
-                    "Member node-2 at 10.0.0.2:7400 uses hearsay.fanout=5 (local value 3). Configure the same values " +
-                    "on all nodes."),
+                    "Member node-2 at 10.0.0.2:7400 uses hearsay.ackDelay=0ns (local value 500us). Configure the " +
+                    "same values on all nodes."),
                 cluster.node(i).errors().stream().map(Throwable::getMessage).toList());
         }
         assertEquals(2, cluster.node(2).errors().size());

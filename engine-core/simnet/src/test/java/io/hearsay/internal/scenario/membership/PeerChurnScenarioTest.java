@@ -43,7 +43,7 @@ class PeerChurnScenarioTest
             cluster.run(20 * MS_NS);
         }
         cluster.run(100 * MS_NS);
-        final long hotSyncs = cluster.sum(CounterDescriptor.HOT_SYNCS_SENT);
+        final long triggeredSyncs = cluster.sum(CounterDescriptor.TRIGGERED_SYNCS_SENT);
 
         for (int i = 0; i < 50; i++)
         {
@@ -54,7 +54,7 @@ class PeerChurnScenarioTest
         }
 
         assertEquals(0, cluster.node(0).counter(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
-        assertEquals(hotSyncs, cluster.sum(CounterDescriptor.HOT_SYNCS_SENT));
+        assertEquals(triggeredSyncs, cluster.sum(CounterDescriptor.TRIGGERED_SYNCS_SENT));
     }
 
     @Test

@@ -30,16 +30,16 @@ class AntiEntropyScenarioTest
     @Test
     void shouldRepairUsingOnlyPeriodicSyncs()
     {
-        final SimulatedCluster cluster = new SimulatedCluster(1).set(EngineOption.FULL_MESH_MAX_PEERS, 8).start(12);
+        final SimulatedCluster cluster = new SimulatedCluster(1).zones(2).start(12);
         cluster.run(300 * MS_NS);
         cluster.network().filter((from, to, packet) -> WireTap.isProbe(packet));
         cluster.node(3).client().offer("push is dropped");
         cluster.run(SECOND_NS);
-        final long hotSyncs = cluster.sum(CounterDescriptor.HOT_SYNCS_SENT);
+        final long triggeredSyncs = cluster.sum(CounterDescriptor.TRIGGERED_SYNCS_SENT);
         assertEquals(0, cluster.sum(CounterDescriptor.MESSAGES_DELIVERED));
         cluster.run(100 * MS_NS);
         assertEquals(
-            hotSyncs, cluster.sum(CounterDescriptor.HOT_SYNCS_SENT),
+            triggeredSyncs, cluster.sum(CounterDescriptor.TRIGGERED_SYNCS_SENT),
             "Syncs triggered by the new message should have stopped");
 
         cluster.network().filter(null);

@@ -120,7 +120,7 @@ class BridgedPartitionsScenarioTest
         assertTrue(requests.size() <= 20 * cluster.nodes().size(), "Requests in 10 s: " + requests.size());
         assertEquals(List.of(), requests.stream().flatMap((request) -> request.ranges().stream())
             .filter((range) -> range.first() < RangeFlyweight.FIRST_MEMBER_BUCKET).toList());
-        cluster.nodes().forEach((node) -> assertEquals(0, node.counter(CounterDescriptor.UNACKED_BYTES)));
+        cluster.runUntil(() -> cluster.sum(CounterDescriptor.UNACKED_BYTES) == 0, 50 * MS_NS);
     }
 
     /** Blocks all traffic between islands, and limits each node's discovery result to its island and the bridge. */

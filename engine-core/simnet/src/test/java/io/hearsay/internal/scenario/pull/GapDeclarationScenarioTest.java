@@ -1,5 +1,7 @@
 package io.hearsay.internal.scenario.pull;
 
+import java.util.List;
+
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
@@ -15,8 +17,6 @@ import io.hearsay.internal.simnet.cluster.SimulatedClient;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.junit.jupiter.api.Test;
-
-import java.util.List;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
@@ -76,7 +76,7 @@ class GapDeclarationScenarioTest
         final SimulatedCluster cluster = new SimulatedCluster(1)
             .link(SimulatedLink.LAN.withDelay(2 * MS_NS, 23 * MS_NS / 10))
             .set(EngineOption.LOG_LENGTH, 64 * 1024)
-            .set(EngineOption.FULL_MESH_MAX_PEERS, 9)
+            .zones(2)
             .start(15);
         cluster.run(SECOND_NS);
 
@@ -96,7 +96,7 @@ class GapDeclarationScenarioTest
     {
         final SimulatedCluster cluster = new SimulatedCluster(1)
             .set(EngineOption.LOG_LENGTH, 64 * 1024)
-            .set(EngineOption.FULL_MESH_MAX_PEERS, 9)
+            .zones(2)
             .start(15);
         cluster.run(SECOND_NS);
 

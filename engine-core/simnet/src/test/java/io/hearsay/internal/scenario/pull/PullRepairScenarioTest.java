@@ -43,7 +43,7 @@ class PullRepairScenarioTest
     {
         final SimulatedCluster cluster = new SimulatedCluster(11)
             .link(SimulatedLink.LAN.withLoss(0.1).withDuplication(0.2).withReordering(0.3, 2 * MS_NS))
-            .set(EngineOption.FULL_MESH_MAX_PEERS, 8).start(12);
+            .zones(2).start(12);
         cluster.run(500 * MS_NS);
         offer(cluster, 30);
 

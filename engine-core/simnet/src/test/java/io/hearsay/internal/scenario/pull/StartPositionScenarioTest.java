@@ -40,7 +40,7 @@ class StartPositionScenarioTest
     @CsvSource({"1, 2, 0", "2, 3, 0.05", "3, 3, 0.2", "4, 12, 0.05"})
     void shouldNotDeliverConfirmedMessagesToNewNode(final long seed, final int nodeCount, final double loss)
     {
-        final SimulatedCluster cluster = new SimulatedCluster(seed).set(EngineOption.FULL_MESH_MAX_PEERS, 8)
+        final SimulatedCluster cluster = new SimulatedCluster(seed).zones(2)
             .link(SimulatedLink.LAN.withLoss(loss)).start(nodeCount).awaitMembers();
         publishConfirmed(cluster, 0);
 

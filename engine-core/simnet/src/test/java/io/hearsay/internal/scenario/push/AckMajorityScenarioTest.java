@@ -2,7 +2,6 @@ package io.hearsay.internal.scenario.push;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.node.Formulas;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.scenario.support.WireTap;
 import io.hearsay.internal.simnet.cluster.SimulatedClient;
@@ -14,16 +13,13 @@ import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/**
- * Tests when a push counts as acknowledged. A gossip push needs ACKs from a majority of its targets, and a full-mesh
- * push needs ACKs from all peers. Otherwise the sender falls back to advertising the messages in syncs.
- */
+/** Tests when a push counts as acknowledged, and the sync that follows if it does not. */
 class AckMajorityScenarioTest
 {
     @Test
     void shouldCompletePushWithMajorityOfAcks()
     {
-        final SimulatedCluster cluster = startGossipCluster(1, 12);
+        final SimulatedCluster cluster = startCluster(1, 12);
         final WireTap tap = WireTap.on(cluster);
         final String origin = cluster.node(0).address();
         cluster.network().filter((from, to, packet) ->
@@ -35,14 +31,14 @@ class AckMajorityScenarioTest
 
         cluster.network().filter(null);
         assertEquals(0, cluster.node(0).since(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
-        assertEquals(0, cluster.node(0).since(CounterDescriptor.HOT_SYNCS_SENT));
+        assertEquals(0, cluster.node(0).since(CounterDescriptor.TRIGGERED_SYNCS_SENT));
         cluster.runUntil(cluster::isComplete, SECOND_NS);
     }
 
     @Test
     void shouldAdvertiseMessagesPromptlyWhenMajorityIsMissed()
     {
-        final SimulatedCluster cluster = startGossipCluster(2, 12);
+        final SimulatedCluster cluster = startCluster(2, 12);
         final WireTap tap = WireTap.on(cluster);
         cluster.network().filter((from, to, packet) -> WireTap.type(packet) != PacketFlyweight.PUSH_MESSAGE);
         cluster.node(0).client().offer("no push arrives");
@@ -62,23 +58,21 @@ class AckMajorityScenarioTest
     @Test
     void shouldStopTriggeredSyncsAfterMessageHasSpread()
     {
-        final SimulatedCluster cluster = startGossipCluster(3, 12);
+        final SimulatedCluster cluster = startCluster(3, 12);
         cluster.network().filter((from, to, packet) -> WireTap.type(packet) != PacketFlyweight.PUSH_MESSAGE);
         cluster.node(0).client().offer("no push arrives");
         cluster.runUntil(cluster::isComplete, 100 * MS_NS);
         cluster.run(100 * MS_NS);
 
-        final long hotSyncs = cluster.since(CounterDescriptor.HOT_SYNCS_SENT);
+        final long triggeredSyncs = cluster.since(CounterDescriptor.TRIGGERED_SYNCS_SENT);
         cluster.run(SECOND_NS);
 
-        assertEquals(hotSyncs, cluster.since(CounterDescriptor.HOT_SYNCS_SENT));
-        // Each node may sync with three peers for the new message and again for the failed push, plus its follow-up
-        // rounds.
-        assertTrue(hotSyncs <= 12 * (2 * 3 + 2 * Formulas.rounds(12)), "Hot syncs: " + hotSyncs);
+        assertEquals(triggeredSyncs, cluster.since(CounterDescriptor.TRIGGERED_SYNCS_SENT));
+        assertEquals(EngineOption.FANOUT.defaultValue(), triggeredSyncs);
     }
 
     @Test
-    void shouldRepairMemberOutsideMajorityInFullMesh()
+    void shouldRepairMemberOutsideMajority()
     {
         final SimulatedCluster cluster = new SimulatedCluster(4).start(5);
         cluster.awaitMembers().mark();
@@ -95,21 +89,6 @@ class AckMajorityScenarioTest
         cluster.runUntil(cluster.node(0).client()::isConfirmed, 50 * MS_NS);
         assertEquals(0, cluster.node(0).since(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
         assertEquals(1, cluster.node(4).messages(CounterDescriptor.MESSAGES_BY_PULL));
-    }
-
-    @Test
-    void shouldCompleteFullMeshPushThatContainsOnlyDuplicates()
-    {
-        final SimulatedCluster cluster = new SimulatedCluster(5).set(EngineOption.EAGER_HOPS, 255).start(4);
-        cluster.awaitMembers().mark();
-        cluster.node(0).client().offer("passed on by each");
-
-        cluster.runUntil(cluster::isComplete, 50 * MS_NS);
-        cluster.run(20 * MS_NS);
-
-        assertEquals(0, cluster.since(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
-        assertEquals(0, cluster.since(CounterDescriptor.HOT_SYNCS_SENT));
-        assertEquals(4, cluster.since(CounterDescriptor.PUSHES_ACKNOWLEDGED));
     }
 
     @Test
@@ -134,10 +113,10 @@ class AckMajorityScenarioTest
             .findFirst().orElse("");
     }
 
-    private static SimulatedCluster startGossipCluster(final long seed, final int nodeCount)
+    private static SimulatedCluster startCluster(final long seed, final int nodeCount)
     {
         final SimulatedCluster cluster =
-            new SimulatedCluster(seed).set(EngineOption.FULL_MESH_MAX_PEERS, 8).start(nodeCount);
+            new SimulatedCluster(seed).start(nodeCount);
         cluster.awaitMembers().mark();
         return cluster;
     }

@@ -352,7 +352,7 @@ class PointToPointScenarioTest
     void shouldSendPacketsOnlyBetweenSourceAndDestination(final long seed)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed)
-            .set(EngineOption.FULL_MESH_MAX_PEERS, 0).set(EngineOption.LOG_LENGTH, 2 * MIN_BUFFER_LENGTH).journals()
+            .zones(2).set(EngineOption.LOG_LENGTH, 2 * MIN_BUFFER_LENGTH).journals()
             .link(SimulatedLink.LAN.withLoss(0.1)).start(12);
         cluster.runUntil(() -> cluster.sum(CounterDescriptor.PEERS_LIVE) == 12 * 11, 10 * SECOND_NS);
         final WireTap tap = WireTap.on(cluster);

@@ -2,7 +2,6 @@ package io.hearsay.internal.scenario.push;
 
 import java.util.List;
 
-import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.scenario.support.WireTap;
@@ -30,7 +29,7 @@ class PublicationTimeScenarioTest
     void shouldPreserveTimestampAcrossRelaysRetransmitsAndPulls()
     {
         final SimulatedCluster cluster = new SimulatedCluster(31)
-            .link(SimulatedLink.LAN.withLoss(0.1)).set(EngineOption.FULL_MESH_MAX_PEERS, 0).start(12);
+            .link(SimulatedLink.LAN.withLoss(0.1)).zones(2).start(12);
         cluster.run(500 * MS_NS);
         final String pullOnly = cluster.node(11).address();
         cluster.network().filter((from, to, packet) ->

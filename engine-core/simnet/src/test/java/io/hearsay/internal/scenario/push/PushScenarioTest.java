@@ -5,7 +5,6 @@ import java.util.Set;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.node.Formulas;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.scenario.support.WireTap;
 import io.hearsay.internal.simnet.NetworkEvent;
@@ -29,7 +28,7 @@ class PushScenarioTest
 
     @ParameterizedTest
     @ValueSource(ints = {2, 5, 9, 32})
-    void shouldPushDirectlyToAllPeersInFullMesh(final int nodeCount)
+    void shouldPushDirectlyToAllPeersInSmallCluster(final int nodeCount)
     {
         final SimulatedCluster cluster = startCluster(100 + nodeCount, nodeCount);
         final WireTap tap = WireTap.on(cluster);
@@ -42,13 +41,13 @@ class PushScenarioTest
         tap.pushes().forEach((push) -> assertEquals(1, push.ranges().get(0).hops()));
         cluster.run(50 * MS_NS);
         assertEquals(
-            nodeCount - 1, cluster.since(CounterDescriptor.PAYLOAD_COPIES), "No node should relay in a full mesh");
-        assertEquals(0, cluster.since(CounterDescriptor.HOT_SYNCS_SENT));
+            nodeCount - 1, cluster.since(CounterDescriptor.PAYLOAD_COPIES), "No node should relay in a small cluster");
+        assertEquals(0, cluster.since(CounterDescriptor.TRIGGERED_SYNCS_SENT));
         cluster.assertNoErrors();
     }
 
     @Test
-    void shouldNotRelayInFullMeshDespiteSmallFanout()
+    void shouldNotRelayInSmallClusterDespiteSmallFanout()
     {
         final SimulatedCluster cluster = new SimulatedCluster(88).set(EngineOption.FANOUT, 2).start(8);
         cluster.awaitMembers().mark();
@@ -57,27 +56,6 @@ class PushScenarioTest
         cluster.run(100 * MS_NS);
 
         assertEquals(7, cluster.since(CounterDescriptor.PAYLOAD_COPIES));
-        cluster.assertNoErrors();
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {10, 30, 100})
-    void shouldReachAllNodesThroughRelaysInLargeCluster(final int nodeCount)
-    {
-        final SimulatedCluster cluster =
-            new SimulatedCluster(200 + nodeCount).set(EngineOption.FULL_MESH_MAX_PEERS, 8).start(nodeCount);
-        cluster.awaitMembers().mark();
-        final WireTap tap = WireTap.on(cluster);
-        cluster.node(0).client().offer("to all");
-
-        final long elapsedNs = cluster.runUntil(cluster::isComplete, 50 * MS_NS);
-
-        assertTrue(elapsedNs < 14 * ROUND_TRIP_NS, "Elapsed time: " + elapsedNs + " ns");
-        assertEquals(Formulas.eagerHops(nodeCount, 3), tap.pushes().stream()
-            .mapToInt((push) -> push.ranges().get(0).hops()).max().orElse(0));
-        cluster.run(100 * MS_NS);
-        final double copies = (double)cluster.since(CounterDescriptor.PAYLOAD_COPIES) / (nodeCount - 1);
-        assertTrue(copies <= 1.5, "Copies per node: " + copies);
         cluster.assertNoErrors();
     }
 
@@ -127,44 +105,11 @@ class PushScenarioTest
     }
 
     @Test
-    void shouldNeverPushWhenEagerHopsIsZero()
-    {
-        final SimulatedCluster cluster = new SimulatedCluster(5)
-            .set(EngineOption.FULL_MESH_MAX_PEERS, 8).set(EngineOption.EAGER_HOPS, 0).start(12);
-        cluster.run(300 * MS_NS);
-        final WireTap tap = WireTap.on(cluster);
-        cluster.node(0).client().offer("pulled by all");
-
-        cluster.runUntil(cluster::isComplete, 50 * MS_NS);
-
-        assertEquals(0, tap.pushes().size());
-        assertEquals(11, cluster.messages(CounterDescriptor.MESSAGES_BY_PULL));
-        assertEquals(0, cluster.messages(CounterDescriptor.MESSAGES_BY_PUSH));
-    }
-
-    @Test
-    void shouldNeverPullWithUnlimitedEagerHopsAndNoLoss()
-    {
-        final SimulatedCluster cluster = new SimulatedCluster(6).set(EngineOption.EAGER_HOPS, 255).start(9);
-        cluster.awaitMembers().mark();
-        cluster.node(0).client().offer("pushed to all");
-
-        cluster.runUntil(cluster::isComplete, 50 * MS_NS);
-        cluster.run(50 * MS_NS);
-
-        assertEquals(8, cluster.messages(CounterDescriptor.MESSAGES_BY_PUSH));
-        assertEquals(0, cluster.messages(CounterDescriptor.MESSAGES_BY_PULL));
-        assertEquals(0, cluster.since(CounterDescriptor.REQUESTS_SENT));
-    }
-
-    @Test
     void shouldCountHopsOnTheWire()
     {
         // The nodes form a chain in which each node can reach only its immediate neighbors.
         final int nodeCount = 5;
-        final SimulatedCluster cluster = new SimulatedCluster(7).set(EngineOption.EAGER_HOPS, 2)
-            .set(EngineOption.FANOUT, 1).set(EngineOption.FULL_MESH_MAX_PEERS, 0)
-            .start(nodeCount);
+        final SimulatedCluster cluster = new SimulatedCluster(7).start(nodeCount);
         chain(cluster);
         cluster.run(300 * MS_NS);
         final WireTap tap = WireTap.on(cluster);
@@ -181,7 +126,7 @@ class PushScenarioTest
                 .flatMap((packet) -> packet.ranges().stream())
                 .anyMatch((range) -> range.hops() == expected), "no copy with " + i + " hops came to node " + i);
         }
-        assertTrue(tap.pushes().stream().allMatch((push) -> push.ranges().get(0).hops() <= 2));
+        assertTrue(tap.pushes().stream().allMatch((push) -> push.ranges().get(0).hops() == 1));
         assertTrue(cluster.node(nodeCount - 1).messages(CounterDescriptor.MESSAGES_BY_PULL) > 0);
     }
 
@@ -189,7 +134,7 @@ class PushScenarioTest
     void shouldRelayInSameDutyCycle()
     {
         final SimulatedCluster cluster = new SimulatedCluster(8).link(SimulatedLink.LAN.withDelay(50_000, 50_000))
-            .set(EngineOption.FULL_MESH_MAX_PEERS, 0).set(EngineOption.EAGER_HOPS, 3).start(20);
+            .zones(3).start(20);
         cluster.run(300 * MS_NS);
         final WireTap tap = WireTap.on(cluster);
         final long offeredNs = cluster.network().nowNs();

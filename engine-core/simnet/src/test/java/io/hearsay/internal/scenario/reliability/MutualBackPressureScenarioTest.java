@@ -91,7 +91,9 @@ class MutualBackPressureScenarioTest
     @CsvSource({"24, 4, 0", "25, 4, 0", "26, 5, 0", "27, 8, 0", "28, 8, 0", "29, 8, 0", "30, 4, 0.05", "31, 8, 0.05"})
     void shouldCompleteAllToAllTrafficWithFullLogs(final long seed, final int nodes, final double loss)
     {
-        final SimulatedCluster cluster = startWithSlowClients(seed, nodes, MIN_BUFFER_LENGTH, 2 * nodes * SLOW_RATE);
+        // Under loss, the clients have to be slower to remain the bottleneck.
+        final SimulatedCluster cluster =
+            startWithSlowClients(seed, nodes, MIN_BUFFER_LENGTH, (loss > 0 ? 1 : 2) * nodes * SLOW_RATE);
         cluster.link(SimulatedLink.LAN.withLoss(loss));
         new Traffic(cluster).lengths(100, 300).fromAll(MESSAGES);
 

@@ -164,7 +164,7 @@ class ReceiptScenarioTest
     @Test
     void shouldWaitForAllMembersWhenMessagesAreRelayed()
     {
-        final SimulatedCluster cluster = new SimulatedCluster(7).set(EngineOption.FULL_MESH_MAX_PEERS, 8).start(12);
+        final SimulatedCluster cluster = new SimulatedCluster(7).zones(2).start(12);
         cluster.run(300 * MS_NS);
         final String unreachable = cluster.node(11).address();
         cluster.network().filter((from, to, packet) -> !to.equals(unreachable));

@@ -2,7 +2,6 @@ package io.hearsay.internal.scenario.scale;
 
 import java.util.List;
 
-import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
@@ -22,11 +21,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class DeadlineScenarioTest
 {
     @ParameterizedTest
-    @CsvSource({"3, 64", "8, 64", "12, 4"})
-    void shouldHaveNoWorkBeforeTheDeadline(final int size, final int fullMeshMaxPeers)
+    @CsvSource({"3, 0", "8, 0", "12, 3"})
+    void shouldHaveNoWorkBeforeTheDeadline(final int size, final int zones)
     {
         final SimulatedCluster cluster = new SimulatedCluster(size).auditDeadlines().dutyCycle(MS_NS / 2).journals()
-            .set(EngineOption.FULL_MESH_MAX_PEERS, fullMeshMaxPeers).link(SimulatedLink.LAN.withLoss(0.1)).start(size);
+            .zones(zones).link(SimulatedLink.LAN.withLoss(0.1)).start(size);
         final TableClient table = new TableClient(cluster, 1).unchecked();
         publish(cluster, table);
 

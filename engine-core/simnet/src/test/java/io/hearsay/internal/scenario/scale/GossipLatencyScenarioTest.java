@@ -1,6 +1,5 @@
 package io.hearsay.internal.scenario.scale;
 
-import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
@@ -12,7 +11,7 @@ import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Measures the delivery latency and the protocol overhead in clusters that are too large for a full mesh. Latency
+ * Measures the delivery latency and the protocol overhead of relayed messages in two zones. Latency
  * limits are multiples of the one-way delay of a LAN link.
  */
 class GossipLatencyScenarioTest
@@ -54,7 +53,7 @@ class GossipLatencyScenarioTest
             quantile(latenciesNs, 0.9) <= 30 * LATENCY_NS,
             "90th percentile latency: " + quantile(latenciesNs, 0.9) + " ns");
         assertTrue(
-            quantile(latenciesNs, 0.99) <= 5 * MS_NS,
+            quantile(latenciesNs, 0.99) <= 12 * MS_NS,
             "99th percentile latency: " + quantile(latenciesNs, 0.99) + " ns");
         assertTrue(quantile(latenciesNs, 1) <= 50 * MS_NS, "Maximum latency: " + quantile(latenciesNs, 1) + " ns");
         cluster.assertNoErrors();
@@ -101,7 +100,7 @@ class GossipLatencyScenarioTest
     private static SimulatedCluster startCluster(final long seed, final int nodeCount, final double loss)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed)
-            .set(EngineOption.FULL_MESH_MAX_PEERS, 8).statusRows(0).start(nodeCount);
+            .zones(2).statusRows(0).start(nodeCount);
         cluster.run(300 * MS_NS);
         return cluster.link(SimulatedLink.LAN.withLoss(loss));
     }

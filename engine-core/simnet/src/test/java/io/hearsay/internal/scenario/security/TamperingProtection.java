@@ -39,7 +39,7 @@ final class TamperingProtection implements PacketProtection
         int length = bodyLength;
         if (PacketFlyweight.hasBatches(type))
         {
-            int batchOffset = offset + PacketFlyweight.BODY_OFFSET;
+            int batchOffset = PacketFlyweight.firstBatch(packet, offset);
             while (batchOffset < end)
             {
                 final int batchEnd = PacketValidator.endOfBatch(packet, batchOffset, end);

@@ -30,7 +30,7 @@ public final class QuiescenceCheck
     public static void assertQuiescent(final SimulatedCluster cluster, final int seconds)
     {
         cluster.runIdle(SECOND_NS);
-        final long hotSyncs = cluster.sum(CounterDescriptor.HOT_SYNCS_SENT);
+        final long triggeredSyncs = cluster.sum(CounterDescriptor.TRIGGERED_SYNCS_SENT);
         final long syncsBefore = cluster.sum(CounterDescriptor.SYNCS_SENT);
         final long withheldBefore = cluster.sum(CounterDescriptor.SEND_WITHHELD);
         final long[] periodicBefore = periodicSyncs(cluster);
@@ -44,7 +44,7 @@ public final class QuiescenceCheck
         assertEquals(List.of(), tap.ofType(PacketFlyweight.PULL_REQUEST));
         assertEquals(List.of(), tap.ofType(PacketFlyweight.PULL_RESPONSE));
         assertEquals(
-            hotSyncs, cluster.sum(CounterDescriptor.HOT_SYNCS_SENT),
+            triggeredSyncs, cluster.sum(CounterDescriptor.TRIGGERED_SYNCS_SENT),
             "An idle cluster should send no syncs for new messages");
         final long syncs = tap.ofType(PacketFlyweight.PULL_SYNC).size();
         assertEquals(syncs, cluster.sum(CounterDescriptor.SYNCS_SENT) - syncsBefore);

@@ -107,7 +107,7 @@ public final class WireTap implements NetworkObserver
         final byte type = PacketFlyweight.type(buffer, 0);
         final int end = ClearProtection.endOfBody(bytes);
         final List<Range> ranges = new ArrayList<>();
-        int at = PacketFlyweight.BODY_OFFSET;
+        int at = PacketFlyweight.firstBatch(buffer, 0);
         if (PacketFlyweight.hasBatches(type))
         {
             while (at < end)

@@ -1,5 +1,8 @@
 package io.hearsay.internal.simnet.cluster;
 
+import java.util.ArrayDeque;
+import java.util.Arrays;
+
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.origin.Origin;
@@ -12,9 +15,6 @@ import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.UnsafeBuffer;
-
-import java.util.ArrayDeque;
-import java.util.Arrays;
 
 /**
  * Checks that a node reports messages as lost only if they are known to exist and one of these rules applies:
@@ -280,7 +280,7 @@ final class GapOracle
 
     private void onMessages(final byte type, final int end)
     {
-        final int body = PacketFlyweight.BODY_OFFSET;
+        final int body = PacketFlyweight.firstBatch(view, 0);
         if (!PacketValidator.isBodyValid(type, view, body, end - body))
         {
             return;

@@ -23,6 +23,7 @@ final class NodeOptions
     Function<Settings, PacketProtection> protections = this::clearProtection;
     long dutyCycleNs = 100_000;
     boolean auditsDeadlines;
+    int zoneCount;
     long busyCycleNs = 5_000;
     int keyId = 0x48454152;
     int statusRows = SimulatedNode.STATUS_ROWS;

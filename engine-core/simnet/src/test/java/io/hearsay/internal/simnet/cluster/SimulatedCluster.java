@@ -228,6 +228,14 @@ public final class SimulatedCluster
         return this;
     }
 
+    /** Assigns later nodes round-robin to zones, so that broadcasts are relayed even in a small cluster. */
+    public SimulatedCluster zones(final int count)
+    {
+        options.zoneCount = count;
+
+        return this;
+    }
+
     /** Starts nodes with one client each, and gives every node the addresses of all nodes. */
     public SimulatedCluster start(final int count)
     {

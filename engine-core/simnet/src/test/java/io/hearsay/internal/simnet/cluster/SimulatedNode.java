@@ -115,7 +115,8 @@ public final class SimulatedNode
             authenticator == null ? id : SimulatedAuthenticator.nodeId(id, index), transport, protection, clock, clock,
             random.split(), settings, counters, errors::add,
             options.logMemory.apply((int)settings.get(EngineOption.LOG_LENGTH)), null,
-            journal, authenticator), TestMembers.entry("node-" + index, address));
+            journal, authenticator), TestMembers.entry("node-" + index, address)
+                .withZone(options.zoneCount == 0 ? "" : "zone-" + index % options.zoneCount));
         nodeId = agent.nodeId();
         onId(nodeId);
         gapOracle = protection instanceof ClearProtection ? new GapOracle(this, cluster.nodes().size() + 1) : null;

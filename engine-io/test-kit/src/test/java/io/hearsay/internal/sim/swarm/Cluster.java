@@ -63,6 +63,7 @@ final class Cluster implements AutoCloseable
     private final LogCapture logCapture = new LogCapture(this::onLogged);
     private Identities identities;
     private long faultsEndNs;
+    private int zoneCount;
 
     Cluster(final long seed)
     {
@@ -80,6 +81,15 @@ final class Cluster implements AutoCloseable
     boolean hasOption(final String name)
     {
         return options.containsKey(EngineOption.PREFIX + name);
+    }
+
+    /** Assigns later nodes round-robin to zones, so that their broadcasts are relayed. */
+    Cluster zones(final int count)
+    {
+        log("nodes are in " + count + " zones");
+        zoneCount = count;
+
+        return this;
     }
 
     Identities useIdentities(final int count)
@@ -343,6 +353,7 @@ final class Cluster implements AutoCloseable
     private Application launch(final int slot, final String address, final String seed)
     {
         final Map<String, String> properties = new TreeMap<>(options);
+        properties.put(EngineProperty.ZONE.key(), zoneCount == 0 ? "" : "zone-" + slot % zoneCount);
         if (identities != null)
         {
             properties.putAll(identities.optionsOf(slot));

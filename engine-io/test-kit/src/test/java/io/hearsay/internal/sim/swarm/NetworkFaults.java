@@ -4,11 +4,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
+import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.sim.check.History;
 import io.hearsay.internal.sim.check.Interval;
 import io.hearsay.internal.sim.check.NodeHistory;
@@ -29,6 +31,7 @@ final class NetworkFaults
     private final List<DropRule> dropRules = new ArrayList<>();
     private final List<Path> distantPaths = new ArrayList<>();
     private long receivedBytes;
+    private final Set<NodeHistory> droppingRelays = new HashSet<>();
 
     private record Path(String from, String to)
     {
@@ -112,6 +115,15 @@ final class NetworkFaults
         final NodeHistory target = cluster.node(toSlot).node();
         cluster.disrupt(source + " cannot reach " + target, duration);
         drop(duration, (from, to, length) -> from == source && to == target);
+    }
+
+    /** Drops the routed pushes that a node sends. The node still acknowledges the pushes that it should relay. */
+    void dropRelayed(final int slot, final Duration duration)
+    {
+        final NodeHistory relay = cluster.node(slot).node();
+        cluster.fault(relay + " silently drops relayed pushes", duration);
+        droppingRelays.add(relay);
+        network.schedule(duration.toNanos(), () -> droppingRelays.remove(relay));
     }
 
     /** Silently drops the datagrams to a node that exceed a length. */
@@ -201,6 +213,11 @@ final class NetworkFaults
 
     private boolean passes(final String from, final String to, final byte[] packet)
     {
+        if (droppingRelays.contains(nodeByAddress.get(from)) && packet.length > PacketFlyweight.FLAGS_OFFSET &&
+            (packet[PacketFlyweight.FLAGS_OFFSET] & PacketFlyweight.ROUTED) != 0)
+        {
+            return false;
+        }
         for (final DropRule rule : dropRules)
         {
             if (rule.drops(nodeByAddress.get(from), nodeByAddress.get(to), packet.length))

@@ -28,11 +28,13 @@ final class RandomScenario
     private final Cluster cluster;
     private final SplittableRandom random;
     private final List<PollingSubscriber> subscribers = new ArrayList<>();
+    private final long seed;
     private Identities identities;
 
     RandomScenario(final Cluster cluster, final long seed)
     {
         this.cluster = cluster;
+        this.seed = seed;
         random = new SplittableRandom(~seed);
     }
 
@@ -53,6 +55,10 @@ final class RandomScenario
             subscribers.add(new PollingSubscriber(cluster, anyNode(), oneOf(List.of(PollingSubscriber.Mode.values()))));
         }
         chooseLink();
+        if (seed % 9 == 1)
+        {
+            cluster.network().dropRelayed(size / 2, Duration.ofSeconds(20));
+        }
 
         final List<IntConsumer> faults = allFaults().stream().filter(fault -> chance(0.2)).toList();
         for (int step = random.nextInt(10, 30); step > 0; step--)
@@ -73,6 +79,10 @@ final class RandomScenario
 
     private void configure(final int size)
     {
+        if (seed % 3 == 1)
+        {
+            cluster.zones(2 + (int)(seed % 2));
+        }
         if (size <= MAX_IDENTITIES && chance(0.15))
         {
             identities = cluster.useIdentities(size);

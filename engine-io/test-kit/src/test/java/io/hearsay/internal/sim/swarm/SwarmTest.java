@@ -48,7 +48,7 @@ class SwarmTest
     @ValueSource(longs = {
         30_040, 100_391, 105_729, 205_108, 206_745, 300_674, 301_430, 302_501, 306_052, 307_838, 417_140, 430_125,
         470_071, 476_681, 478_066, 491_337, 495_929, 495_953, 511_142, 542_544, 542_599, 580_593, 614_703,
-        616_203, 617_001, 650_162, 663_105})
+        616_203, 617_001, 650_162, 663_105, 665_227})
     void shouldKeepGuaranteesWithSeedsThatOnceFailed(final long seed)
     {
         Outcome.ofSeed(seed).assertNoViolations();

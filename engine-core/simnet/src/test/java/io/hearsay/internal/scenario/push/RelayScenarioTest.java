@@ -1,0 +1,173 @@
+package io.hearsay.internal.scenario.push;
+
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.rings.PublicationDescriptor;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.scenario.support.WireTap;
+import io.hearsay.internal.simnet.LinkRate;
+import io.hearsay.internal.simnet.SimulatedLink;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import org.junit.jupiter.api.Test;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** Tests broadcasts that go through relays because of a backlog, zones or the size of the cluster. */
+class RelayScenarioTest
+{
+    private static final int SIZE = 16;
+    private static final int MESSAGES = 3_000;
+    private static final int LENGTH = 1_000;
+
+    @Test
+    void shouldExceedRateOfDirectPushesAndReturnToThemAfterBacklog()
+    {
+        final SimulatedCluster cluster = start(new SimulatedCluster(1));
+
+        final long elapsedNs = stream(cluster, SIZE - 1);
+
+        // Direct pushes would occupy the publisher's uplink for 8 ns per byte and member.
+        assertTrue(elapsedNs < 8L * MESSAGES * LENGTH * (SIZE - 1) / 4, "Elapsed time: " + elapsedNs + " ns");
+        final long copies = cluster.since(CounterDescriptor.PAYLOAD_COPIES);
+        assertTrue(copies < 1.25 * MESSAGES * (SIZE - 1), "Copies: " + copies);
+        cluster.run(SECOND_NS);
+        final WireTap tap = WireTap.on(cluster);
+        cluster.node(0).client().offer("direct");
+        cluster.runUntil(cluster::isComplete, MS_NS);
+        assertEquals(SIZE - 1, tap.pushes().size());
+        tap.pushes().forEach((push) -> assertEquals(cluster.node(0).address(), push.from()));
+    }
+
+    @Test
+    void shouldCrossToEachZoneOnce()
+    {
+        final SimulatedCluster cluster = start(new SimulatedCluster(2).zones(3));
+        final WireTap tap = WireTap.on(cluster);
+
+        cluster.node(0).client().offer("single");
+        cluster.runUntil(cluster.node(0).client()::isConfirmed, 2 * MS_NS);
+
+        assertEquals(SIZE - 1, tap.pushes().size());
+        assertEquals(2, crossZoneMessages(cluster, tap));
+    }
+
+    @Test
+    void shouldRepairLossWithinZone()
+    {
+        final SimulatedCluster cluster = start(new SimulatedCluster(3).zones(3));
+        cluster.link(SimulatedLink.LAN.withLoss(0.02));
+        final WireTap tap = WireTap.on(cluster);
+
+        stream(cluster, SIZE - 1);
+
+        assertTrue(cluster.messages(CounterDescriptor.MESSAGES_BY_PULL) > MESSAGES / 10);
+        assertTrue(crossZoneMessages(cluster, tap) < 2 * 1.2 * MESSAGES, "Copies: " + crossZoneMessages(cluster, tap));
+    }
+
+    @Test
+    void shouldReachLargeClusterInTwoHopsWithOneCopyPerNode()
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(4).statusRows(0).start(80).awaitMembers();
+        final WireTap tap = WireTap.on(cluster);
+
+        cluster.node(0).client().offer("single");
+        cluster.runUntil(cluster.node(0).client()::isConfirmed, 2 * MS_NS);
+
+        assertEquals(79, tap.pushes().size());
+        assertEquals(2, tap.pushes().stream().mapToInt((push) -> push.ranges().get(0).hops()).max().orElse(0));
+    }
+
+    @Test
+    void shouldDeliverDespiteRelaysThatDropSilently()
+    {
+        final SimulatedCluster cluster = start(new SimulatedCluster(5));
+        final List<String> dropping = List.of(cluster.node(3).address(), cluster.node(4).address());
+        cluster.network().filter((from, to, packet) ->
+            !dropping.contains(from) || (packet[PacketFlyweight.FLAGS_OFFSET] & PacketFlyweight.ROUTED) == 0);
+
+        stream(cluster, SIZE - 1);
+
+        assertTrue(cluster.messages(CounterDescriptor.MESSAGES_BY_PULL) > MESSAGES / 10);
+    }
+
+    @Test
+    void shouldContinueBeforeCrashedRelayIsDetected()
+    {
+        final SimulatedCluster cluster = start(new SimulatedCluster(6));
+        cluster.crash(5);
+
+        assertTrue(stream(cluster, SIZE - 2) < SECOND_NS);
+    }
+
+    @Test
+    void shouldWaitForSlowRelay()
+    {
+        final SimulatedCluster cluster = start(new SimulatedCluster(7));
+        cluster.network().limitHost(cluster.node(5).address(), new LinkRate(50_000_000, 256 * 1024));
+
+        // The slow member's link needs 160 ns per byte.
+        assertTrue(stream(cluster, SIZE - 1) < 3 * 160L * MESSAGES * LENGTH);
+    }
+
+    @Test
+    void shouldRelayToMemberThatPublisherCannotReach()
+    {
+        final SimulatedCluster cluster = start(new SimulatedCluster(8));
+        cluster.network().block(cluster.node(0).address(), cluster.node(5).address());
+
+        stream(cluster, SIZE - 1);
+
+        assertTrue(cluster.node(5).messages(CounterDescriptor.MESSAGES_BY_PUSH) > MESSAGES / 2);
+    }
+
+    private static SimulatedCluster start(final SimulatedCluster cluster)
+    {
+        cluster.set(EngineOption.LOG_LENGTH, 8 << 20).discardMessages().start(SIZE).awaitMembers().mark();
+        cluster.nodes().forEach(
+            (node) -> cluster.network().limitHost(node.address(), new LinkRate(1_000_000_000, 2 << 20)));
+
+        return cluster;
+    }
+
+    /** Publishes from node 0 at full speed, and returns the time until the receivers have all messages. */
+    private static long stream(final SimulatedCluster cluster, final int receivers)
+    {
+        final long elapsedNs = cluster.runUntil(
+            new BooleanSupplier()
+            {
+                private int offered;
+
+                public boolean getAsBoolean()
+                {
+                    while (offered < MESSAGES &&
+                        cluster.node(0).client().offer(0, PublicationDescriptor.RELIABLE, new byte[LENGTH]))
+                    {
+                        offered++;
+                    }
+
+                    return cluster.nodes().stream().mapToLong((node) -> node.client().receivedCount()).sum() ==
+                        (long)receivers * MESSAGES;
+                }
+            },
+            10 * SECOND_NS);
+        assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
+
+        return elapsedNs;
+    }
+
+    private static int crossZoneMessages(final SimulatedCluster cluster, final WireTap tap)
+    {
+        final List<String> addresses = cluster.nodes().stream().map(SimulatedNode::address).toList();
+
+        return tap.select((packet) -> PacketFlyweight.hasBatches(packet.type()) &&
+            addresses.indexOf(packet.from()) % 3 != addresses.indexOf(packet.to()) % 3)
+            .stream().mapToInt(WireTap.Packet::messageCount).sum();
+    }
+}

@@ -1,0 +1,105 @@
+package io.hearsay.internal.core.pull;
+
+import java.util.BitSet;
+
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.PacketSender;
+import io.hearsay.internal.core.node.RttStats;
+import io.hearsay.internal.core.node.Topology;
+import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.origin.OriginTable;
+import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.spi.PacketTransport;
+
+/**
+ * Sends a PullSync to <code>fanout</code> random peers when they may be missing messages that the publisher will not
+ * point out to them: a push had no ACK majority, the publisher has left, or this node has pulled messages of a
+ * publisher that it cannot reach. The peers pull the messages, and advertise them in turn if they cannot reach the
+ * publisher either.
+ */
+public final class Advertiser
+{
+    private final CycleClock clock;
+    private final RttStats rtt;
+    private final OriginTable origins;
+    private final PeerTable peers;
+    private final PacketSender sender;
+    private final EngineCounters counters;
+    private final SyncWriter writer;
+    private final int[] targets;
+
+    /** The indexes of the streams to advertise. */
+    private final BitSet pending = new BitSet();
+    private int cursor;
+    private long dueNs;
+
+    public Advertiser(
+        final CycleClock clock,
+        final Topology topology,
+        final RttStats rtt,
+        final OriginTable origins,
+        final PeerTable peers,
+        final PacketSender sender,
+        final EngineCounters counters,
+        final SyncWriter writer)
+    {
+        this.clock = clock;
+        this.rtt = rtt;
+        this.origins = origins;
+        this.peers = peers;
+        this.sender = sender;
+        this.counters = counters;
+        this.writer = writer;
+        targets = new int[topology.fanout()];
+    }
+
+    /** Schedules a sync for a broadcast stream. */
+    public void advertise(final int originIndex)
+    {
+        pending.set(originIndex);
+    }
+
+    public int onCycle()
+    {
+        if (clock.nowNs() < deadlineNs() || !sender.isReady(clock.nowNs()))
+        {
+            return 0;
+        }
+
+        writer.begin();
+        while (!pending.isEmpty() && writer.hasCapacity())
+        {
+            final int following = pending.nextSetBit(cursor + 1);
+            cursor = following >= 0 ? following : pending.nextSetBit(0);
+            pending.clear(cursor);
+            final Origin origin = origins.at(cursor);
+            if (origin != null && !origin.isPointToPoint())
+            {
+                writer.add(origin);
+            }
+        }
+        if (writer.length() == 0)
+        {
+            return 0;
+        }
+
+        dueNs = clock.nowNs() + Math.max(CycleClock.MS_NS, rtt.syncIntervalNs());
+        final int count =
+            peers.select(targets, targets.length, PacketTransport.NULL_ADDRESS, PacketTransport.NULL_ADDRESS);
+        writer.seal();
+        for (int i = 0; i < count; i++)
+        {
+            counters.add(CounterDescriptor.TRIGGERED_SYNCS_SENT, writer.sendTo(targets[i]) ? 1 : 0);
+        }
+
+        return count;
+    }
+
+    /** Returns the time of the next sync. */
+    public long deadlineNs()
+    {
+        return pending.isEmpty() || peers.livePeerCount() == 0 ? CycleClock.NEVER : dueNs;
+    }
+}

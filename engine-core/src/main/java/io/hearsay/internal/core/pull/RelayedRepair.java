@@ -1,0 +1,90 @@
+package io.hearsay.internal.core.pull;
+
+import java.util.ArrayList;
+
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.peer.MemberRing;
+import io.hearsay.internal.core.peer.Peer;
+
+/**
+ * The repair policy for one stream while it arrives through relays.
+ * <p>
+ * Relays reorder messages, so a hole is requested only after a <em>reordering window</em>. As in RACK (RFC 8985,
+ * section 6.2), the window grows when a request turns out to have been unnecessary.
+ * <p>
+ * A packet that is lost on its way to a relay is missing at every member of the arc. As in RRMP (Xiao and Birman,
+ * 2001), members therefore request it from random peers in their zone, and only a few request it from the publisher.
+ * The number of those members starts at one per zone, and grows for as long as the hole remains.
+ */
+final class RelayedRepair
+{
+    static final long MIN_REORDER_NS = CycleClock.MS_NS;
+    static final long MAX_REORDER_NS = 64 * CycleClock.MS_NS;
+
+    /** The window after the first unnecessary request, which shows that packets are queueing at relays. */
+    private static final long QUEUED_REORDER_NS = 4 * CycleClock.MS_NS;
+
+    /** The time after the last routed push for which the stream counts as relayed. */
+    private static final long ACTIVE_NS = 1_000 * CycleClock.MS_NS;
+
+    /** The time without an unnecessary request that halves the reordering window. */
+    private static final long HALF_LIFE_NS = 500 * CycleClock.MS_NS;
+
+    /** The time in which random requests spread a message from one member to its zone. */
+    private static final long SPREAD_NS = 10 * CycleClock.MS_NS;
+
+    static final int ATTEMPTS_PER_PUBLISHER_TURN = 3;
+    private static final int MAX_ESCALATIONS = 15;
+
+    private long routedNs;
+    private long reorderNs;
+    private long grownNs;
+
+    void reset()
+    {
+        routedNs = 0;
+        reorderNs = MIN_REORDER_NS;
+        grownNs = 0;
+    }
+
+    void onRouted(final boolean isDuplicate, final long nowNs)
+    {
+        routedNs = nowNs;
+        if (isDuplicate && nowNs - grownNs > 2 * reorderNs)
+        {
+            reorderNs = Math.min(MAX_REORDER_NS, Math.max(QUEUED_REORDER_NS, 2 * reorderNs(nowNs)));
+            grownNs = nowNs;
+        }
+    }
+
+    boolean isActive(final long nowNs)
+    {
+        return nowNs - routedNs < ACTIVE_NS;
+    }
+
+    long reorderNs(final long nowNs)
+    {
+        return Math.max(MIN_REORDER_NS, reorderNs >> Math.min(Integer.SIZE, (nowNs - grownNs) / HALF_LIFE_NS));
+    }
+
+    /**
+     * Returns true if the next request should go to the publisher.
+     *
+     * @param attempts  the number of requests for the first hole so far.
+     * @param elapsedNs the time since the first of those requests.
+     */
+    static boolean isPublisherTurn(
+        final MemberRing ring, final Peer publisher, final int attempts, final long elapsedNs)
+    {
+        // The rank counts the members of the zone from the publisher's position, so that it differs between streams.
+        final ArrayList<Peer> zone = ring.local();
+        final int distance = MemberRing.indexOf(zone, ring.localPosition()) -
+            MemberRing.indexOf(zone, publisher.position() + 1);
+        final int rank = ring.localPosition() > publisher.position() ? distance : distance + zone.size();
+        final long escalations =
+            Math.min(MAX_ESCALATIONS, elapsedNs / (publisher.path().rtt().timeoutNs() + SPREAD_NS));
+
+        return attempts % ATTEMPTS_PER_PUBLISHER_TURN == ATTEMPTS_PER_PUBLISHER_TURN - 1 &&
+            rank < 1L << 2 * escalations;
+    }
+}

@@ -1,0 +1,79 @@
+package io.hearsay.internal.core.pull;
+
+import java.util.ArrayList;
+
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.PacketSender;
+import io.hearsay.internal.core.peer.MemberRing;
+import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
+import org.agrona.collections.LongArrayQueue;
+
+/**
+ * Exchanges reports of unresponsive peers, so that nodes that do not monitor a peer start to probe it. A report is a
+ * record in a PullSync that goes to all live peers. Member anti-entropy makes up for lost reports.
+ */
+public final class Suspicions
+{
+    private final CycleClock clock;
+    private final PeerTable peers;
+    private final PacketSender sender;
+    private final SyncWriter writer;
+    private final LongArrayQueue pending = new LongArrayQueue();
+
+    public Suspicions(final CycleClock clock, final PeerTable peers, final PacketSender sender, final SyncWriter writer)
+    {
+        this.clock = clock;
+        this.peers = peers;
+        this.sender = sender;
+        this.writer = writer;
+        peers.suspicionListener(this::onUnresponsive);
+    }
+
+    private void onUnresponsive(final long id)
+    {
+        // In a smaller cluster, every node monitors every other node.
+        if (peers.livePeerCount() > MemberRing.NEIGHBOR_COUNT && id != pending.nullValue())
+        {
+            pending.addLong(id);
+        }
+    }
+
+    /** Handles a peer's report. */
+    public void onReport(final long id)
+    {
+        final Peer peer = peers.find(id);
+        if (peer != null)
+        {
+            peers.detector().onReport(peer, clock.nowNs());
+        }
+    }
+
+    public int onCycle()
+    {
+        if (pending.isEmpty() || !sender.isReady(clock.nowNs()))
+        {
+            return 0;
+        }
+
+        writer.begin();
+        for (int i = 0; i < MemberRing.NEIGHBOR_COUNT && !pending.isEmpty() && writer.hasCapacity(); i++)
+        {
+            writer.addSuspicion(pending.pollLong());
+        }
+        writer.seal();
+        final ArrayList<Peer> live = peers.ring().all();
+        for (int i = 0; i < live.size(); i++)
+        {
+            writer.sendTo(live.get(i).address());
+        }
+
+        return 1;
+    }
+
+    /** Returns the time of the next report. */
+    public long deadlineNs()
+    {
+        return pending.isEmpty() ? CycleClock.NEVER : clock.nowNs();
+    }
+}

@@ -1,0 +1,218 @@
+package io.hearsay.internal.core.push;
+
+import java.util.ArrayList;
+
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.congestion.RelayWindow;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.PacketSender;
+import io.hearsay.internal.core.node.Topology;
+import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerProgress;
+import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.reliability.BroadcastStream;
+import io.hearsay.internal.core.reliability.SlowMemberMonitor;
+
+/**
+ * Decides whether this node's broadcasts go through relays, and how fast. Only the publisher makes this decision, so
+ * nodes do not have to agree on it. Broadcasts are relayed in three cases:
+ * <ul>
+ * <li>There are more than {@link Topology#MAX_DIRECT_MEMBERS} members.</li>
+ * <li>A direct push would cross to another zone more than once.</li>
+ * <li>The publisher has a backlog, and a direct push would take more than <code>fanout</code> copies.</li>
+ * </ul>
+ */
+public final class RelayControl
+{
+    /** The time for which a backlog affects routing, so that a fast stream does not keep changing its routes. */
+    private static final long BACKLOG_NS = 100 * CycleClock.MS_NS;
+    private static final int BACKLOG_DATAGRAMS = 2;
+
+    /** The number of bytes that take the same relays. Bursts reduce ACKs, reordering and system calls. */
+    private static final int BURST_LENGTH = 8 * 1024;
+
+    private final CycleClock clock;
+    private final Topology topology;
+    private final PeerTable peers;
+    private final PacketSender sender;
+    private final BroadcastStream stream;
+    private final Relay relay;
+    private final SlowMemberMonitor monitor;
+    private final long ackTimeoutNs;
+    private final RelayWindow window = new RelayWindow();
+
+    private Origin origin;
+    private long backlogEndNs;
+    private long sentLength;
+    private boolean isRelaying;
+    private long receiveWindow;
+
+    /** The member for which the next packet would wait, or null. */
+    private Peer limiting;
+
+    public RelayControl(
+        final CycleClock clock,
+        final Topology topology,
+        final PeerTable peers,
+        final PacketSender sender,
+        final Settings settings,
+        final BroadcastStream stream,
+        final Relay relay,
+        final SlowMemberMonitor monitor)
+    {
+        this.clock = clock;
+        this.topology = topology;
+        this.peers = peers;
+        this.sender = sender;
+        this.stream = stream;
+        this.relay = relay;
+        this.monitor = monitor;
+        ackTimeoutNs = settings.get(EngineOption.ACK_TIMEOUT);
+    }
+
+    /** Applies the members' ACKs and chooses the route for the packets of this duty cycle. */
+    void update()
+    {
+        if (origin != stream.origin())
+        {
+            origin = stream.origin();
+            window.clear();
+        }
+        if (origin.sendWindow().unsentLength() > 0)
+        {
+            isRelaying = topology.mayRelay() && shouldRelay();
+            if (isRelaying)
+            {
+                checkBacklog();
+            }
+        }
+        if (!window.isEmpty() || isRelaying && origin.sendWindow().unsentLength() > 0)
+        {
+            applyAcks();
+        }
+    }
+
+    /** Returns true if the current packet, or else the most recent packet, is relayed. */
+    boolean isRelaying()
+    {
+        return isRelaying;
+    }
+
+    long deliveryNs()
+    {
+        return window.deliveryNs();
+    }
+
+    /** Records a backlog if several datagrams are waiting to be sent. */
+    void checkBacklog()
+    {
+        if (stream.origin().sendWindow().unsentLength() >= (long)BACKLOG_DATAGRAMS * sender.batchCapacity())
+        {
+            backlogEndNs = clock.nowNs() + BACKLOG_NS;
+        }
+    }
+
+    boolean canSend()
+    {
+        final boolean canSend = window.canSend(receiveWindow, clock.nowNs());
+        if (!canSend && limiting != null)
+        {
+            monitor.onLimited(limiting, limiting.path().pushWindow() == 0);
+        }
+
+        return canSend;
+    }
+
+    /** Sends the batches in the sender's packet, which end with the given sequence number. */
+    void send(final long lastSequence, final int length)
+    {
+        relay.publish(length, (int)(sentLength / BURST_LENGTH) & 0xFFFF, hasBacklog());
+        sentLength += length;
+        window.onSent(lastSequence, length, clock.nowNs());
+    }
+
+    long pacedUntilNs(final long limitNs)
+    {
+        return window.pacedUntilNs(limitNs, clock.nowNs());
+    }
+
+    private boolean hasBacklog()
+    {
+        return clock.nowNs() < backlogEndNs;
+    }
+
+    private boolean shouldRelay()
+    {
+        if (topology.exceedsDirectLimit())
+        {
+            return true;
+        }
+
+        final ArrayList<ArrayList<Peer>> zones = peers.ring().remote();
+        for (int i = 0; i < zones.size(); i++)
+        {
+            if (unicastCount(zones.get(i)) > 1)
+            {
+                return true;
+            }
+        }
+
+        return hasBacklog() && unicastCount(stream.members()) > topology.fanout();
+    }
+
+    private static int unicastCount(final ArrayList<Peer> members)
+    {
+        int count = 0;
+        for (int i = 0; i < members.size(); i++)
+        {
+            count += members.get(i).isMulticastReachable() ? 0 : 1;
+        }
+
+        return count;
+    }
+
+    /**
+     * Advances the window to the slowest member that is keeping up. A member that stalls is left behind. While it
+     * catches up, a stream with a backlog advances at half of that member's rate.
+     */
+    private void applyAcks()
+    {
+        final long nowNs = clock.nowNs();
+        final long sent = origin.sendWindow().sent();
+        long delivered = sent;
+        Peer slowest = null;
+        receiveWindow = Long.MAX_VALUE;
+        for (int i = 0; i < stream.members().size(); i++)
+        {
+            final Peer member = stream.members().get(i);
+            final PeerProgress progress = member.broadcastProgress();
+            final MemberState state = MemberState.of(member, peers, nowNs);
+            final boolean isBehind = state == MemberState.CATCHING_UP || progress.received() < window.delivered();
+            final long stalledNs =
+                nowNs - Math.max(progress.stalledSinceNs(), isBehind ? 0 : window.oldestSentNs(nowNs));
+            final boolean isAwaited = state != MemberState.SUSPENDED && state != MemberState.PROBING &&
+                (!member.path().isOpen() || stalledNs < ackTimeoutNs + 4 * member.path().rtt().smoothedNs());
+            progress.onPush(isAwaited && isBehind, sent);
+            if (!isAwaited || isBehind && (!hasBacklog() || progress.isGaining(sent)))
+            {
+                continue;
+            }
+
+            final int allowed = isBehind ? 0 : member.path().pushWindow();
+            if (allowed < receiveWindow)
+            {
+                receiveWindow = allowed;
+                limiting = member;
+            }
+            if (!isBehind && progress.received() < delivered)
+            {
+                delivered = progress.received();
+                slowest = member;
+            }
+        }
+        window.onDelivered(delivered, topology.relayedAckIntervalNs(), nowNs);
+        limiting = receiveWindow < window.window() ? limiting : slowest;
+    }
+}
