@@ -236,7 +236,8 @@ final class StreamRepair
         }
         final Peer known = peers.find(origin.publisher());
         final Peer publisher = known != null && peers.isLive(known) ? known : null;
-        isRelayed = publisher != null && !origin.isPointToPoint() &&
+        // Message 1 is the member record. It precedes any relay, so neighbors are unlikely to have it.
+        isRelayed = publisher != null && !origin.isPointToPoint() && wanted(origin) > 1 &&
             (relayed.isActive(nowNs) || topology.exceedsDirectLimit() ||
             !peers.ring().isLocal(publisher) && !peers.ring().local().isEmpty());
         ripen(origin, publisher);
