@@ -151,13 +151,22 @@ public final class NetworkPath
     /** Records a packet with messages. {@link #canPush} or {@link #canRespond} must have returned true. */
     public void onSent(final long number, final int length, final boolean requestsAck, final long nowNs)
     {
+        onRouted(number, length, requestsAck, nowNs);
+        final long window = congestion.window();
+        pacer.onSent(length, congestion.isInSlowStart() ? 2 * window : window + window / 4, rtt.smoothedNs(), nowNs);
+    }
+
+    /**
+     * Records a push to a relay. The publisher paces such packets. They do not wait for this path's pacer, so charging
+     * them to it would build up a debt that delays pull responses.
+     */
+    public void onRouted(final long number, final int length, final boolean requestsAck, final long nowNs)
+    {
         waitingSinceNs = inFlight == 0 ? nowNs : waitingSinceNs;
         append(number, length, nowNs);
         inFlight += length;
         sentSinceAckRequest = requestsAck ? 0 : sentSinceAckRequest + length;
-        final long window = congestion.window();
-        windowLimitedNs = 2L * inFlight >= window ? nowNs : windowLimitedNs;
-        pacer.onSent(length, congestion.isInSlowStart() ? 2 * window : window + window / 4, rtt.smoothedNs(), nowNs);
+        windowLimitedNs = 2L * inFlight >= congestion.window() ? nowNs : windowLimitedNs;
     }
 
     /** Records a packet without messages that requests an ACK, so that the ACK yields an RTT sample. */

@@ -42,6 +42,7 @@ public final class RelayWindow
     private long delivered;
     private long baseNs = Long.MAX_VALUE;
     private long deliveryNs;
+    private long latestNs;
     private long roundEnd;
     private long roundMinNs = Long.MAX_VALUE;
     private long roundMaxInFlight;
@@ -120,7 +121,8 @@ public final class RelayWindow
         for (; tail < head && lastSequences[slot(tail)] <= delivered; tail++)
         {
             inFlight -= lengths[slot(tail)];
-            roundMinNs = Math.min(roundMinNs, Math.min(MAX_SAMPLE_NS, Math.max(1, nowNs - sentNs[slot(tail)])));
+            latestNs = Math.min(MAX_SAMPLE_NS, Math.max(1, nowNs - sentNs[slot(tail)]));
+            roundMinNs = Math.min(roundMinNs, latestNs);
         }
         if (tail > roundEnd)
         {
@@ -149,7 +151,9 @@ public final class RelayWindow
         }
         else if (2 * roundMaxInFlight >= window || window < INITIAL_WINDOW)
         {
-            window = (long)(window * Math.min(MAX_FACTOR, ratio)) + Cubic.DATAGRAM_LENGTH;
+            // The lowest sample is from the start of the round, and does not show the queue that has grown since.
+            final double factor = Math.max(1, Math.min(MAX_FACTOR, (double)targetNs / latestNs));
+            window = (long)(window * factor) + Cubic.DATAGRAM_LENGTH;
         }
 
         // The limit keeps the pacer from stretching the recovery after a member has stalled.

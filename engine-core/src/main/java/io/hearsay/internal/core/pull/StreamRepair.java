@@ -87,6 +87,9 @@ final class StreamRepair
     /** The number of consecutive rounds without a response. */
     private int timeouts;
 
+    /** The number of the latest of those rounds in which the source did not even send a status. */
+    private int silentRounds;
+
     StreamRepair(
         final CycleClock clock,
         final Topology topology,
@@ -183,7 +186,8 @@ final class StreamRepair
         {
             isSourceExhausted = true;
             final int quickRounds = isRelayed ? QUICK_RELAYED_ROUNDS : QUICK_ROUNDS;
-            roundEndNs = roundCount > 0 || timeouts < quickRounds || availability.isAdvertised(next) ? 0 : roundEndNs;
+            roundEndNs = roundCount > 0 || timeouts < quickRounds || !isRelayed && availability.isAdvertised(next) ?
+                0 : roundEndNs;
         }
         else if (!wasAdvertised && availability.isAdvertised(next) && (isSourceExhausted || timeouts > 0))
         {
@@ -295,17 +299,18 @@ final class StreamRepair
     private void beginRound(final Origin origin, final Peer publisher)
     {
         final long next = lastContiguous + 1;
-        final int roundsPerDoubling = isRelayed && isSourceExhausted ? RELAYED_ROUNDS_PER_DOUBLING : 2;
         final boolean isResponding = roundCount > 0 && !isSourceExhausted && requestedUpTo >= next &&
             peers.isLive(source);
         if (source != null && roundCount == 0 && requestedUpTo >= next)
         {
             counters.add(CounterDescriptor.REQUESTS_EXPIRED, isSourceExhausted || roundEndNs == 0 ? 0 : 1);
             timeouts++;
+            silentRounds = isSourceExhausted ? 0 : Math.min(timeouts, silentRounds + 1);
         }
         else
         {
             timeouts = 0;
+            silentRounds = 0;
         }
         // After a loss, the outstanding messages arrive out of order, so the space for those limits them.
         final long wantedCount = Math.max(
@@ -338,7 +343,9 @@ final class StreamRepair
             outstandingCount = 0;
         }
         final long timeoutNs = source == null ? RttEstimator.GRANULARITY_NS : source.path().rtt().timeoutNs();
-        final int doublings = Math.min(MAX_DOUBLINGS, timeouts / roundsPerDoubling);
+        final int doublings = Math.min(
+            MAX_DOUBLINGS,
+            isRelayed ? Math.max(timeouts / RELAYED_ROUNDS_PER_DOUBLING, silentRounds / 2) : timeouts / 2);
         roundEndNs = clock.nowNs() +
             Math.max(timeoutNs, Math.min(maxRoundNs, timeoutNs << doublings));
         roundCount = 0;

@@ -192,7 +192,7 @@ public final class Relay
         firstNumber = relayCount++ == 0 ? number : firstNumber;
         timeoutNs = Math.max(timeoutNs, path.rtt().timeoutNs() + topology.ackDelayNs());
         copyCount += sender.sendTo(relay.address(), clock.nowNs()) ? 1 : 0;
-        path.onSent(number, bodyLength, requestsAck, clock.nowNs());
+        path.onRouted(number, bodyLength, requestsAck, clock.nowNs());
     }
 
     /** Selects a relay, preferably one whose path has free window and no overdue ACK. Returns null if there is none. */

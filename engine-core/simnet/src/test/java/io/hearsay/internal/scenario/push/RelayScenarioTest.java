@@ -72,6 +72,18 @@ class RelayScenarioTest
     }
 
     @Test
+    void shouldNotDelayRepairsBehindRelayedPushes()
+    {
+        final SimulatedCluster cluster = start(new SimulatedCluster(9).zones(3));
+        cluster.link(SimulatedLink.LAN.withLoss(0.01));
+
+        final long elapsedNs = stream(cluster, SIZE - 1);
+
+        // The publisher's uplink needs 24 ns per byte for three zones.
+        assertTrue(elapsedNs < 3 * 24L * MESSAGES * LENGTH, "Elapsed time: " + elapsedNs + " ns");
+    }
+
+    @Test
     void shouldReachLargeClusterInTwoHopsWithOneCopyPerNode()
     {
         final SimulatedCluster cluster = new SimulatedCluster(4).statusRows(0).start(80).awaitMembers();
