@@ -67,7 +67,7 @@ public final class GoldenDatagrams
             }
             append(text, algorithm, 2, PUSH_MESSAGE, 0, fragments());
             append(text, algorithm, 3, PUSH_MESSAGE, 0x0e, message(0x0f));
-            append(text, algorithm, 4, PUSH_MESSAGE, 0x20, message(0));
+            append(text, algorithm, 4, PUSH_MESSAGE, 0x40, message(0));
             append(text, algorithm, 5, PUSH_MESSAGE, 0, message(0x20));
         }
         return text.toString();
@@ -148,7 +148,7 @@ public final class GoldenDatagrams
         }
         line(text, "header", Hex.text(Arrays.copyOf(datagram, ReferenceDatagram.BODY_OFFSET)));
         line(text, "datagram", Hex.text(datagram));
-        if (flags == 0x20 || type == PUSH_MESSAGE && body.length > 0 && body[BATCH_FLAGS_OFFSET] == 0x20)
+        if (flags == 0x40 || type == PUSH_MESSAGE && body.length > 0 && body[BATCH_FLAGS_OFFSET] == 0x20)
         {
             line(text, "dropped", "");
         }
