@@ -2,6 +2,7 @@ package io.hearsay.perf;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import io.hearsay.internal.core.agent.GossipAgent;
 import io.hearsay.internal.core.testing.ArchitectureRules;
@@ -12,7 +13,9 @@ import org.junit.jupiter.api.Test;
  */
 class ModulesTest
 {
-    private static final JavaClasses CLASSES = ArchitectureRules.mainClasses();
+    /** The scale benchmark puts the test kit on the class path, but the kit is not part of the engine. */
+    private static final JavaClasses CLASSES = ArchitectureRules.mainClasses()
+        .that(JavaClass.Predicates.resideOutsideOfPackages("io.hearsay.test..", "io.hearsay.internal.sim.."));
 
     @Test
     void shouldImportModuleClasses()

@@ -43,7 +43,6 @@ final class DrivenAgent
         CounterDescriptor.REJECTED_NOT_STARTED,
         CounterDescriptor.ACKS_UNSOLICITED,
         CounterDescriptor.ACKS_DROPPED,
-        CounterDescriptor.PUSHES_WITHOUT_MAJORITY,
         CounterDescriptor.RETRANSMITS,
         CounterDescriptor.SEND_ABANDONED,
         CounterDescriptor.SLOW_CLIENTS_DISCONNECTED);
