@@ -2,8 +2,10 @@ package io.hearsay.perf.micro;
 
 import java.util.concurrent.TimeUnit;
 
+import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.node.Topology;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Fork;
@@ -42,7 +44,8 @@ public class SendPathBenchmark
     @Setup
     public void setUp()
     {
-        agent = new DrivenAgent(PEERS, new Settings());
+        // The emulated peers do not relay, so a backlog must not end the direct pushes.
+        agent = new DrivenAgent(PEERS, new Settings().set(EngineOption.FANOUT, Topology.MAX_DIRECT_MEMBERS));
         agent.fillLog(1, this::singleMessage);
         agent.fillLog(BURST, this::batched);
         initialBatches = agent.wire().sentBatches();
