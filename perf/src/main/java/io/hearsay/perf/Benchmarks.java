@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 import io.hearsay.perf.defaults.DefaultsRig;
+import io.hearsay.perf.link.ShapedClusterRig;
 import io.hearsay.perf.link.ShapedLinkRig;
 import io.hearsay.perf.rig.ExchangeRig;
 import io.hearsay.perf.rig.HeadToHeadRig;
@@ -42,7 +43,8 @@ public final class Benchmarks
     private static final List<Rig> RIGS = List.of(
         new DefaultsRig(),
         new ExchangeRig(), new HeadToHeadRig(), new MemoryRig(), new RegressionRig(), new RoundTripRig(),
-        new ScaleRig(), new ShapedLinkRig(), new TableSyncRig());
+        new ScaleRig(), new ShapedClusterRig(),
+        new ShapedLinkRig(), new TableSyncRig());
     private static final String SHORT = "short";
     private static final Map<String, String[]> SHORT_PARAMETERS = Map.of(
         "algorithm", new String[]{"AES_256_OCB"},

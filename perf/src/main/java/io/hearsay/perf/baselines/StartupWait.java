@@ -7,7 +7,7 @@ import java.util.function.BooleanSupplier;
 /**
  * Waits for a benchmark cluster to start.
  */
-final class StartupWait
+public final class StartupWait
 {
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
     private static final long POLL_INTERVAL_NS = TimeUnit.MICROSECONDS.toNanos(20);
@@ -17,7 +17,7 @@ final class StartupWait
     }
 
     /** Polls a condition, which may also drive the cluster, until it holds. Fails after one minute. */
-    static void await(final BooleanSupplier condition, final String description)
+    public static void await(final BooleanSupplier condition, final String description)
     {
         final long deadlineNs = System.nanoTime() + TIMEOUT_NS;
         while (!condition.getAsBoolean())

@@ -8,14 +8,14 @@ import io.hearsay.perf.rig.ChildJvm;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The main class of a sender or receiver process, which a {@link Transfer} controls.
+ * The main class of a sender or receiver process, which a {@link Transfer} or a {@link Broadcast} controls.
  */
 final class Endpoint
 {
     /** The protocols that the benchmark compares. */
     enum Protocol
     {
-        HEARSAY, TCP
+        HEARSAY, TCP, AERON, JGROUPS
     }
 
     /** The first word of a request line. Any further words are numbers. */
@@ -34,15 +34,21 @@ final class Endpoint
     private final DeliveryLog log = new DeliveryLog();
     private final Transport transport;
 
-    private Endpoint(final Protocol protocol, final String address) throws IOException
+    private Endpoint(final EndpointSpec spec) throws Exception
     {
-        transport = protocol == Protocol.TCP ? new TcpTransport(address, log) : new HearsayTransport(address, log);
+        transport = switch (spec.protocol())
+        {
+            case HEARSAY -> new HearsayTransport(spec, log);
+            case TCP -> new TcpTransport(spec.address(), log);
+            case AERON -> new AeronTransport(spec, log);
+            case JGROUPS -> new JGroupsTransport(spec, log);
+        };
     }
 
-    /** Runs an endpoint. The arguments are the protocol and the local IP address. */
-    public static void main(final String[] args) throws IOException
+    /** Runs an endpoint. The arguments are an {@link EndpointSpec}. */
+    public static void main(final String[] args) throws Exception
     {
-        final Endpoint endpoint = new Endpoint(Protocol.valueOf(args[0]), args[1]);
+        final Endpoint endpoint = new Endpoint(EndpointSpec.parse(args));
         // The hook removes the engine directory after Ctrl-C too.
         Runtime.getRuntime().addShutdownHook(new Thread(endpoint.transport::close));
         ChildJvm.serve(endpoint::respond);

@@ -12,7 +12,7 @@ import io.hearsay.engine.OfferResult;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * An encrypted Hearsay node with default options. The receiver is the only seed.
+ * An encrypted Hearsay node with default options. It has one seed.
  */
 final class HearsayTransport implements Transport
 {
@@ -23,15 +23,16 @@ final class HearsayTransport implements Transport
 
     private final GossipEngine engine;
 
-    HearsayTransport(final String address, final DeliveryLog log)
+    HearsayTransport(final EndpointSpec spec, final DeliveryLog log)
     {
         // The name makes the engine directory unique, because all namespaces share the file system.
         engine = GossipEngine.launch(new GossipEngine.Context()
-            .bind(address + ':' + PORT)
+            .bind(spec.address() + ':' + PORT)
+            .option("hearsay.zone", spec.zone())
             .nodeName("shaped-link-" + ProcessHandle.current().pid())
-            .discovery(ShapedNetwork.RECEIVER_ADDRESS + ':' + PORT)
+            .discovery(spec.seed() + ':' + PORT)
             .passphrase("shared passphrase for shaped link benchmarks"));
-        if (address.equals(ShapedNetwork.RECEIVER_ADDRESS))
+        if (spec.isReceiver())
         {
             final GossipClient client =
                 engine.newClient(new ClientContext().gapHandler((origin, first, last, cause) -> log.onGap()));

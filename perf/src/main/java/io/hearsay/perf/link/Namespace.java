@@ -1,6 +1,7 @@
 package io.hearsay.perf.link;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +14,13 @@ import java.util.List;
  */
 final class Namespace implements AutoCloseable
 {
+    static final int MTU = 1500;
+
+    /** Activates a device of the delay line, with a queue that drops nothing while the line waits for a CPU. */
+    static final String DELAY_LINE_UP = " mtu " + MTU + " txqueuelen 10000 up";
+
+    private static final int BYTES_PER_MS_AT_1_MBPS = 125;
+
     private final Process owner;
 
     /**
@@ -35,6 +43,32 @@ final class Namespace implements AutoCloseable
     static Namespace create() throws IOException
     {
         return new Namespace("sh", "-c", "echo; exec cat");
+    }
+
+    /** Creates a namespace with the devices <code>near</code> and <code>far</code>, which a delay line connects. */
+    static Namespace withDelayLine(final int rttMs) throws IOException
+    {
+        try (InputStream script = Namespace.class.getResourceAsStream("delay-line.pl"))
+        {
+            // A late delay line would release packets in bursts, so it has priority over the endpoints.
+            return new Namespace(
+                "nice", "-n", "-15", "perl", "-e", new String(script.readAllBytes(), StandardCharsets.UTF_8),
+                Double.toString(rttMs / 2_000.0));
+        }
+    }
+
+    void enableForwarding() throws IOException
+    {
+        run("echo 1 > /proc/sys/net/ipv4/ip_forward");
+    }
+
+    /** Limits the rate at which a device sends, with a drop-tail queue. */
+    void limitRate(final String device, final int mbps, final int queueKb) throws IOException
+    {
+        // The bucket holds 1 ms of traffic, so that a late timer does not reduce the rate.
+        final int burstLength = Math.max(2 * MTU, mbps * BYTES_PER_MS_AT_1_MBPS);
+        run("tc qdisc add dev " + device + " root tbf rate " + mbps + "mbit burst " + burstLength +
+            " limit " + queueKb * 1_000);
     }
 
     /** Returns the process ID by which <code>ip</code> identifies this namespace. */

@@ -1,8 +1,6 @@
 package io.hearsay.perf.link;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,10 +24,6 @@ final class ShapedNetwork implements AutoCloseable
     static final String RECEIVER_ADDRESS = "10.1.0.2";
 
     private static final String SENDER_NETWORKS = "10.2.0.0/16";
-    private static final int MTU = 1500;
-    /** Large enough that the TUN devices drop nothing while the delay line waits for a CPU. */
-    private static final int TUN_QUEUE_PACKETS = 10_000;
-    private static final int BYTES_PER_MS_AT_1_MBPS = 125;
     private static final Pattern QUEUE_COUNTERS = Pattern.compile("Sent \\d+ bytes (\\d+) pkt \\(dropped (\\d+)");
 
     private final List<Namespace> senders = new ArrayList<>();
@@ -137,32 +131,21 @@ final class ShapedNetwork implements AutoCloseable
     private void createBottleneck(final Link link) throws IOException
     {
         receiver = Namespace.create();
-        try (InputStream script = ShapedNetwork.class.getResourceAsStream("delay-line.pl"))
-        {
-            // A late delay line would release packets in bursts, so it has priority over the endpoints.
-            router = new Namespace(
-                "nice", "-n", "-15", "perl", "-e", new String(script.readAllBytes(), StandardCharsets.UTF_8),
-                Double.toString(link.rttMs() / 2_000.0));
-        }
-
-        final String up = " mtu " + MTU + " txqueuelen " + TUN_QUEUE_PACKETS + " up";
+        router = Namespace.withDelayLine(link.rttMs());
         router.ip(
             "link set far netns " + receiver.pid(),
             "address add 10.1.0.1/24 dev near",
-            "link set near" + up,
+            "link set near" + Namespace.DELAY_LINE_UP,
             // Routes in table 1 apply only to packets from the receiver, so an outage does not separate the senders.
             "rule add iif near table 1");
         receiver.ip(
             "link set lo up",
             "address add " + RECEIVER_ADDRESS + "/24 dev far",
-            "link set far" + up,
+            "link set far" + Namespace.DELAY_LINE_UP,
             "route add " + SENDER_NETWORKS + " dev far");
 
-        // The bucket holds 1 ms of traffic, so that a late timer does not reduce the rate.
-        final int burstLength = Math.max(2 * MTU, link.mbps() * BYTES_PER_MS_AT_1_MBPS);
-        router.run(
-            "echo 1 > /proc/sys/net/ipv4/ip_forward && tc qdisc add dev near root tbf rate " + link.mbps() +
-            "mbit burst " + burstLength + " limit " + link.queueKb() * 1_000);
+        router.enableForwarding();
+        router.limitRate("near", link.mbps(), link.queueKb());
     }
 
     private void addSender(final int index, final String congestionControl) throws IOException
@@ -174,12 +157,12 @@ final class ShapedNetwork implements AutoCloseable
         router.ip(
             "link add name " + port + " type veth peer name eth0 netns " + sender.pid(),
             "address add " + gateway + "/24 dev " + port,
-            "link set " + port + " mtu " + MTU + " up");
+            "link set " + port + " mtu " + Namespace.MTU + " up");
         sender.ip(
             "link set lo up",
             "address add " + senderAddress(index) + "/24 dev eth0",
             // The kernel segments TCP and UDP before the veth device, so the queue receives individual packets.
-            "link set eth0 mtu " + MTU + " gso_max_segs 1 up",
+            "link set eth0 mtu " + Namespace.MTU + " gso_max_segs 1 up",
             "route add default via " + gateway + " congctl " + congestionControl);
     }
 }

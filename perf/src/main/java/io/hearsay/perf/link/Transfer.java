@@ -111,6 +111,7 @@ final class Transfer implements AutoCloseable
 
     private void start(final Namespace namespace, final Protocol protocol, final String address) throws IOException
     {
-        endpoints.add(ChildJvm.start(namespace.launcher(), List.of(), Endpoint.class, protocol.name(), address));
+        final String seed = ShapedNetwork.RECEIVER_ADDRESS;
+        endpoints.add(new EndpointSpec(protocol, address, seed, address.equals(seed), "").start(namespace, List.of()));
     }
 }

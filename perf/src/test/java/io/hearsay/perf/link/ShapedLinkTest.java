@@ -1,17 +1,18 @@
 package io.hearsay.perf.link;
 
-import static org.junit.jupiter.api.Assertions.assertAll;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 import io.hearsay.perf.link.Endpoint.Protocol;
 import io.hearsay.perf.link.ShapedNetwork.QueueCounters;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertAll;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 class ShapedLinkTest
 {
@@ -42,6 +43,36 @@ class ShapedLinkTest
                 () -> assertEquals(0, end.misordered(), "messages duplicated or reordered"),
                 () -> assertEquals(0, end.gaps(), "gaps"),
                 () -> assertTrue(dropPercent < MAX_DROP_PERCENT, "The queue dropped " + dropPercent + "% of packets"));
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void shouldSendOneCopyOfEachBroadcastOverTheLinkBetweenZones() throws IOException
+    {
+        final Optional<String> unavailableReason = ShapedNetwork.unavailableReason();
+        assumeTrue(unavailableReason.isEmpty(), unavailableReason::get);
+        final int count = 4_000;
+
+        try (SwitchedNetwork network = new SwitchedNetwork(8, 100, new Link(10, 20, 100));
+            Broadcast broadcast = new Broadcast(network, Protocol.HEARSAY))
+        {
+            broadcast.saturate(LENGTH, count);
+            final long deadlineNs = System.nanoTime() + TIMEOUT_NS;
+            while (broadcast.deliveries().stream().anyMatch((each) -> each.bulk() < count && each.gaps() == 0) &&
+                System.nanoTime() - deadlineNs < 0)
+            {
+                Endpoint.sleepUntil(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(100));
+            }
+
+            for (final Deliveries each : broadcast.deliveries())
+            {
+                assertEquals(count, each.bulk(), "messages delivered in order");
+                assertEquals(0, each.misordered() + each.gaps(), "misordered messages and gaps");
+            }
+            // Direct pushes would take four copies. Headers, ACKs and repairs add to the single copy.
+            final double copies = (double)network.bottleneckBytes() / count / LENGTH;
+            assertTrue(copies > 1 && copies < 2.5, "bytes on the zone link per payload byte: " + copies);
         }
     }
 }

@@ -1,0 +1,67 @@
+package io.hearsay.perf.link;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+import io.hearsay.perf.link.Endpoint.Protocol;
+import io.hearsay.perf.link.Endpoint.Request;
+import io.hearsay.perf.rig.ChildJvm;
+
+/**
+ * The processes of one protocol in a {@link SwitchedNetwork}. Host 0 publishes, and all other hosts receive. Not
+ * thread-safe.
+ */
+final class Broadcast implements AutoCloseable
+{
+    /** The endpoints share a few processors, which they would otherwise spend on compiling and on GC threads. */
+    private static final List<String> FLAGS = List.of("-XX:+UseSerialGC", "-Xmx256m", "-XX:TieredStopAtLevel=1");
+
+    private final List<ChildJvm> endpoints = new ArrayList<>();
+
+    /** Starts one process per host, and waits until they are connected. */
+    Broadcast(final SwitchedNetwork network, final Protocol protocol) throws IOException
+    {
+        try
+        {
+            for (int i = 0; i < network.hostCount(); i++)
+            {
+                endpoints.add(new EndpointSpec(protocol, network.address(i), network.address(0), i > 0, network.zone(i))
+                    .start(network.host(i), FLAGS));
+            }
+            for (final ChildJvm endpoint : endpoints)
+            {
+                endpoint.call(Request.AWAIT + " " + endpoints.size());
+            }
+        }
+        catch (final IOException | RuntimeException ex)
+        {
+            close();
+            throw ex;
+        }
+    }
+
+    /** Starts publishing as fast as the protocol accepts the messages. */
+    void saturate(final int length, final long count) throws IOException
+    {
+        endpoints.get(0).call(Request.SEND + " 0 " + length + ' ' + count + " 0");
+    }
+
+    /** Returns one snapshot per receiver. Throws if a thread of any endpoint has failed. */
+    List<Deliveries> deliveries() throws IOException
+    {
+        final List<Deliveries> all = new ArrayList<>();
+        for (final ChildJvm endpoint : endpoints)
+        {
+            all.add(Deliveries.parse(endpoint.call(Request.DELIVERIES.name())));
+        }
+
+        return all.subList(1, all.size());
+    }
+
+    @Override
+    public void close()
+    {
+        endpoints.parallelStream().forEach(ChildJvm::close);
+    }
+}
