@@ -65,7 +65,8 @@ class AgentFuzzer
         {
             case 1 -> world.receive(address, decoder.noise(bytes));
             case 2 -> world.receive(address, decoder.body(bytes));
-            case 3, 4 -> world.receive(address, decoder.messages(bytes, PacketFlyweight.PUSH_MESSAGE));
+            case 3 -> world.receive(address, decoder.messages(bytes, PacketFlyweight.PUSH_MESSAGE));
+            case 4 -> world.receive(address, decoder.routed(bytes));
             case 5 -> world.receive(address, decoder.messages(bytes, PacketFlyweight.PULL_RESPONSE));
             case 6 -> world.receive(address, decoder.acks(bytes));
             case 7, 8 -> world.receive(address, decoder.statuses(bytes));

@@ -7,6 +7,7 @@ import io.hearsay.internal.core.testing.FuzzBytes;
 import io.hearsay.internal.core.testing.PacketBuilder;
 import io.hearsay.internal.core.testing.ScriptedPeer;
 import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.core.wire.RouteFlyweight;
 
 /**
  * Decodes fuzzer input into datagrams from several scripted peers. The datagrams range from arbitrary bytes to
@@ -40,9 +41,26 @@ final class FuzzPacketDecoder
 
     byte[] messages(final FuzzBytes bytes, final byte type)
     {
-        final PacketBuilder datagram = datagram(bytes, type);
+        return addBatches(bytes, datagram(bytes, type), bytes.below(4));
+    }
+
+    /** Returns a routed push with any arc and fanout. Most routed pushes have one batch, which makes them valid. */
+    byte[] routed(final FuzzBytes bytes)
+    {
+        final PacketBuilder datagram = datagram(bytes, PacketFlyweight.PUSH_MESSAGE);
+        final int choice = bytes.nextByte();
+        datagram.route(
+            choice < 128 ? 0 : bytes.nextLong() & RouteFlyweight.MAX_POSITION,
+            choice < 192 ? RouteFlyweight.MAX_POSITION : bytes.nextLong() & RouteFlyweight.MAX_POSITION,
+            choice % 8 == 7 ? bytes.nextShort() : choice % 8);
+
+        return addBatches(bytes, datagram, choice < 240 ? 1 : bytes.below(4));
+    }
+
+    private static byte[] addBatches(final FuzzBytes bytes, final PacketBuilder datagram, final int count)
+    {
         int remaining = PacketFlyweight.MAX_PACKET_LENGTH - 200;
-        for (int i = bytes.below(4); i > 0; i--)
+        for (int i = count; i > 0; i--)
         {
             final byte[][] payloads = new byte[1 + bytes.below(5)][];
             for (int j = 0; j < payloads.length; j++)
@@ -69,8 +87,10 @@ final class FuzzPacketDecoder
         }
         final int received = bytes.nextShort() << bytes.below(17);
         final int window = bytes.nextByte() << bytes.below(25);
-        return datagram.cumulativeAck(
-            number, received, window, sequence(bytes) - 2, Origin.MAX_SEQUENCE + sequence(bytes) - 1).bytes();
+        datagram.cumulativeAck(
+            number, received, window, sequence(bytes) - 2, Origin.MAX_SEQUENCE + sequence(bytes) - 1);
+
+        return (choice % 2 == 0 ? datagram : datagram.outOfOrder(sequence(bytes) - 2)).bytes();
     }
 
     byte[] statuses(final FuzzBytes bytes)

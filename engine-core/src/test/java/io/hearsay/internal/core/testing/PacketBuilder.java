@@ -92,6 +92,12 @@ public final class PacketBuilder
         return this;
     }
 
+    /** Appends the optional count of messages received out of order to a cumulative ACK. */
+    public PacketBuilder outOfOrder(final long count)
+    {
+        return to(count);
+    }
+
     /** Sets the header flag that requests an immediate ACK. */
     public PacketBuilder ackNow()
     {

@@ -82,7 +82,8 @@ class WireFuzzer
         switch (type)
         {
             case PacketFlyweight.PUSH_ACK:
-                at += end - body == AckFlyweight.PROBE_LENGTH ? AckFlyweight.PROBE_LENGTH : AckFlyweight.LENGTH;
+                at += end - body == AckFlyweight.PROBE_LENGTH ? AckFlyweight.PROBE_LENGTH :
+                    end - body == AckFlyweight.LENGTH ? AckFlyweight.LENGTH : AckFlyweight.EXTENDED_LENGTH;
                 break;
 
             case PacketFlyweight.PULL_SYNC:
@@ -161,6 +162,7 @@ class WireFuzzer
             .batch(8, Long.MAX_VALUE, 255, new byte[3])));
         seeds.add(seed(0, PacketBuilder.of(PacketFlyweight.PUSH_ACK, 1, 2, 3).to(9).ack(5)));
         seeds.add(seed(0, PacketBuilder.of(PacketFlyweight.PUSH_ACK, 1, 2, 3).to(9).cumulativeAck(4, 5, 6, 7, -1)));
+        seeds.add(seed(8, PacketBuilder.of(PacketFlyweight.PUSH_ACK, 1, 2, 3).to(9).cumulativeAck(4, 5, 6, 7, -1)));
         seeds.add(seed(0, PacketBuilder.of(PacketFlyweight.PULL_SYNC, 1, 2, 3)
             .raw((byte)1).range(7, 1, 5).status(7, 6, 5, 5, 0, 0).status(8, 2, Long.MAX_VALUE)));
         seeds.add(seed(0, PacketBuilder.of(PacketFlyweight.PULL_SYNC, 1, 2, 3).status(7, 7, 5)));
