@@ -13,6 +13,7 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.peer.RawAddress;
 import io.hearsay.internal.core.spi.PacketTransport;
@@ -40,6 +41,12 @@ public final class AddressBook
     /** The number of probe intervals after which other remembered addresses are selected. */
     private static final int PROBES_PER_ROTATION = 3;
 
+    /**
+     * The time per member by which changes are batched in a large cluster. Each update rebuilds the whole list, so a
+     * mass join or failure would otherwise take quadratic time.
+     */
+    private static final long BATCH_NS_PER_MEMBER = 100_000;
+
     private final CycleClock clock;
     private final LocalNode localNode;
     private final PeerTable peers;
@@ -52,6 +59,7 @@ public final class AddressBook
     /** The latest address list from discovery, or null if discovery has not returned a list yet. */
     private String[] discoveryResult;
     private long rotatedNs;
+    private long batchEndNs;
     private final Object2IntHashMap<String> handleByMemberAddress =
         new Object2IntHashMap<>(PacketTransport.NULL_ADDRESS);
     private Set<String> reported = Set.of();
@@ -118,11 +126,14 @@ public final class AddressBook
             rotatedNs = clock.nowNs();
             members.addresses().rotate();
         }
-        if (update == null && !members.addresses().isChanged() && !(isRotationDue && rejectedCount > 0))
+        final boolean isChangeDue = members.addresses().isChanged() && clock.nowNs() >= batchEndNs;
+        if (update == null && !isChangeDue && !(isRotationDue && rejectedCount > 0))
         {
             return 0;
         }
 
+        batchEndNs = clock.nowNs() +
+            Math.max(0, members.registry().currentCount() - Topology.MAX_DIRECT_MEMBERS) * BATCH_NS_PER_MEMBER;
         final String[] seeds = discoveryResult == null ? new String[0] : discoveryResult;
         final MemberAddresses.Selection selection = members.addresses().select(Arrays.asList(seeds));
         final String[] all = selection.expected().isEmpty() ? seeds :
@@ -142,12 +153,13 @@ public final class AddressBook
     /** Returns the time of the next rotation, or the current time if the addresses have changed. */
     public long deadlineNs()
     {
-        if (discovered.get() != null || members.addresses().isChanged())
+        if (discovered.get() != null)
         {
             return clock.nowNs();
         }
         return Math.min(
-            rotatedNs + rotationIntervalNs, isStarting ? CycleClock.START_NS + FIRST_PEER_NS : CycleClock.NEVER);
+            Math.min(rotatedNs + rotationIntervalNs, members.addresses().isChanged() ? batchEndNs : CycleClock.NEVER),
+            isStarting ? CycleClock.START_NS + FIRST_PEER_NS : CycleClock.NEVER);
     }
 
     /**

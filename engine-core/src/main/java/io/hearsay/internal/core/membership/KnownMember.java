@@ -15,6 +15,7 @@ final class KnownMember
     private byte[] description;
     private long digest;
     private MemberEntry entry = MemberEntry.UNKNOWN;
+    private String address = "";
     private int unreachableCount;
 
     /** The latest time at which any node is known to have considered the member live. */
@@ -71,7 +72,7 @@ final class KnownMember
 
     String address()
     {
-        return entry.get(MemberEntry.ADDRESS);
+        return address;
     }
 
     int unreachableCount()
@@ -87,6 +88,7 @@ final class KnownMember
         description = newDescription;
         digest = newDigest;
         entry = newEntry;
+        address = newEntry.get(MemberEntry.ADDRESS);
         unreachableCount = newEntry.unreachable().size();
     }
 

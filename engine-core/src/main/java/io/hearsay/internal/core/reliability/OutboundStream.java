@@ -1,5 +1,7 @@
 package io.hearsay.internal.core.reliability;
 
+import java.util.ArrayList;
+
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.log.RecordDescriptor;
@@ -10,8 +12,6 @@ import io.hearsay.internal.core.origin.SendWindow;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerProgress;
 import org.agrona.concurrent.UnsafeBuffer;
-
-import java.util.ArrayList;
 
 /**
  * A stream that this node publishes, and its <em>stable watermark</em>: the minimum of the members' cumulative ACKs.
@@ -185,7 +185,7 @@ public abstract class OutboundStream
     private boolean isServedFromJournal(final long position)
     {
         final long next = position + 1;
-        return position < window.released() && store.index().get(origin.index(), next) < 0 &&
+        return store.journal() != null && position < window.released() && store.index().get(origin.index(), next) < 0 &&
             store.ranges().endOfStored(origin, next, next) >= next;
     }
 
