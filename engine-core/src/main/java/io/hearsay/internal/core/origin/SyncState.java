@@ -47,7 +47,7 @@ public final class SyncState
         reportedUpTo = Math.max(reportedUpTo, last);
     }
 
-    long reportedUpTo()
+    public long reportedUpTo()
     {
         return reportedUpTo;
     }

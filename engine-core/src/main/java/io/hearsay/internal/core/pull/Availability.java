@@ -9,7 +9,6 @@ final class Availability
 {
     private long unavailableUpTo;
     private long advertisedUpTo;
-    private long reportedUpTo;
 
     /** The peer that most recently advertised missing messages, or null. */
     private Peer advertiser;
@@ -25,7 +24,6 @@ final class Availability
     {
         unavailableUpTo = 0;
         advertisedUpTo = 0;
-        reportedUpTo = 0;
         dropAdvertiser();
     }
 
@@ -83,21 +81,10 @@ final class Availability
     /**
      * Returns the highest advertised sequence number that is still worth requesting. It has not been proven to exist.
      */
-    long advertisedUpTo(final long next)
+    long advertisedUpTo(final long next, final long reportedUpTo)
     {
         return Math.max(advertisedUpTo > reportedUpTo ? advertisedUpTo : 0, hasAdvertiser(next) ?
             advertiserHighest : 0);
-    }
-
-    /** Returns the sequence number up to which unverified messages have been reported to clients as a gap. */
-    long reportedUpTo()
-    {
-        return reportedUpTo;
-    }
-
-    void onReported(final long last)
-    {
-        reportedUpTo = Math.max(reportedUpTo, last);
     }
 
     boolean hasAdvertiser(final long next)

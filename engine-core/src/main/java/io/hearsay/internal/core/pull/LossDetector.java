@@ -138,14 +138,13 @@ final class LossDetector
 
     private boolean reportUnverified(final Origin origin, final long last)
     {
-        final long first = Math.max(origin.window.contiguous(), availability.reportedUpTo()) + 1;
+        final long first = Math.max(origin.window.contiguous(), origin.sync.reportedUpTo()) + 1;
         if (first <= last && !store.appendReport(
             RecordDescriptor.ALL_CLIENTS, origin.publisher(), first, last, DeliveryDescriptor.GAP_CAUSE_LOST))
         {
             return false;
         }
         counters.add(CounterDescriptor.GAPS_DECLARED, Math.max(0, last - first + 1));
-        availability.onReported(last);
         origin.sync.onGapReported(last);
         restartTimeout();
         return true;

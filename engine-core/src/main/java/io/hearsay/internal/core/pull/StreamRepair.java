@@ -201,7 +201,8 @@ final class StreamRepair
      */
     long wanted(final Origin origin)
     {
-        return Math.max(origin.window.highest(), availability.advertisedUpTo(origin.window.contiguous() + 1));
+        final long next = origin.window.contiguous() + 1;
+        return Math.max(origin.window.highest(), availability.advertisedUpTo(next, origin.sync.reportedUpTo()));
     }
 
     int onCycle(final Origin origin)
@@ -383,7 +384,6 @@ final class StreamRepair
             final long elapsedNs = clock.nowNs() - firstAttemptNs;
             final Peer neighbor = RelayedRepair.isPublisherTurn(peers.ring(), publisher, attempts, elapsedNs) ?
                 null : peers.selectLocal(publisher, clock.nowNs());
-
             return neighbor == null ? publisher : neighbor;
         }
         if (isAtPublisher && timeouts % 3 != 2)

@@ -61,7 +61,7 @@ class AvailabilityTest
 
         availability.onPublisherStatus(20, 50);
 
-        assertEquals(50, availability.advertisedUpTo(NEXT));
+        assertEquals(50, availability.advertisedUpTo(NEXT, 0));
         assertEquals(19, availability.unavailableUpTo());
     }
 }

@@ -136,7 +136,8 @@ class LossDetectorTest
 
         assertEquals(List.of("1-1000"), fixture.gaps());
         assertEquals(1, origin.window.nextMissing(1));
-        assertEquals(0, availability.advertisedUpTo(1), "the messages are no longer requested");
+        assertEquals(
+            0, availability.advertisedUpTo(1, origin.sync.reportedUpTo()), "the messages are no longer requested");
     }
 
     @Test
@@ -162,7 +163,7 @@ class LossDetectorTest
     private boolean checkAfter(final long ns)
     {
         fixture.advance(ns);
-        final long advertised = availability.advertisedUpTo(origin.window.contiguous() + 1);
+        final long advertised = availability.advertisedUpTo(origin.window.contiguous() + 1, origin.sync.reportedUpTo());
         return detector.check(origin, Math.max(origin.window.highest(), advertised), attempts);
     }
 }
