@@ -33,7 +33,7 @@ public final class Row
     }
 
     /** Returns a metric, or NaN if it is unavailable. */
-    double metric(final String column)
+    public double metric(final String column)
     {
         return metrics.getOrDefault(column, Double.NaN);
     }

@@ -18,17 +18,18 @@ import io.hearsay.internal.simnet.LinkRate;
 import io.hearsay.internal.simnet.NetworkEvent;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.SimulatedNetwork;
+import io.hearsay.perf.rig.RigOptions;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * A cluster in virtual time whose nodes start through the public API, with one seed, encryption and default options.
- * Each host has 1 Gbit/s in both directions and a one-way delay of 50 µs. Computation takes no virtual time.
+ * By default, each host has 1 Gbit/s in both directions. The one-way delay is 50 µs, and computation takes no time.
  */
 final class ScaleCluster implements AutoCloseable
 {
     static final int MESSAGE_LENGTH = 1_000;
 
-    private static final LinkRate HOST_RATE = new LinkRate(1_000_000_000, 2 << 20);
+    private static final int QUEUE_LENGTH = 2 << 20;
     private static final long LIMIT_NS = TimeUnit.SECONDS.toNanos(60);
     private static final int BATCH = 256;
 
@@ -37,28 +38,31 @@ final class ScaleCluster implements AutoCloseable
     private final List<Node> nodes = new ArrayList<>();
     private final Map<String, Integer> zoneByAddress = new HashMap<>();
     private final UnsafeBuffer message = new UnsafeBuffer(new byte[MESSAGE_LENGTH]);
-    private long crossZoneBytes;
+    private long crossZoneCopies;
 
     /** Starts all nodes at the same time, and assigns them round-robin to zones if there is more than one. */
-    ScaleCluster(final int size, final int zones, final Map<String, String> options, final long seed)
+    ScaleCluster(final int size, final int zones, final RigOptions options, final long seed)
     {
         simulation = Simulation.inline(seed);
+        simulation.cycleNs(TimeUnit.MICROSECONDS.toNanos(options.number("cycleUs", 10)));
+        final LinkRate hostRate = new LinkRate(options.number("mbps", 1_000) * 1_000_000L, QUEUE_LENGTH);
+        final String logLength = options.text("logLength", "");
         network = simulation.network().defaultLink(SimulatedLink.LAN);
         for (int i = 0; i < size; i++)
         {
             final String address = simulation.newAddress();
-            final Map<String, String> properties = new HashMap<>(options);
+            final Map<String, String> properties =
+                new HashMap<>(logLength.isEmpty() ? Map.of() : Map.of("hearsay.logLength", logLength));
             properties.put("hearsay.zone", zones > 1 ? "zone-" + i % zones : "");
             zoneByAddress.put(address, i % zones);
-            network.limitHost(address, HOST_RATE);
+            network.limitHost(address, hostRate);
             nodes.add(
                 new Node(simulation.newHost("n" + i, address, i == 0 ? "" : nodes.get(0).host.address(), properties)));
         }
         if (zones > 1)
         {
-            network.observer((nowNs, event, from, to, packet) -> crossZoneBytes +=
-                event == NetworkEvent.SENT &&
-                !zoneByAddress.get(from).equals(zoneByAddress.get(to)) ? packet.length : 0);
+            network.observer((nowNs, event, from, to, packet) -> crossZoneCopies += event == NetworkEvent.SENT &&
+                    !zoneByAddress.get(from).equals(zoneByAddress.get(to)) ? packet.length / MESSAGE_LENGTH : 0);
         }
     }
 
@@ -155,9 +159,10 @@ final class ScaleCluster implements AutoCloseable
         return network.count(NetworkEvent.SENT);
     }
 
-    long crossZoneBytes()
+    /** Returns the number of payloads sent between zones, which is inferred from the lengths of the datagrams. */
+    long crossZoneCopies()
     {
-        return crossZoneBytes;
+        return crossZoneCopies;
     }
 
     private long runUntil(final BooleanSupplier condition, final Duration precision)

@@ -3,7 +3,6 @@ package io.hearsay.perf.scale;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 
 import io.hearsay.perf.rig.Results;
 import io.hearsay.perf.rig.Rig;
@@ -13,8 +12,10 @@ import io.hearsay.perf.rig.Row;
 /**
  * Measures broadcast and membership in simulated clusters ({@link ScaleCluster}). The options are {@code nodes},
  * {@code publishers}, {@code loss} in percent and {@code zones}, which are lists, {@code megabytes} per measurement,
- * {@code runs}, and {@code logLength} for clusters that would not fit into memory. With {@code megabytes=0}, only
- * membership is measured.
+ * {@code runs}, and the hosts' rate {@code mbps}. With {@code megabytes=0}, only membership is measured.
+ * <p>
+ * Very large clusters need a smaller {@code logLength} to fit into memory, and a longer time between duty cycles
+ * ({@code cycleUs}) to finish within minutes.
  */
 public final class ScaleRig implements Rig
 {
@@ -28,8 +29,6 @@ public final class ScaleRig implements Rig
 
     public void run(final RigOptions options, final Results results, final PrintStream out)
     {
-        final String logLength = options.text("logLength", "");
-        final Map<String, String> overrides = logLength.isEmpty() ? Map.of() : Map.of("hearsay.logLength", logLength);
         final int messages = options.number("megabytes", 10) * MESSAGES_PER_MB;
         final List<Integer> losses = options.numbers("loss", "0,1");
         final List<Integer> publisherCounts = options.numbers("publishers", "1,8");
@@ -40,10 +39,11 @@ public final class ScaleRig implements Rig
             for (int i = 0; i < zoneCounts.size() * runs; i++)
             {
                 final int zones = zoneCounts.get(i / runs);
-                try (ScaleCluster cluster = new ScaleCluster(size, zones, overrides, 1 + i % runs))
+                try (ScaleCluster cluster = new ScaleCluster(size, zones, options, 1 + i % runs))
                 {
                     final Row membership = new Row().of("nodes", size).of("zones", zones)
                         .metric("join s", cluster.awaitMembers() / SECOND_NS);
+                    out.println("joined: " + membership);
                     cluster.run(SETTLE);
                     if (messages > 0)
                     {
@@ -51,12 +51,19 @@ public final class ScaleRig implements Rig
                         membership.metric(
                             "single ms", cluster.publish(1, 1, SINGLE_LENGTH, Duration.ofNanos(10_000)) / MS_NS);
                         losses.forEach((loss) -> publisherCounts.forEach(
-                            (publishers) -> results.add(throughput(cluster, size, zones, loss, publishers, messages))));
+                            (publishers) -> report(
+                                throughput(cluster, size, zones, loss, publishers, messages), results, out)));
                     }
-                    results.add(measureFailure(cluster, size, membership));
+                    report(measureFailure(cluster, size, membership), results, out);
                 }
             }
         }
+    }
+
+    private static void report(final Row row, final Results results, final PrintStream out)
+    {
+        results.add(row);
+        out.println(row);
     }
 
     private static Row throughput(
@@ -70,20 +77,19 @@ public final class ScaleRig implements Rig
         cluster.loss(loss / PERCENT);
         final long copies = cluster.sum("payload-copies");
         final long datagrams = cluster.sentDatagrams();
-        final long crossZoneBytes = cluster.crossZoneBytes();
+        final long crossZoneCopies = cluster.crossZoneCopies();
         final long elapsedNs =
             cluster.publish(publishers, messages / publishers, ScaleCluster.MESSAGE_LENGTH, Duration.ofMillis(1));
         cluster.loss(0);
         cluster.run(Duration.ofMillis(200));
 
         final double count = messages / publishers * publishers;
-        final double bytes = count * ScaleCluster.MESSAGE_LENGTH;
 
         return new Row().of("nodes", size).of("zones", zones).of("loss %", loss).of("publishers", publishers)
             .metric("MB/s", count / MESSAGES_PER_MB / (elapsedNs / SECOND_NS))
             .metric("copies", (cluster.sum("payload-copies") - copies) / count / (size - 1))
             .metric("datagrams", (cluster.sentDatagrams() - datagrams) / count / (size - 1))
-            .metric("bytes per remote zone", (cluster.crossZoneBytes() - crossZoneBytes) / bytes / (zones - 1));
+            .metric("copies per remote zone", (cluster.crossZoneCopies() - crossZoneCopies) / count / (zones - 1));
     }
 
     /** Measures the idle traffic, and then the time and traffic in which the failure of a third is detected. */

@@ -3,10 +3,12 @@ package io.hearsay.perf.scale;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 
 import io.hearsay.perf.rig.Results;
 import io.hearsay.perf.rig.RigOptions;
+import io.hearsay.perf.rig.Row;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -25,6 +27,16 @@ class ScaleRigTest
             results,
             new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8));
 
-        assertEquals(2 * 3, results.rows().size());
+        final List<Row> throughput = results.rows().stream().filter((row) -> row.metric("MB/s") > 0).toList();
+        assertEquals(2 * 2, throughput.size());
+        for (final Row row : throughput)
+        {
+            assertEquals(1.1, row.metric("copies"), 0.1, row::toString);
+        }
+        for (final Row row : throughput.subList(2, 4))
+        {
+            assertEquals(1.1, row.metric("copies per remote zone"), 0.11, row::toString);
+        }
+        assertEquals(2, results.rows().stream().filter((row) -> row.metric("detection s") > 0).count());
     }
 }

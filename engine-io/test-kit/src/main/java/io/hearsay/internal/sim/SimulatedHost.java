@@ -34,7 +34,7 @@ import org.agrona.ErrorHandler;
  */
 public final class SimulatedHost implements Host
 {
-    private static final long MIN_IDLE_NS = 10_000;
+    static final long MIN_IDLE_NS = 10_000;
     private static final int BACKOFF_FACTOR = 4;
     private static final int POLLS_PER_WAIT = 8;
     /**
@@ -420,7 +420,7 @@ public final class SimulatedHost implements Host
         {
             if (!isRunning)
             {
-                scheduleWithin(MIN_IDLE_NS);
+                scheduleWithin(simulation.cycleNs());
             }
         }
 
@@ -443,7 +443,7 @@ public final class SimulatedHost implements Host
             {
                 if (isBusy || isSuspended() || !trySleep())
                 {
-                    scheduleWithin(MIN_IDLE_NS);
+                    scheduleWithin(simulation.cycleNs());
                 }
             }
             else

@@ -49,6 +49,7 @@ public final class Simulation implements AutoCloseable
     private final Path clusterKey;
     private final List<SimulatedHost> hosts = new ArrayList<>();
     private long maxIdleNs = DEFAULT_MAX_IDLE_NS;
+    private long cycleNs = SimulatedHost.MIN_IDLE_NS;
     private int addressCount;
     private Throwable failure;
 
@@ -150,6 +151,20 @@ public final class Simulation implements AutoCloseable
     long maxIdleNs()
     {
         return maxIdleNs;
+    }
+
+    /**
+     * Sets the maximum time between the duty cycles of a busy thread, in nanoseconds. A longer time models a slower
+     * processor, and makes a large cluster faster to simulate.
+     */
+    public void cycleNs(final long intervalNs)
+    {
+        cycleNs = intervalNs;
+    }
+
+    long cycleNs()
+    {
+        return cycleNs;
     }
 
     /** Advances virtual time, then rethrows the first failure of a simulated thread. */
