@@ -82,6 +82,13 @@ public interface Member
     String address();
 
     /**
+     * Returns the availability zone or site of the member.
+     *
+     * @return the member's <code>hearsay.zone</code>, which is empty by default.
+     */
+    String zone();
+
+    /**
      * Returns the Hearsay release that the member runs.
      *
      * @return the version, or an empty string if the member does not run from a packaged jar.

@@ -19,6 +19,7 @@ public record MemberSnapshot(
     long nodeId,
     String name,
     String address,
+    String zone,
     String version,
     String metadata,
     Map<String, String> tags,
@@ -47,6 +48,7 @@ public record MemberSnapshot(
             nodeId,
             entry.attributes().getOrDefault(MemberEntry.NAME, Amounts.nodeId(nodeId)),
             entry.get(MemberEntry.ADDRESS),
+            entry.get(MemberEntry.ZONE),
             entry.get(MemberEntry.VERSION),
             entry.text(),
             entry.tags(),
@@ -75,7 +77,7 @@ public record MemberSnapshot(
     /** Returns a member whose attributes are unavailable. */
     public static Member unknown(final long nodeId, final State state)
     {
-        return new MemberSnapshot(nodeId, Amounts.nodeId(nodeId), "", "", "", Map.of(), 0, state, 0);
+        return new MemberSnapshot(nodeId, Amounts.nodeId(nodeId), "", "", "", "", Map.of(), 0, state, 0);
     }
 
     public static Member withState(final Member member, final State state)
@@ -83,10 +85,8 @@ public record MemberSnapshot(
         return new MemberSnapshot(
             member.nodeId(),
             member.name(),
-            member.address(),
-            member.version(),
-            member.metadata(),
-            member.tags(),
+            member.address(), member.zone(), member.version(),
+            member.metadata(), member.tags(),
             member.startedAt().toEpochMilli(),
             state,
             member.lastSeenAt().map(Instant::toEpochMilli).orElse(0L));

@@ -42,8 +42,8 @@ public enum EngineProperty
     METADATA("metadata", "", "Text of up to 1024 bytes that is published in the member list."),
 
     ZONE("zone", "",
-        "Name of the node's availability zone or site, of up to 63 letters, digits and the characters _.- A " +
-        "broadcast crosses to each other zone once."),
+        "Name of the node's availability zone or site: up to 63 letters, digits, underscores, periods and hyphens. " +
+        "A broadcast crosses to each other zone once."),
     TAGS("tags", "",
         "Key-value pairs of up to 512 bytes that are published in the member list, such as role=web,tier=1."),
 

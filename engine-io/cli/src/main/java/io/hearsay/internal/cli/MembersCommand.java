@@ -82,6 +82,7 @@ final class MembersCommand implements Callable<Integer>
             "name", name(member),
             "state", state(member),
             "address", member.entry().get(MemberEntry.ADDRESS),
+            "zone", member.entry().get(MemberEntry.ZONE),
             "version", member.entry().get(MemberEntry.VERSION),
             "metadata", member.entry().text(),
             "tags", member.entry().tags(),

@@ -53,6 +53,9 @@ final class NodeCommand implements Callable<Integer>
     @Option(names = "--name", paramLabel = "NAME", description = "Node name, as shown in the member list.")
     private String name;
 
+    @Option(names = "--zone", paramLabel = "NAME", description = "Availability zone or site of this node.")
+    private String zone;
+
     @Option(names = "--bind", paramLabel = "HOST:PORT", description = "Local UDP address. Port 0 selects a free port.")
     private String bind;
 
@@ -217,6 +220,7 @@ final class NodeCommand implements Callable<Integer>
 
         final GossipEngine.Context context = new GossipEngine.Context();
         ifGiven(name, context::nodeName);
+        ifGiven(zone, (text) -> context.option("hearsay.zone", text));
         ifGiven(bind, context::bind);
         ifGiven(journal, context::journal);
         ifGiven(advertised, context::advertise);

@@ -1,9 +1,5 @@
 package io.hearsay.internal.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,8 +7,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
+import io.hearsay.internal.core.config.EngineProperty;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
  * Validates the deployment files offline with kubectl and systemd-analyze, if these tools are installed.
@@ -56,6 +58,20 @@ class DeployTest
         assertEquals(
             List.of("\"readOnlyRootFileSystem\": true"),
             unknown(objects[1].replace("readOnlyRootFilesystem", "readOnlyRootFileSystem"), "env", "A=b"));
+    }
+
+    @Test
+    void shouldPassTopologyLabelToZoneOption() throws IOException, InterruptedException
+    {
+        final String guide = Files.readString(DEPLOY.resolve("../docs/KUBERNETES.md"));
+        final String example = guide.split("## Zones")[1].split("```(yaml)?\n")[1];
+        assertTrue(example.contains("-D" + EngineProperty.ZONE.key() + "=$(ZONE)"), example);
+
+        assumeInstalled("kubectl");
+        final String statefulSet = Files.readString(DEPLOY.resolve("kubernetes.yaml")).split("(?m)^---$")[1];
+        final String withZone = statefulSet.replace("          ports:\n", example.indent(10) + "          ports:\n");
+        assertTrue(withZone.contains("topology.kubernetes.io/zone"));
+        assertEquals(List.of(), unknown(withZone, "serviceaccount", "default"));
     }
 
     private static List<String> unknown(final String object, final String change, final String value)
