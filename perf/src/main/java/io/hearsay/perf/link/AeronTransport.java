@@ -30,6 +30,13 @@ final class AeronTransport implements Transport
     private static final int POLL_LIMIT = 256;
     private static final long IDLE_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
+    /**
+     * The send buffer must hold one window for each destination. With the default window of 128 KiB it overflows, and
+     * retransmissions then fill the uplink.
+     */
+    private static final int WINDOW_LENGTH = 16 * 1024;
+    private static final int SOCKET_BUFFER_LENGTH = 1024 * 1024;
+
     private final MemoryDirectory directory = MemoryDirectory.create();
     private final EndpointSpec spec;
     private final MediaDriver driver;
@@ -42,6 +49,8 @@ final class AeronTransport implements Transport
         driver = MediaDriver.launch(new MediaDriver.Context()
             .aeronDirectoryName(directory.path().resolve("driver").toString())
             .threadingMode(ThreadingMode.SHARED)
+            .initialWindowLength(WINDOW_LENGTH)
+            .socketSndbufLength(SOCKET_BUFFER_LENGTH)
             .sharedIdleStrategy(new SleepingIdleStrategy(IDLE_NS)));
         aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(driver.aeronDirectoryName()));
         if (spec.isReceiver())

@@ -19,7 +19,8 @@ final class HearsayTransport implements Transport
     private static final int PORT = 7400;
     private static final int POLL_LIMIT = 256;
     private static final int JOIN_TIMEOUT_S = 60;
-    private static final long IDLE_NS = TimeUnit.MICROSECONDS.toNanos(500);
+    private static final long RETRY_NS = TimeUnit.MICROSECONDS.toNanos(500);
+    private static final long WAIT_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final GossipEngine engine;
 
@@ -68,7 +69,7 @@ final class HearsayTransport implements Transport
         long result = client.offer(message, 0, message.capacity());
         while (result == GossipClient.BACK_PRESSURED || result == GossipClient.NOT_CONNECTED)
         {
-            LockSupport.parkNanos(IDLE_NS);
+            LockSupport.parkNanos(RETRY_NS);
             result = client.offer(message, 0, message.capacity());
         }
         if (result < 0)
@@ -84,7 +85,7 @@ final class HearsayTransport implements Transport
         {
             if (client.poll(handler, POLL_LIMIT) == 0)
             {
-                LockSupport.parkNanos(IDLE_NS);
+                client.awaitDelivery(WAIT_NS);
             }
         }
         throw new IOException("The receiving client was closed: " + client.closeReason());

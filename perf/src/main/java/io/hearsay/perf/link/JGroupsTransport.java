@@ -23,9 +23,9 @@ final class JGroupsTransport implements Transport, Receiver
     {
         this.log = log;
         System.setProperty("jgroups.bind_addr", spec.address());
-        System.setProperty("jgroups.bind_port", Integer.toString(PORT));
         System.setProperty("jgroups.tcpping.initial_hosts", spec.seed() + '[' + PORT + ']');
         channel = new JChannel("tcp.xml").setReceiver(this);
+        channel.getProtocolStack().getTransport().setBindPort(PORT);
         channel.connect("shaped-cluster");
     }
 

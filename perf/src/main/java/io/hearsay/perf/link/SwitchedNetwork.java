@@ -44,6 +44,11 @@ final class SwitchedNetwork implements AutoCloseable
             {
                 addHost(i, hostMbps);
             }
+            for (final Namespace host : hosts)
+            {
+                // The kernel reports the carrier with a delay, and JGroups refuses to bind before that.
+                host.run("timeout 10 sh -c 'until ip link show eth0 | grep -q \"state UP\"; do sleep 0.05; done'");
+            }
         }
         catch (final IOException | RuntimeException ex)
         {

@@ -18,11 +18,20 @@ public final class RelayWindow
     /** The queueing delay that the window aims for, summed over all hops. */
     static final long TARGET_QUEUE_NS = 6_000_000;
 
+    /**
+     * Below this window, the target grows with the inverse square root of the window, which is Swift's flow scaling.
+     * Otherwise, scheduling jitter and the serialization of bursts on slow links would keep the window at its minimum.
+     */
+    private static final long SCALING_WINDOW = 256 * 1024;
+
     /** The limit of a sample. A longer one results from a pause, and would make the pacer stop the stream. */
     private static final long MAX_SAMPLE_NS = 2_000_000_000;
 
     private static final int MAX_PACKETS = 2_048;
     private static final double MAX_FACTOR = 2;
+
+    /** The growth near the window that was last too large. Doubling that window could overflow a queue. */
+    private static final double CAUTIOUS_FACTOR = 1.25;
     private static final double MIN_FACTOR = 0.5;
 
     /** The smallest reduction. It takes the window to its minimum if the delay is not caused by this publisher. */
@@ -38,6 +47,7 @@ public final class RelayWindow
     private long tail;
 
     private long window = INITIAL_WINDOW;
+    private long slowStartThreshold = Long.MAX_VALUE;
     private long inFlight;
     private long delivered;
     private long baseNs = Long.MAX_VALUE;
@@ -143,16 +153,19 @@ public final class RelayWindow
     {
         // A delay that persists at the minimum window comes from a longer route or from other traffic.
         baseNs = window == MIN_WINDOW ? roundMinNs : Math.min(baseNs, roundMinNs);
-        final long targetNs = baseNs + baseNs / 4 + ackIntervalNs + TARGET_QUEUE_NS;
+        final long targetNs = baseNs + baseNs / 4 + ackIntervalNs +
+            (long)(TARGET_QUEUE_NS * Math.sqrt(Math.max(1, (double)SCALING_WINDOW / window)));
         final double ratio = (double)targetNs / roundMinNs;
         if (ratio < 1)
         {
             window = Math.max(MIN_WINDOW, (long)(window * Math.max(MIN_FACTOR, Math.min(WEAKEST_REDUCTION, ratio))));
+            slowStartThreshold = window / 2;
         }
         else if (2 * roundMaxInFlight >= window || window < INITIAL_WINDOW)
         {
             // The lowest sample is from the start of the round, and does not show the queue that has grown since.
-            final double factor = Math.max(1, Math.min(MAX_FACTOR, (double)targetNs / latestNs));
+            final double maxFactor = window < slowStartThreshold ? MAX_FACTOR : CAUTIOUS_FACTOR;
+            final double factor = Math.max(1, Math.min(maxFactor, (double)targetNs / latestNs));
             window = (long)(window * factor) + Cubic.DATAGRAM_LENGTH;
         }
 

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.peer.MemberRing;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
 
 /**
  * The repair policy for one stream while it arrives through relays.
@@ -12,9 +13,10 @@ import io.hearsay.internal.core.peer.Peer;
  * Relays reorder messages, so a hole is requested only after a <em>reordering window</em>. As in RACK (RFC 8985,
  * section 6.2), the window grows when a request turns out to have been unnecessary.
  * <p>
- * A packet that is lost on its way to a relay is missing at every member of the arc. As in RRMP (Xiao and Birman,
+ * A packet that is lost before it reaches a relay is missing at every member of the arc. As in RRMP (Xiao and Birman,
  * 2001), members therefore request it from random peers in their zone, and only a few request it from the publisher.
- * The number of those members starts at one per zone, and grows for as long as the hole remains.
+ * Every third request goes to the parent in a repair tree, whose root is the zone's only member that
+ * requests from the publisher. For as long as the hole remains, further levels of the tree turn to the publisher.
  */
 final class RelayedRepair
 {
@@ -35,6 +37,9 @@ final class RelayedRepair
 
     static final int ATTEMPTS_PER_PUBLISHER_TURN = 3;
     private static final int MAX_ESCALATIONS = 15;
+
+    /** The binary logarithm of the number of children in the repair tree. */
+    private static final int DEGREE_BITS = 2;
 
     private long routedNs;
     private long reorderNs;
@@ -68,23 +73,36 @@ final class RelayedRepair
     }
 
     /**
-     * Returns true if the next request should go to the publisher.
+     * Returns the peer that should receive the next request.
      *
      * @param attempts  the number of requests for the first hole so far.
      * @param elapsedNs the time since the first of those requests.
      */
-    static boolean isPublisherTurn(
-        final MemberRing ring, final Peer publisher, final int attempts, final long elapsedNs)
+    static Peer selectSource(
+        final PeerTable peers, final Peer publisher, final int attempts, final long elapsedNs, final long nowNs)
     {
-        // The rank counts the members of the zone from the publisher's position, so that it differs between streams.
-        final ArrayList<Peer> zone = ring.local();
-        final int distance = MemberRing.indexOf(zone, ring.localPosition()) -
-            MemberRing.indexOf(zone, publisher.position() + 1);
-        final int rank = ring.localPosition() > publisher.position() ? distance : distance + zone.size();
-        final long escalations =
-            Math.min(MAX_ESCALATIONS, elapsedNs / (publisher.path().rtt().timeoutNs() + SPREAD_NS));
+        if (attempts % ATTEMPTS_PER_PUBLISHER_TURN == ATTEMPTS_PER_PUBLISHER_TURN - 1)
+        {
+            // The rank counts the zone's members from the publisher's position, so that it differs between streams.
+            final MemberRing ring = peers.ring();
+            final ArrayList<Peer> zone = ring.local();
+            final int start = MemberRing.indexOf(zone, publisher.position() + 1);
+            final int distance = MemberRing.indexOf(zone, ring.localPosition()) - start;
+            final int rank = ring.localPosition() > publisher.position() ? distance : distance + zone.size();
+            final long escalations = elapsedNs / (publisher.path().rtt().timeoutNs() + SPREAD_NS);
+            if (rank < 1L << DEGREE_BITS * Math.min(MAX_ESCALATIONS, escalations))
+            {
+                return publisher;
+            }
 
-        return attempts % ATTEMPTS_PER_PUBLISHER_TURN == ATTEMPTS_PER_PUBLISHER_TURN - 1 &&
-            rank < 1L << 2 * escalations;
+            final Peer parent = zone.get((start + (rank - 1 >> DEGREE_BITS)) % zone.size());
+            if (!parent.isOverdue(nowNs))
+            {
+                return parent;
+            }
+        }
+
+        final Peer neighbor = peers.selectLocal(publisher, nowNs);
+        return neighbor == null ? publisher : neighbor;
     }
 }

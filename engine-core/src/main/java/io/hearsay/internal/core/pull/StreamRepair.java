@@ -382,9 +382,7 @@ final class StreamRepair
         if (isAtPublisher && isRelayed)
         {
             final long elapsedNs = clock.nowNs() - firstAttemptNs;
-            final Peer neighbor = RelayedRepair.isPublisherTurn(peers.ring(), publisher, attempts, elapsedNs) ?
-                null : peers.selectLocal(publisher, clock.nowNs());
-            return neighbor == null ? publisher : neighbor;
+            return RelayedRepair.selectSource(peers, publisher, attempts, elapsedNs, clock.nowNs());
         }
         if (isAtPublisher && timeouts % 3 != 2)
         {

@@ -52,6 +52,30 @@ class RelayWindowTest
     }
 
     @Test
+    void shouldGrowCautiouslyNearWindowThatWasTooLarge()
+    {
+        round(MS_NS);
+        round(100 * MS_NS);
+        final long before = window.window();
+
+        round(MS_NS);
+
+        assertEquals(before * 5 / 4 + Cubic.DATAGRAM_LENGTH, window.window());
+    }
+
+    @Test
+    void shouldTolerateLongerDelayWhileWindowIsSmall()
+    {
+        round(MS_NS);
+        for (int i = 0; i < 100; i++)
+        {
+            round(15 * MS_NS);
+        }
+
+        assertEquals(60_000, window.window(), 15_000);
+    }
+
+    @Test
     void shouldRecoverAfterRouteHasBecomeLonger()
     {
         round(MS_NS);
