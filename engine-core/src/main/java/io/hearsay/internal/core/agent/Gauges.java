@@ -26,6 +26,10 @@ final class Gauges
 {
     private static final long INTERVAL_NS = CycleClock.MS_NS;
 
+    /** The smallest congestion window takes a scan of all members, so large clusters update it less often. */
+    private static final int MEMBERS_PER_SCAN_DELAY = 64;
+    private static final long SCAN_DELAY_NS = 16 * CycleClock.MS_NS;
+
     private final CycleClock clock;
     private final RttStats rtt;
     private final MessageLog log;
@@ -45,6 +49,7 @@ final class Gauges
     private final StatusTables tables;
     private final TableHealth tableHealth;
     private long updatedNs;
+    private long windowScanNs;
     private boolean isCurrent;
 
     Gauges(
@@ -118,7 +123,11 @@ final class Gauges
         counters.set(CounterDescriptor.ACK_WINDOWS_OPEN, ackWindows.openCount());
         counters.set(CounterDescriptor.CLIENTS, clients.count());
         counters.set(CounterDescriptor.RTT, rtt.rttNs());
-        counters.set(CounterDescriptor.CONGESTION_WINDOW, smallestCongestionWindow());
+        if (clock.nowNs() >= windowScanNs)
+        {
+            windowScanNs = clock.nowNs() + peers.livePeerCount() / MEMBERS_PER_SCAN_DELAY * SCAN_DELAY_NS;
+            counters.set(CounterDescriptor.CONGESTION_WINDOW, smallestCongestionWindow());
+        }
         if (journalCursor != null)
         {
             counters.set(CounterDescriptor.JOURNAL_LAG, journalCursor.lag());

@@ -28,7 +28,11 @@ final class StatusTables
      * refreshes all rows.
      */
     private static final int ROWS_PER_UPDATE = 16;
+    private static final int MAX_UPDATES_PER_PASS = 16;
     private static final long PASS_INTERVAL_NS = 100 * CycleClock.MS_NS;
+
+    /** The minimum interval between passes per row, which keeps the cost of an idle node independent of its peers. */
+    private static final long INTERVAL_PER_ROW_NS = 2 * CycleClock.MS_NS;
     private static final String LOCAL_LABEL = "local";
     private static final String OUTBOUND_LABEL = "outbound";
     private static final String INBOUND_LABEL = "inbound";
@@ -44,6 +48,7 @@ final class StatusTables
     private int nextPeer;
     private int nextOrigin;
     private long passStartNs;
+    private long minIntervalNs;
     private int rowsLeft;
     private int livePeerCount;
     private int originCount;
@@ -71,26 +76,28 @@ final class StatusTables
     {
         final int peerLimit = Math.min(peers.addressLimit(), peerRows.rowCount());
         final int originLimit = Math.min(origins.indexLimit(), originRows.rowCount());
-        if (clock.nowNs() - passStartNs >= PASS_INTERVAL_NS ||
+        if (clock.nowNs() - passStartNs >= Math.max(PASS_INTERVAL_NS, minIntervalNs) ||
             peers.livePeerCount() != livePeerCount || origins.count() != originCount)
         {
             passStartNs = clock.nowNs();
             livePeerCount = peers.livePeerCount();
             originCount = origins.count();
             rowsLeft = Math.max(peerLimit, originLimit);
+            minIntervalNs = rowsLeft * INTERVAL_PER_ROW_NS;
         }
         if (rowsLeft <= 0)
         {
             return;
         }
 
-        rowsLeft -= ROWS_PER_UPDATE;
-        for (int i = 0; i < Math.min(ROWS_PER_UPDATE, peerLimit); i++)
+        final int count = Math.max(ROWS_PER_UPDATE, Math.max(peerLimit, originLimit) / MAX_UPDATES_PER_PASS);
+        rowsLeft -= count;
+        for (int i = 0; i < Math.min(count, peerLimit); i++)
         {
             nextPeer = nextPeer + 1 < peerLimit ? nextPeer + 1 : 0;
             updatePeerRow(nextPeer);
         }
-        for (int i = 0; i < Math.min(ROWS_PER_UPDATE, originLimit); i++)
+        for (int i = 0; i < Math.min(count, originLimit); i++)
         {
             nextOrigin = nextOrigin + 1 < originLimit ? nextOrigin + 1 : 0;
             updateOriginRow(nextOrigin);
@@ -101,7 +108,7 @@ final class StatusTables
     long deadlineNs()
     {
         final boolean isDue = rowsLeft > 0 || peers.livePeerCount() != livePeerCount || origins.count() != originCount;
-        return isDue ? clock.nowNs() : passStartNs + CycleClock.HOUSEKEEPING_NS;
+        return isDue ? clock.nowNs() : passStartNs + Math.max(CycleClock.HOUSEKEEPING_NS, minIntervalNs);
     }
 
     private void updatePeerRow(final int address)

@@ -40,6 +40,7 @@ public final class Members
     static final int MAX_CURRENT_MEMBERS = 4_096;
 
     private static final long CHECK_INTERVAL_NS = CycleClock.MS_NS;
+    private static final long MIN_IDLE_INTERVAL_NS = 50 * CycleClock.MS_NS;
     private static final int MEMBERS_PER_CHECK = 4;
 
     /** The number of intervals whose checks one cycle makes up for after a sleep. */
@@ -329,8 +330,9 @@ public final class Members
         }
 
         final boolean isChanged = isReachabilityDue() || uncheckedCount > 0 || peerChangeCount != peers.changeCount();
-        final long intervalNs = isChanged ? CHECK_INTERVAL_NS :
-            CycleClock.HOUSEKEEPING_NS / (1 + registry.all().size() / (MAX_INTERVALS * MEMBERS_PER_CHECK));
+        final int batches = 1 + registry.all().size() / (MAX_INTERVALS * MEMBERS_PER_CHECK);
+        final long intervalNs = isChanged ? CHECK_INTERVAL_NS * Math.min(MAX_INTERVALS, batches) :
+            Math.max(MIN_IDLE_INTERVAL_NS, CycleClock.HOUSEKEEPING_NS / batches);
         return Math.min(announcer.deadlineNs(), checkNs + intervalNs);
     }
 
