@@ -105,6 +105,12 @@ public final class SimulatedNetwork
         ingress.put(addresses.indexOf(address), new InterfaceQueue(rate));
     }
 
+    /** Limits the total rate at which a host sends, and leaves the rate at which it receives unchanged. */
+    public void limitUplink(final String address, final LinkRate rate)
+    {
+        egress.put(addresses.indexOf(address), new InterfaceQueue(rate));
+    }
+
     /** Drops all further datagrams from one address to another. Datagrams in flight still arrive. */
     public void block(final String from, final String to)
     {

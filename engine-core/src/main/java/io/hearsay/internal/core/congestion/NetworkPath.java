@@ -22,6 +22,7 @@ public final class NetworkPath
     private static final int PERSISTENT_CONGESTION_TIMEOUTS = 3;
     private static final int ACKS_PER_WINDOW = 4;
     private static final int MAX_CONTROL_PACKETS = 4;
+    private static final int QUEUEING_VALIDITY_FACTOR = 64;
     private static final int NONE = SentPackets.NONE;
 
     private final RttEstimator rtt = new RttEstimator();
@@ -71,6 +72,16 @@ public final class NetworkPath
     public long congestionWindow()
     {
         return congestion.window();
+    }
+
+    /**
+     * Returns an upper estimate of the queueing delay, or 0 if the estimate is outdated. A longer delay remains valid
+     * for longer, which limits the share of time that is spent on retrying a slow path.
+     */
+    public long recentQueueingNs(final long nowNs)
+    {
+        final long queueingNs = rtt.hasSample() ? rtt.timeoutNs() - rtt.minNs() : 0;
+        return nowNs - ackedNs < QUEUEING_VALIDITY_FACTOR * queueingNs ? queueingNs : 0;
     }
 
     /** Returns the number of bytes that the congestion window allows in the given time, but at most half a window. */

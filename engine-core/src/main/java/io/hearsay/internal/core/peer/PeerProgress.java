@@ -21,6 +21,7 @@ public final class PeerProgress
     private long lagMark;
     private long received;
     private long receivedNs;
+    private int retransmitted;
 
     /** Discards the member's progress, because the stream has been replaced. */
     public void reset()
@@ -74,6 +75,20 @@ public final class PeerProgress
     {
         receivedNs = count > received() ? nowNs : receivedNs;
         received = Math.max(received, count);
+    }
+
+    /** Counts messages that the member has pulled from this node. */
+    public void onRetransmitted(final int count)
+    {
+        retransmitted += count;
+    }
+
+    /** Returns the number of messages that the member has pulled from this node since the previous call. */
+    public int pollRetransmitted()
+    {
+        final int count = retransmitted;
+        retransmitted = 0;
+        return count;
     }
 
     /** Returns the time since which the member has been behind without receiving any message. */

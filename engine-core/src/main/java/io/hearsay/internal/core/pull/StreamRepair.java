@@ -382,9 +382,14 @@ final class StreamRepair
         if (isAtPublisher && isRelayed)
         {
             final long elapsedNs = clock.nowNs() - firstAttemptNs;
-            return RelayedRepair.selectSource(peers, publisher, attempts, elapsedNs, clock.nowNs());
+            final Peer selected = RelayedRepair.selectSource(peers, publisher, attempts, elapsedNs, clock.nowNs());
+            if (selected != publisher || !publisher.isOverdue(clock.nowNs()))
+            {
+                return selected;
+            }
+            // The publisher may be unable to reach the whole zone, so the messages have to come from another zone.
         }
-        if (isAtPublisher && timeouts % 3 != 2)
+        else if (isAtPublisher && timeouts % 3 != 2)
         {
             return publisher;
         }

@@ -36,6 +36,8 @@ public final class Relay
 {
     private static final int BATCHES_OFFSET = PacketFlyweight.BODY_OFFSET + RouteFlyweight.LENGTH;
     private static final long MIN_ACK_WINDOW_NS = 5 * CycleClock.MS_NS;
+    private static final long TOLERATED_DELAY_NS = 20 * CycleClock.MS_NS;
+    private static final long LOSS_PENALTY_NS = 1_000 * CycleClock.MS_NS;
 
     /** The entries for packets in flight that other publishers' messages must leave to this node's messages. */
     private static final int RESERVED_PACKETS = 4 * Topology.MAX_DIRECT_MEMBERS;
@@ -52,6 +54,7 @@ public final class Relay
     /** The batches of the current push. Sealing encrypts in place, so each packet needs a new copy. */
     private final ExpandableArrayBuffer batches = new ExpandableArrayBuffer();
     private final ArrayList<Peer> leaves = new ArrayList<>();
+    private final UnrelayedMembers unrelayed = new UnrelayedMembers();
     private int length;
     private int reserve;
     private long publisher;
@@ -78,6 +81,11 @@ public final class Relay
         this.sender = sender;
         this.counters = counters;
         this.ackWindows = ackWindows;
+    }
+
+    UnrelayedMembers unrelayed()
+    {
+        return unrelayed;
     }
 
     /**
@@ -108,6 +116,14 @@ public final class Relay
         for (int i = 0; i < ring.unassigned().size(); i++)
         {
             addLeaf(ring.unassigned().get(i));
+        }
+        for (int i = 0; i < unrelayed.members().size(); i++)
+        {
+            final Peer member = unrelayed.members().get(i);
+            if (peers.isLive(member) && !leaves.contains(member))
+            {
+                addLeaf(member);
+            }
         }
         end(CounterDescriptor.PUSHES_SENT);
     }
@@ -195,33 +211,52 @@ public final class Relay
         path.onRouted(number, bodyLength, requestsAck, clock.nowNs());
     }
 
-    /** Selects a relay, preferably one whose path has free window and no overdue ACK. Returns null if there is none. */
+    /**
+     * Selects a relay, or returns null if there is none. Members are considered in pseudorandom order, and a member is
+     * passed over only for a much better one, so that the load stays spread.
+     */
     private Peer select(final ArrayList<Peer> zone, final int from, final int to)
     {
         final int count = to - from;
         final long seed = Hashing.hash(Hashing.hash(publisher + burst) + ring.localPosition() + from);
-        Peer fallback = null;
-        for (int i = 0; i < count; i++)
+        Peer best = null;
+        long bestNs = Long.MAX_VALUE;
+        for (int i = 0; i < count && bestNs > TOLERATED_DELAY_NS; i++)
         {
             final Peer peer = zone.get(from + Math.floorMod(seed + i, count));
-            final NetworkPath path = peer.path();
-            if (peer.id() != publisher && peer.isVerified() && path.isResponsive() && !peer.isBelowMinimumMtu())
+            if (isReachable(peer) && !peer.isBelowMinimumMtu())
             {
-                if (!peer.isOverdue(clock.nowNs()) && path.inFlight() < path.congestionWindow() &&
-                    RouteFlyweight.LENGTH + length <= sender.bodyLength(sender.pathMtu(peer)))
+                final long delayNs = expectedDelayNs(peer);
+                if (delayNs < bestNs / 2)
                 {
-                    return peer;
+                    best = peer;
+                    bestNs = delayNs;
                 }
-                fallback = fallback == null ? peer : fallback;
             }
         }
 
-        return fallback;
+        return best;
+    }
+
+    private boolean isReachable(final Peer peer)
+    {
+        return peer.id() != publisher && peer.isVerified() && peer.path().isResponsive();
+    }
+
+    /** Estimates the delay that a relay would add. Its ACKs share an uplink with the packets that it forwards. */
+    private long expectedDelayNs(final Peer peer)
+    {
+        final NetworkPath path = peer.path();
+        final boolean mayLosePacket = peer.isOverdue(clock.nowNs()) || unrelayed.members().contains(peer) ||
+            RouteFlyweight.LENGTH + length > sender.bodyLength(sender.pathMtu(peer));
+
+        return path.recentQueueingNs(clock.nowNs()) + (mayLosePacket ? LOSS_PENALTY_NS : 0) +
+            (path.inFlight() < path.congestionWindow() ? 0 : 2 * TOLERATED_DELAY_NS);
     }
 
     private void addLeaf(final Peer peer)
     {
-        if (peer.id() != publisher && peer.isVerified() && peer.path().isResponsive())
+        if (isReachable(peer))
         {
             leaves.add(peer);
         }

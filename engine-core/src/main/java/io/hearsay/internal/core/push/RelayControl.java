@@ -86,6 +86,7 @@ public final class RelayControl
             if (isRelaying)
             {
                 checkBacklog();
+                relay.unrelayed().update(stream.members(), origin.sendWindow().sent(), clock.nowNs());
             }
         }
         if (!window.isEmpty() || isRelaying && origin.sendWindow().unsentLength() > 0)

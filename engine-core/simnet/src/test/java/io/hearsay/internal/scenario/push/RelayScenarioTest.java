@@ -13,6 +13,8 @@ import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
@@ -139,6 +141,54 @@ class RelayScenarioTest
         assertTrue(cluster.node(5).messages(CounterDescriptor.MESSAGES_BY_PUSH) > MESSAGES / 2);
     }
 
+    @Test
+    void shouldRepairFromOtherZoneIfPublisherCannotReachZone()
+    {
+        final SimulatedCluster cluster = start(new SimulatedCluster(10).zones(3));
+        for (int i = 2; i < SIZE; i += 3)
+        {
+            cluster.network().block(cluster.node(0).address(), cluster.node(i).address());
+        }
+
+        final long elapsedNs = stream(cluster, SIZE - 1);
+
+        assertTrue(elapsedNs < 2 * SECOND_NS, "Elapsed time: " + elapsedNs + " ns");
+    }
+
+    @Test
+    void shouldAvoidRelayWithSlowUplink()
+    {
+        final SimulatedCluster cluster = start(new SimulatedCluster(11));
+        cluster.network().limitUplink(cluster.node(5).address(), new LinkRate(2_000_000, 256 * 1024));
+
+        final long elapsedNs = stream(cluster, SIZE - 1, 4 * MESSAGES);
+
+        // Its share of the relaying would take the slow member 48 s.
+        assertTrue(elapsedNs < 5 * SECOND_NS, "Elapsed time: " + elapsedNs + " ns");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldPushDirectlyToMemberThatReachesOnlyThePublisher(final boolean isCutInBothDirections)
+    {
+        final SimulatedCluster cluster = start(new SimulatedCluster(12));
+        final String isolated = cluster.node(5).address();
+        for (int i = 1; i < SIZE; i++)
+        {
+            cluster.network().block(isolated, cluster.node(i).address());
+            if (isCutInBothDirections)
+            {
+                cluster.network().block(cluster.node(i).address(), isolated);
+            }
+        }
+        cluster.run(10 * SECOND_NS);
+
+        final long elapsedNs = stream(cluster, SIZE - 1, 4 * MESSAGES);
+
+        assertTrue(cluster.node(5).messages(CounterDescriptor.MESSAGES_BY_PUSH) > 2 * MESSAGES);
+        assertTrue(elapsedNs < SECOND_NS, "Elapsed time: " + elapsedNs + " ns");
+    }
+
     private static SimulatedCluster start(final SimulatedCluster cluster)
     {
         cluster.set(EngineOption.LOG_LENGTH, 8 << 20).discardMessages().start(SIZE).awaitMembers().mark();
@@ -151,6 +201,11 @@ class RelayScenarioTest
     /** Publishes from node 0 at full speed, and returns the time until the receivers have all messages. */
     private static long stream(final SimulatedCluster cluster, final int receivers)
     {
+        return stream(cluster, receivers, MESSAGES);
+    }
+
+    private static long stream(final SimulatedCluster cluster, final int receivers, final int count)
+    {
         final long elapsedNs = cluster.runUntil(
             new BooleanSupplier()
             {
@@ -158,14 +213,14 @@ class RelayScenarioTest
 
                 public boolean getAsBoolean()
                 {
-                    while (offered < MESSAGES &&
+                    while (offered < count &&
                         cluster.node(0).client().offer(0, PublicationDescriptor.RELIABLE, new byte[LENGTH]))
                     {
                         offered++;
                     }
 
                     return cluster.nodes().stream().mapToLong((node) -> node.client().receivedCount()).sum() ==
-                        (long)receivers * MESSAGES;
+                        (long)receivers * count;
                 }
             },
             10 * SECOND_NS);
