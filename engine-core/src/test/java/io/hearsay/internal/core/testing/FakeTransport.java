@@ -11,6 +11,7 @@ import io.hearsay.internal.core.spi.PacketHandler;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.PacketValidator;
+import io.hearsay.internal.core.wire.RouteFlyweight;
 import org.agrona.BufferUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -47,8 +48,10 @@ public final class FakeTransport implements PacketTransport
             assertNull(PacketValidator.checkHeader(buffer, 0, bytes.length), "The node sent an invalid packet header");
             final int bodyLength = bytes.length - PacketFlyweight.BODY_OFFSET - PassThroughProtection.TAG_LENGTH -
                 PacketFlyweight.padding(buffer, 0);
+            final int route =
+                (PacketFlyweight.flags(buffer, 0) & PacketFlyweight.ROUTED) == 0 ? 0 : RouteFlyweight.LENGTH;
             assertTrue(
-                PacketValidator.isBodyValid(bytes[0], buffer, PacketFlyweight.BODY_OFFSET, bodyLength),
+                PacketValidator.isBodyValid(bytes[0], buffer, PacketFlyweight.BODY_OFFSET + route, bodyLength - route),
                 "The node sent an invalid packet body");
             assertEquals(senderId, PacketFlyweight.sender(buffer, 0));
         }
