@@ -24,7 +24,7 @@ final class RelayedRepair
     static final long MAX_REORDER_NS = 64 * CycleClock.MS_NS;
 
     /** The window after the first unnecessary request, which shows that packets are queueing at relays. */
-    private static final long QUEUED_REORDER_NS = 4 * CycleClock.MS_NS;
+    private static final long QUEUED_REORDER_NS = 8 * CycleClock.MS_NS;
 
     /** The time after the last routed push for which the stream counts as relayed. */
     private static final long ACTIVE_NS = 1_000 * CycleClock.MS_NS;
