@@ -22,7 +22,7 @@ import io.hearsay.perf.rig.Row;
  * <ul>
  * <li><code>systems</code> (hearsay,aeron,jgroups): the systems, whose order rotates between rounds;</li>
  * <li><code>nodes</code> (16) and <code>mbps</code> (10): the number of hosts and their rate in Mbit/s;</li>
- * <li><code>zoneLinks</code> (none,2/20/50): <code>none</code> for one zone, or the rate in Mbit/s, RTT in ms and
+ * <li><code>zoneLinks</code> (none,2/20/200): <code>none</code> for one zone, or the rate in Mbit/s, RTT in ms and
  * queue in kB of the link between two zones;</li>
  * <li><code>rounds</code> (3), <code>warmup</code> (8) and <code>seconds</code> (10): the repetitions, and the seconds
  * before and of each measurement.</li>
@@ -47,7 +47,7 @@ public final class ShapedClusterRig implements Rig
         final int mbps = options.number("mbps", 10);
         for (int round = 1; round <= options.number("rounds", 3); round++)
         {
-            for (final String text : options.texts("zoneLinks", "none,2/20/50"))
+            for (final String text : options.texts("zoneLinks", "none,2/20/200"))
             {
                 for (final String system : systems)
                 {

@@ -30,8 +30,11 @@ public final class RelayControl
     private static final long BACKLOG_NS = 100 * CycleClock.MS_NS;
     private static final int BACKLOG_DATAGRAMS = 2;
 
-    /** The number of bytes that take the same relays. Bursts reduce ACKs, reordering and system calls. */
-    private static final int BURST_LENGTH = 8 * 1024;
+    /** The most bytes that take the same relays. Bursts reduce ACKs, reordering and system calls. */
+    private static final int MAX_BURST_LENGTH = 8 * 1024;
+
+    /** A small window indicates slow links, on which a long burst would queue at its relay while others are idle. */
+    private static final int BURSTS_PER_WINDOW = 24;
 
     private final CycleClock clock;
     private final Topology topology;
@@ -45,7 +48,8 @@ public final class RelayControl
 
     private Origin origin;
     private long backlogEndNs;
-    private long sentLength;
+    private int burst;
+    private int burstLength;
     private boolean isRelaying;
     private long receiveWindow;
 
@@ -129,8 +133,13 @@ public final class RelayControl
     /** Sends the batches in the sender's packet, which end with the given sequence number. */
     void send(final long lastSequence, final int length)
     {
-        relay.publish(length, (int)(sentLength / BURST_LENGTH) & 0xFFFF, hasBacklog());
-        sentLength += length;
+        relay.publish(length, burst & 0xFFFF, hasBacklog());
+        burstLength += length;
+        if (burstLength >= Math.min(MAX_BURST_LENGTH, window.window() / BURSTS_PER_WINDOW))
+        {
+            burst++;
+            burstLength = 0;
+        }
         window.onSent(lastSequence, length, clock.nowNs());
     }
 
