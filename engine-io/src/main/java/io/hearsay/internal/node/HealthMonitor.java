@@ -5,7 +5,6 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 import io.hearsay.Health;
 import io.hearsay.engine.CloseReason;
@@ -99,8 +98,9 @@ final class HealthMonitor
     private List<String> deliveryProblems()
     {
         final List<String> problems = new ArrayList<>();
-        Stream.concat(dispatcher.stalledListeners().stream(), executors.stalledListeners().stream())
-            .forEach(listener -> problems.add(listener + " has been blocked for more than a second"));
+        problems.addAll(dispatcher.stalledListeners());
+        problems.addAll(executors.stalledListeners());
+        problems.replaceAll(listener -> listener + " has been blocked for more than a second");
         if (isLagging())
         {
             problems.add("slow callbacks are delaying delivery by more than five seconds");

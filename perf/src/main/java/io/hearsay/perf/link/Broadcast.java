@@ -3,6 +3,7 @@ package io.hearsay.perf.link;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 import io.hearsay.perf.link.Endpoint.Protocol;
 import io.hearsay.perf.link.Endpoint.Request;
@@ -16,6 +17,7 @@ final class Broadcast implements AutoCloseable
 {
     /** The endpoints share a few processors, which they would otherwise spend on compiling and on GC threads. */
     private static final List<String> FLAGS = List.of("-XX:+UseSerialGC", "-Xmx256m", "-XX:TieredStopAtLevel=1");
+    private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final List<ChildJvm> endpoints = new ArrayList<>();
 
@@ -57,6 +59,21 @@ final class Broadcast implements AutoCloseable
         }
 
         return all.subList(1, all.size());
+    }
+
+    /** Waits until every receiver has the messages or a gap, or the timeout expires, and returns the last snapshots. */
+    List<Deliveries> await(final long count, final long timeoutNs) throws IOException
+    {
+        final long deadlineNs = System.nanoTime() + timeoutNs;
+        List<Deliveries> all = deliveries();
+        while (all.stream().anyMatch((each) -> each.bulk() < count && each.gaps() == 0) &&
+            System.nanoTime() - deadlineNs < 0)
+        {
+            Endpoint.sleepUntil(System.nanoTime() + POLL_INTERVAL_NS);
+            all = deliveries();
+        }
+
+        return all;
     }
 
     @Override

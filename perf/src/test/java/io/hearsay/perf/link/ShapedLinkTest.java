@@ -58,14 +58,7 @@ class ShapedLinkTest
             Broadcast broadcast = new Broadcast(network, Protocol.HEARSAY))
         {
             broadcast.saturate(LENGTH, count);
-            final long deadlineNs = System.nanoTime() + TIMEOUT_NS;
-            while (broadcast.deliveries().stream().anyMatch((each) -> each.bulk() < count && each.gaps() == 0) &&
-                System.nanoTime() - deadlineNs < 0)
-            {
-                Endpoint.sleepUntil(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(100));
-            }
-
-            for (final Deliveries each : broadcast.deliveries())
+            for (final Deliveries each : broadcast.await(count, TIMEOUT_NS))
             {
                 assertEquals(count, each.bulk(), "messages delivered in order");
                 assertEquals(0, each.misordered() + each.gaps(), "misordered messages and gaps");
