@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-import io.hearsay.perf.link.Endpoint.Protocol;
 import io.hearsay.perf.link.Endpoint.Request;
 import io.hearsay.perf.rig.ChildJvm;
 
@@ -28,8 +27,9 @@ final class Broadcast implements AutoCloseable
         {
             for (int i = 0; i < network.hostCount(); i++)
             {
-                endpoints.add(new EndpointSpec(protocol, network.address(i), network.address(0), i > 0, network.zone(i))
-                    .start(network.host(i), FLAGS));
+                final EndpointSpec spec =
+                    new EndpointSpec(protocol, network.address(i), network.address(0), i > 0, network.zone(i));
+                endpoints.add(ChildJvm.start(network.host(i).launcher(), FLAGS, Endpoint.class, spec.format()));
             }
             for (final ChildJvm endpoint : endpoints)
             {

@@ -12,12 +12,6 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class Endpoint
 {
-    /** The protocols that the benchmark compares. */
-    enum Protocol
-    {
-        HEARSAY, TCP, AERON, JGROUPS
-    }
-
     /** The first word of a request line. Any further words are numbers. */
     enum Request
     {

@@ -1,10 +1,5 @@
 package io.hearsay.perf.link;
 
-import java.io.IOException;
-import java.util.List;
-
-import io.hearsay.perf.rig.ChildJvm;
-
 /**
  * The configuration of an {@link Endpoint}.
  *
@@ -14,19 +9,17 @@ import io.hearsay.perf.rig.ChildJvm;
  * @param isReceiver true if the endpoint receives messages.
  * @param zone       the zone, which only Hearsay uses.
  */
-record EndpointSpec(Endpoint.Protocol protocol, String address, String seed, boolean isReceiver, String zone)
+record EndpointSpec(Protocol protocol, String address, String seed, boolean isReceiver, String zone)
 {
     static EndpointSpec parse(final String[] args)
     {
         return new EndpointSpec(
-            Endpoint.Protocol.valueOf(args[0]), args[1], args[2], Boolean.parseBoolean(args[3]), args[4]);
+            Protocol.valueOf(args[0]), args[1], args[2], Boolean.parseBoolean(args[3]), args[4]);
     }
 
-    /** Starts the endpoint's process, and waits until it accepts requests. */
-    ChildJvm start(final Namespace namespace, final List<String> flags) throws IOException
+    /** Returns the arguments that {@link #parse} accepts. */
+    String[] format()
     {
-        return ChildJvm.start(
-            namespace.launcher(), flags, Endpoint.class,
-            protocol.name(), address, seed, Boolean.toString(isReceiver), zone);
+        return new String[]{protocol.name(), address, seed, Boolean.toString(isReceiver), zone};
     }
 }

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-import io.hearsay.perf.link.Endpoint.Protocol;
 import io.hearsay.perf.link.ShapedNetwork.QueueCounters;
 import io.hearsay.perf.rig.RigOptions;
 import io.hearsay.perf.rig.Row;

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-import io.hearsay.perf.link.Endpoint.Protocol;
 import io.hearsay.perf.rig.Results;
 import io.hearsay.perf.rig.Rig;
 import io.hearsay.perf.rig.RigOptions;

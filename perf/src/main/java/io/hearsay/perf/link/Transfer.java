@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-import io.hearsay.perf.link.Endpoint.Protocol;
 import io.hearsay.perf.link.Endpoint.Request;
 import io.hearsay.perf.rig.ChildJvm;
 import io.hearsay.perf.rig.Samples;
@@ -112,6 +111,7 @@ final class Transfer implements AutoCloseable
     private void start(final Namespace namespace, final Protocol protocol, final String address) throws IOException
     {
         final String seed = ShapedNetwork.RECEIVER_ADDRESS;
-        endpoints.add(new EndpointSpec(protocol, address, seed, address.equals(seed), "").start(namespace, List.of()));
+        final EndpointSpec spec = new EndpointSpec(protocol, address, seed, address.equals(seed), "");
+        endpoints.add(ChildJvm.start(namespace.launcher(), List.of(), Endpoint.class, spec.format()));
     }
 }

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-import io.hearsay.perf.link.Endpoint.Protocol;
 import io.hearsay.perf.link.ShapedNetwork.QueueCounters;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 @Tag("long")
 class ScaleRigTest
@@ -31,11 +32,12 @@ class ScaleRigTest
         assertEquals(2 * 2, throughput.size());
         for (final Row row : throughput)
         {
-            assertEquals(1.1, row.metric("copies"), 0.1, row::toString);
+            assertTrue(row.metric("copies") >= 1 && row.metric("copies") <= 1.2, row::toString);
         }
         for (final Row row : throughput.subList(2, 4))
         {
-            assertEquals(1.1, row.metric("copies per remote zone"), 0.11, row::toString);
+            final double copies = row.metric("copies per remote zone");
+            assertTrue(copies >= 1 && copies <= 1.2, row::toString);
         }
         assertEquals(2, results.rows().stream().filter((row) -> row.metric("detection s") > 0).count());
     }
