@@ -109,7 +109,7 @@ public final class GossipEngine implements AutoCloseable
 
     /**
      * Returns an idle strategy that blocks until this engine has work, for an <code>AgentRunner</code> that runs only
-     * {@link #agent()}. It delays any other agent on the same thread by up to 250 ms.
+     * {@link #agent()}. It delays any other agent on the same thread by up to one second.
      *
      * @return the idle strategy, which only the thread that runs the agent may call.
      * @throws IllegalStateException if {@link Context#externalAgent} is not enabled.

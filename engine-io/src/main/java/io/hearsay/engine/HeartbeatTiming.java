@@ -13,7 +13,7 @@ final class HeartbeatTiming
     private static final int HEARTBEATS_PER_TIMEOUT = 10;
 
     /** A stalled or crashed engine reports nothing, so no client sleeps for longer than this. */
-    static final long MAX_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(250);
+    static final long MAX_SLEEP_NS = TimeUnit.SECONDS.toNanos(1);
 
     private HeartbeatTiming()
     {

@@ -51,7 +51,7 @@ final class Requests
     static final DirectBuffer EMPTY = new UnsafeBuffer(0, 0);
 
     /** Requests with a longer timeout are found by the periodic scan before they expire. */
-    private static final long MAX_SCAN_INTERVAL_NS = HeartbeatTiming.MAX_SLEEP_NS;
+    private static final long MAX_SCAN_INTERVAL_NS = 250_000_000L;
 
     /** The application's request handler, or null if this client does not serve requests. */
     private final MessageHandler handler;

@@ -27,7 +27,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Tests that sleeping engines and clients wake each other. A lost wake-up only delays a thread by up to 250 ms, so the
+ * Tests that sleeping engines and clients wake each other. A lost wake-up only delays a thread by up to 1 s, so the
  * tests exchange so many messages that they would time out if wake-ups did not work. Rare races are left to jcstress.
  */
 @Timeout(120)

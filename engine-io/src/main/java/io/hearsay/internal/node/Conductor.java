@@ -35,7 +35,7 @@ final class Conductor
     private static final long TIMER_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /** The interval of the timers while no callback or problem needs watching. */
-    private static final long QUIET_TIMER_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long QUIET_TIMER_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
     /**
      * The time allowed for the engine to start. The time allowed for it to stop is this value plus
@@ -57,7 +57,7 @@ final class Conductor
     final StateListeners states;
     final HealthMonitor monitor;
 
-    /** Tasks that run on this thread every 50 to 250 ms until they return true, and must not block. */
+    /** Tasks that run on this thread every 50 ms to 1 s until they return true, and must not block. */
     final Queue<LongPredicate> timerTasks = new ConcurrentLinkedQueue<>();
 
     private final NodeOptions options;

@@ -193,7 +193,7 @@ public final class Node implements Hearsay
             CompletableFuture.failedFuture(new BackPressureException("The node has not been started."));
     }
 
-    /** Runs a task with the current time every 50 to 250 ms, until it returns true. It must not block. */
+    /** Runs a task with the current time every 50 ms to 1 s, until it returns true. It must not block. */
     public void addTimerTask(final LongPredicate task)
     {
         conductor.timerTasks.add(task);

@@ -33,7 +33,7 @@ public final class EngineStatus implements AutoCloseable
      * The time since an engine's last heartbeat after which the engine is no longer reported as running. A healthy
      * engine writes a heartbeat every 100 ms.
      */
-    private static final long MAX_HEARTBEAT_AGE_MS = 1_000;
+    private static final long MAX_HEARTBEAT_AGE_MS = 3_000;
 
     private final EngineFile file;
     private final EngineInfo info;

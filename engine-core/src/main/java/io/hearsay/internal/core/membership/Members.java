@@ -47,6 +47,7 @@ public final class Members
     private static final int MAX_INTERVALS = 16;
     private static final int MAX_UNREACHABLE = 8;
     private static final long UNREACHABLE_PERIOD_PER_PEER_NS = 10 * CycleClock.MS_NS;
+    private static final long UNREACHABLE_TURN_NS = 500 * CycleClock.MS_NS;
 
     /** A node that misses a departure can consider the member live for up to four peer timeouts under local pauses. */
     private static final int TIMEOUTS_TO_DISPROVE_DEPARTURE = 5;
@@ -331,8 +332,9 @@ public final class Members
 
         final boolean isChanged = isReachabilityDue() || uncheckedCount > 0 || peerChangeCount != peers.changeCount();
         final int batches = 1 + registry.all().size() / (MAX_INTERVALS * MEMBERS_PER_CHECK);
+        final long idleIntervalNs = isReachabilityChanged ? UNREACHABLE_TURN_NS / 2 : CycleClock.HOUSEKEEPING_NS;
         final long intervalNs = isChanged ? CHECK_INTERVAL_NS * Math.min(MAX_INTERVALS, batches) :
-            Math.max(MIN_IDLE_INTERVAL_NS, CycleClock.HOUSEKEEPING_NS / batches);
+            Math.max(MIN_IDLE_INTERVAL_NS, idleIntervalNs / batches);
         return Math.min(announcer.deadlineNs(), checkNs + intervalNs);
     }
 
@@ -346,8 +348,8 @@ public final class Members
         final long periodNs = count * UNREACHABLE_PERIOD_PER_PEER_NS;
 
         return isReachabilityChanged && (count <= MemberRing.NEIGHBOR_COUNT ||
-            Math.floorMod(clock.nowNs() + (localNode.id() >>> 2), periodNs) < 2 * CycleClock.HOUSEKEEPING_NS &&
-            clock.nowNs() - unreachableUpdatedNs > 2 * CycleClock.HOUSEKEEPING_NS);
+            Math.floorMod(clock.nowNs() + (localNode.id() >>> 2), periodNs) < UNREACHABLE_TURN_NS &&
+            clock.nowNs() - unreachableUpdatedNs > UNREACHABLE_TURN_NS);
     }
 
     /** Adds the neighbors that this node cannot reach to its description, which helps operators to find partitions. */

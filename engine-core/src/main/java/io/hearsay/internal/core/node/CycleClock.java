@@ -23,7 +23,7 @@ public final class CycleClock
      * The longest time for which an idle agent sleeps. Housekeeping, such as refreshing the status tables, runs in any
      * cycle in which it is due, and causes an extra cycle only after this time.
      */
-    public static final long HOUSEKEEPING_NS = 250 * MS_NS;
+    public static final long HOUSEKEEPING_NS = 1_000 * MS_NS;
 
     /** A longer interval between two duty cycles is a pause. A shorter one is comparable to network delay. */
     private static final long MIN_PAUSE_NS = 10 * MS_NS;

@@ -247,7 +247,8 @@ public final class Relay
     private long expectedDelayNs(final Peer peer)
     {
         final NetworkPath path = peer.path();
-        final boolean mayLosePacket = peer.isOverdue(clock.nowNs()) || unrelayed.members().contains(peer) ||
+        final boolean isUnrelayed = reserve == 0 && unrelayed.members().contains(peer); // Only for local broadcasts.
+        final boolean mayLosePacket = peer.isOverdue(clock.nowNs()) || isUnrelayed ||
             RouteFlyweight.LENGTH + length > sender.bodyLength(sender.pathMtu(peer));
 
         return path.recentQueueingNs(clock.nowNs()) + (mayLosePacket ? LOSS_PENALTY_NS : 0) +
