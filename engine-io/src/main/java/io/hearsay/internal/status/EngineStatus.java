@@ -31,7 +31,7 @@ public final class EngineStatus implements AutoCloseable
 {
     /**
      * The time since an engine's last heartbeat after which the engine is no longer reported as running. A healthy
-     * engine writes a heartbeat every 100 ms.
+     * engine writes a heartbeat at least once per second.
      */
     private static final long MAX_HEARTBEAT_AGE_MS = 3_000;
 

@@ -258,7 +258,7 @@ class EngineMetricsTest
     void shouldReportUpOnlyWhileEngineIsRunning() throws IOException
     {
         engine.counters.increment(CounterDescriptor.PACKETS_SENT);
-        final String dead = text(snapshots(EngineFileFixture.START_MS + 1_001));
+        final String dead = text(snapshots(EngineFileFixture.START_MS + 3_001));
         assertTrue(dead.contains("\nhearsay_up 0.0\n"), dead);
         assertTrue(dead.contains("\nhearsay_packets_sent_total 1.0\n"), "The last values remain available");
 
