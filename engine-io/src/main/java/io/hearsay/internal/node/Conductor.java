@@ -312,7 +312,7 @@ final class Conductor
         final long nowNs = host.nanoTime();
         return Math.min(
             Math.min(polledNs + Math.min(retryNs, QUIET_TIMER_INTERVAL_NS), timerDeadlineNs + slackNs) - nowNs,
-            connection.get().idleNs());
+            Math.min(operations.idleNs(nowNs), connection.get().idleNs()));
     }
 
     private int doWork()

@@ -251,6 +251,12 @@ final class Operations
         return !receipts.isEmpty();
     }
 
+    /** Returns the time until the oldest receipt times out, or {@link Long#MAX_VALUE} if none is pending. */
+    long idleNs(final long nowNs)
+    {
+        return receipts.isEmpty() ? Long.MAX_VALUE : receipts.peek().deadlineNs - nowNs;
+    }
+
     /** Completes the futures of messages whose delivery confirmation has succeeded, failed or timed out. */
     int pollReceipts(final long nowNs)
     {
