@@ -74,7 +74,7 @@
                 <artifactId>hearsay-spring-boot-starter</artifactId>
                 <version>${project.version}</version>
             </dependency>
-            <!-- Required for passphrases and node identities. -->
+            <!-- Required for passphrases and certificates. -->
             <dependency>
                 <groupId>org.bouncycastle</groupId>
                 <artifactId>bcprov-jdk18on</artifactId>

@@ -70,7 +70,7 @@ public interface Hearsay extends AutoCloseable
      * this node receives, including the messages that a node with a journal fetches after a restart.
      *
      * @return this node.
-     * @throws IllegalArgumentException if a key or identity file is invalid.
+     * @throws IllegalArgumentException if a key or certificate file is invalid.
      * @throws IllegalStateException if the node was started before, its directory is in use, or there is no engine to
      *     attach to.
      * @throws java.io.UncheckedIOException if a socket or file cannot be opened, such as a port that is in use.
@@ -212,7 +212,8 @@ public interface Hearsay extends AutoCloseable
      * Finds a live member. Names need not be unique, because a restarted node can join before its previous process has
      * timed out. A responsive member takes precedence over a suspect member, and then the member that started last.
      *
-     * @param name the member's name, its address, or its node ID as 16 hexadecimal digits.
+     * @param name the member's name, its address, or its node ID as 16 hexadecimal digits. With certificates, its
+     *     {@linkplain Member#identity() identity} matches instead of its address.
      * @return the member, or an empty result if no live member matches.
      * @throws IllegalStateException if the node has not been started.
      */

@@ -211,15 +211,32 @@ public interface HearsayBuilder
     }
 
     /**
-     * Enables node identities, so that only the nodes on a trust list can join. Requires Bouncy Castle.
+     * Authenticates nodes by X.509 certificates, which makes the cluster key optional. Requires Bouncy Castle.
+     * <p>
+     * The directory has the layout of a Kubernetes TLS secret: <code>tls.crt</code> is the certificate chain,
+     * <code>tls.key</code> is its unencrypted ECDSA, Ed25519 or RSA key, and <code>ca.crt</code> has the trusted CAs. A
+     * CRL in the optional file <code>ca.crl</code> spreads to all nodes. Changed files are reloaded within a second.
      *
-     * @param identity the file created by <code>hearsay keygen --identity</code>.
-     * @param trustList the file with the signed list of trusted nodes.
+     * @param directory the directory with the PEM files.
+     * @return this builder.
+     * @see Member#identity()
+     */
+    default HearsayBuilder certificates(final Path directory)
+    {
+        return engine(context -> context.certificates(directory));
+    }
+
+    /**
+     * Sets the identities that may join a cluster with {@link #certificates}. By default, only certificates with the
+     * same identity as this node's own are accepted, which suits the replicas of one service.
+     *
+     * @param patterns the URI or DNS names, which must include this node's. <code>*</code> matches within one segment
+     *     of a URI or one label of a DNS name, and <code>**</code> matches any text.
      * @return this builder.
      */
-    default HearsayBuilder identity(final Path identity, final Path trustList)
+    default HearsayBuilder allowedIdentities(final String... patterns)
     {
-        return engine(context -> context.identity(identity, trustList));
+        return engine(context -> context.option("hearsay.allowedIdentities", String.join(",", patterns)));
     }
 
     /**

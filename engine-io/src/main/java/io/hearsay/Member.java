@@ -68,11 +68,22 @@ public interface Member
     long nodeId();
 
     /**
-     * Returns the name of the member, which need not be unique.
+     * Returns the name of the member, which need not be unique. With certificates, the name ends with the member's
+     * {@link #identity()}, so that no member can use the name of another identity.
      *
-     * @return the member's <code>hearsay.nodeName</code>, or its address if that option is not set.
+     * @return the member's <code>hearsay.nodeName</code>, or its address if that option is not set. With certificates,
+     *     <code>nodeName@identity</code>, or only the identity if the node name is not set or equal to it.
      */
     String name();
+
+    /**
+     * Returns the name that the member's certificate proves. Use it to authorize messages and requests, because the
+     * member chooses all of its other attributes itself. Replicas that share a certificate have the same identity.
+     *
+     * @return a URI, such as a SPIFFE ID, or a DNS name. It is empty if the cluster does not use certificates, or if
+     *     this node does not have the member's record.
+     */
+    String identity();
 
     /**
      * Returns the address that the member advertises.

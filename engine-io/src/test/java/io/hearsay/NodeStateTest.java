@@ -97,7 +97,7 @@ class NodeStateTest extends HearsayFixture
     @Test
     void shouldHaveASetterForEverySupportedOption()
     {
-        final Map<String, String> renamed = Map.of("nodeName", "name", "trust", "identity");
+        final Map<String, String> renamed = Map.of("nodeName", "name");
         final Set<String> setters =
             Arrays.stream(HearsayBuilder.class.getMethods()).map(Method::getName).collect(Collectors.toSet());
 

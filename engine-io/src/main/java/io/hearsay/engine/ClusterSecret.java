@@ -1,17 +1,5 @@
 package io.hearsay.engine;
 
-import java.io.IOException;
-import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.EnumSet;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
-
 import io.hearsay.internal.core.config.EngineProperty;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.crypto.cipher.Algorithm;
@@ -22,6 +10,17 @@ import io.hearsay.internal.crypto.protection.Keyring;
 import io.hearsay.internal.keys.InitialKeys;
 import io.hearsay.internal.keys.KeySource;
 import io.hearsay.internal.keys.NodeCredentials;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Holds the configured source of the cluster key: a key, key files, a passphrase, a passphrase file or insecure mode. A
@@ -38,8 +37,8 @@ final class ClusterSecret
     Path passphraseFile;
     char[] passphrase;
     boolean isInsecure;
-    /** The node's identity and trust list, or null if every node with the cluster key is trusted. */
-    NodeCredentials credentials;
+    /** Is true if nodes are authenticated by certificates, which makes the cluster key optional. */
+    boolean hasCertificates;
     private final Map<KeySource, Integer> sources = new LinkedHashMap<>();
 
     /** Replaces all configured key sources with the given key file. */
@@ -52,7 +51,7 @@ final class ClusterSecret
         isInsecure = false;
     }
 
-    /** Returns the number of configured key sources. A valid configuration has exactly one source. */
+    /** Returns the number of configured key sources. A valid configuration has at most one source. */
     int count()
     {
         return (keyFiles.isEmpty() ? 0 : 1) + (passphraseFile == null ? 0 : 1) + (passphrase == null ? 0 : 1) +
@@ -62,7 +61,13 @@ final class ClusterSecret
     /** Throws an {@link IllegalArgumentException} if the key source is missing or conflicts with other options. */
     void validate(final Algorithm algorithm, final Set<Algorithm> accepted)
     {
-        if (count() == 0)
+        if (hasCertificates && isInsecure)
+        {
+            throw new IllegalArgumentException(
+                "Options " + EngineProperty.CERTIFICATES.key() + " and " + EngineProperty.INSECURE.key() +
+                " exclude each other. Remove one of them.");
+        }
+        if (count() == 0 && !hasCertificates)
         {
             throw new IllegalArgumentException(
                 "No cluster key is configured. Provide a key file (--key-file, " + EngineProperty.KEY_FILE.key() +
@@ -106,15 +111,19 @@ final class ClusterSecret
         return algorithms.stream().map(Algorithm::label).collect(Collectors.joining(","));
     }
 
-    /** Loads the keys and builds the keyring that encrypts and authenticates packets. */
+    /** Loads the keys and builds the keyring. The credentials are null if this node has no certificate. */
     Keyring protection(
-        final Algorithm algorithm, final Set<Algorithm> accepted, final String clusterName, final Settings settings)
+        final Algorithm algorithm,
+        final Set<Algorithm> accepted,
+        final String clusterName,
+        final Settings settings,
+        final NodeCredentials credentials)
     {
         final ClusterProtection protection =
             new ClusterProtection().algorithm(algorithm).clusterName(clusterName).settings(settings);
         if (credentials != null)
         {
-            protection.senderKeys(new SecureRandom(), credentials::senderKeys);
+            protection.credentials(credentials::newCredentials);
         }
         if (isInsecure)
         {
@@ -126,8 +135,8 @@ final class ClusterSecret
         {
             readKeys(keys, clusterName);
             return protection.accept(accepted.toArray(new Algorithm[0]))
-                .key(keys.get(0))
-                .acceptKeys(keys.subList(1, keys.size()).toArray(new ClusterKey[0]))
+                .key(keys.isEmpty() ? null : keys.get(0))
+                .acceptKeys(keys.stream().skip(1).toArray(ClusterKey[]::new))
                 .build();
         }
         catch (final IOException ex)

@@ -1,6 +1,26 @@
 package io.hearsay.engine;
 
-import java.io.IOException;
+import io.hearsay.Discovery;
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.EngineProperty;
+import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.spi.PacketTransport;
+import io.hearsay.internal.crypto.cipher.Algorithm;
+import io.hearsay.internal.discovery.AddressSource;
+import io.hearsay.internal.discovery.Discoveries;
+import io.hearsay.internal.host.Host;
+import io.hearsay.internal.journal.JournalContext;
+import io.hearsay.internal.journal.SyncPolicy;
+import io.hearsay.internal.keys.NodeCredentials;
+import io.hearsay.internal.shm.EngineDirectory;
+import org.agrona.ErrorHandler;
+import org.agrona.concurrent.BackoffIdleStrategy;
+import org.agrona.concurrent.BusySpinIdleStrategy;
+import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.SleepingIdleStrategy;
+import org.agrona.concurrent.YieldingIdleStrategy;
+
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -16,28 +36,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
-
-import io.hearsay.Discovery;
-import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.config.EngineProperty;
-import io.hearsay.internal.core.config.Settings;
-import io.hearsay.internal.core.spi.PacketTransport;
-import io.hearsay.internal.crypto.cipher.Algorithm;
-import io.hearsay.internal.discovery.AddressSource;
-import io.hearsay.internal.discovery.Discoveries;
-import io.hearsay.internal.host.Host;
-import io.hearsay.internal.journal.JournalContext;
-import io.hearsay.internal.journal.SyncPolicy;
-import io.hearsay.internal.keys.KeySource;
-import io.hearsay.internal.keys.NodeCredentials;
-import io.hearsay.internal.shm.EngineDirectory;
-import org.agrona.ErrorHandler;
-import org.agrona.concurrent.BackoffIdleStrategy;
-import org.agrona.concurrent.BusySpinIdleStrategy;
-import org.agrona.concurrent.IdleStrategy;
-import org.agrona.concurrent.NanoClock;
-import org.agrona.concurrent.SleepingIdleStrategy;
-import org.agrona.concurrent.YieldingIdleStrategy;
 
 /**
  * Holds and validates the options and dependencies of an engine. Each option is initialized from its system property
@@ -84,11 +82,6 @@ final class EngineInputs
     UnaryOperator<PacketTransport> transportDecorator = UnaryOperator.identity();
     Long seed;
     boolean isExternalAgent;
-    /**
-     * The option that makes each publisher attach MACs to its messages, so that receivers can verify who published
-     * them. This option requires a node identity (a per-node key pair).
-     */
-    boolean hasOriginAuthentication;
 
     private final Map<EngineProperty, String> texts = new EnumMap<>(EngineProperty.class);
     private boolean isConcluded;
@@ -163,7 +156,6 @@ final class EngineInputs
         }
         advertised = parse(EngineProperty.ADVERTISE, get(EngineProperty.ADVERTISE), Discoveries::parseAdvertised);
         hasWarmUp = flag(EngineProperty.WARM_UP);
-        hasOriginAuthentication = flag(EngineProperty.ORIGIN_AUTHENTICATION);
         concludeDirectory();
         concludeJournal();
         isConcluded = true;
@@ -241,6 +233,12 @@ final class EngineInputs
         {
             algorithm = Algorithm.NONE;
         }
+        secret.hasCertificates = !get(EngineProperty.CERTIFICATES).isEmpty();
+        if (!secret.hasCertificates && !get(EngineProperty.ALLOWED_IDENTITIES).isEmpty())
+        {
+            throw new IllegalArgumentException("Option " + EngineProperty.ALLOWED_IDENTITIES.key() +
+                " has no effect without certificates. Set " + EngineProperty.CERTIFICATES.key() + " (--certificates).");
+        }
         secret.validate(algorithm, accepted);
     }
 
@@ -258,29 +256,24 @@ final class EngineInputs
         }
     }
 
-    /** Loads this node's identity and trust list, or returns null if no identity is configured. */
+    /** Loads this node's certificates, or returns null if it has none. */
     NodeCredentials openCredentials()
     {
-        final String identity = get(EngineProperty.IDENTITY);
-        final String trustList = get(EngineProperty.TRUST);
-        if (identity.isEmpty() != trustList.isEmpty())
-        {
-            throw new IllegalArgumentException(
-                "Options " + EngineProperty.IDENTITY.key() + " and " + EngineProperty.TRUST.key() +
-                " require each other. Set both or neither.");
-        }
-        if (identity.isEmpty())
-        {
-            return null;
-        }
-
         try
         {
-            return NodeCredentials.open(Path.of(identity), Path.of(trustList), host);
+            return !secret.hasCertificates ? null : new NodeCredentials(
+                Path.of(get(EngineProperty.CERTIFICATES)),
+                list(get(EngineProperty.ALLOWED_IDENTITIES)),
+                get(EngineProperty.CLUSTER),
+                settings.get(EngineOption.MAX_CLOCK_SKEW),
+                journal == null ? null : journal.directory().resolve("credentials"),
+                host);
         }
-        catch (final IOException ex)
+        catch (final NoClassDefFoundError ex)
         {
-            throw new IllegalArgumentException(KeySource.describe(ex), ex);
+            throw new IllegalStateException(
+                "Certificates need org.bouncycastle:bcprov-jdk18on on the class path. " +
+                "Add the dependency; hearsay-bom manages its version.", ex);
         }
     }
 

@@ -1,23 +1,14 @@
 package io.hearsay.engine;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.Map;
-import java.util.SplittableRandom;
-import java.util.TreeMap;
-import java.util.function.Consumer;
-
 import io.hearsay.internal.core.agent.GossipAgent;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.EngineProperty;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.GossipContext;
-import io.hearsay.internal.core.spi.OriginAuthenticator;
+import io.hearsay.internal.core.spi.Credentials;
 import io.hearsay.internal.core.spi.PacketTransport;
-import io.hearsay.internal.core.spi.SenderKeys;
+import io.hearsay.internal.core.spi.PairwiseProtection;
 import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.core.table.MemberTags;
 import io.hearsay.internal.crypto.protection.Keyring;
@@ -46,6 +37,15 @@ import io.hearsay.internal.shm.TableFile;
 import io.hearsay.internal.status.EngineStatus;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.status.CountersManager;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * Creates and connects the components of an engine. If a step fails, the launcher closes the resources from all
@@ -131,24 +131,21 @@ final class EngineLauncher
         final long random = inputs.host.random();
         final long seed = inputs.seed != null ? inputs.seed : inputs.host.random();
         final String cluster = inputs.get(EngineProperty.CLUSTER);
-        final NodeCredentials credentials = inputs.openCredentials();
-        undo.push(() -> CloseHelper.close(credentials));
-        inputs.secret.credentials = credentials;
+        final NodeCredentials certificates = inputs.openCredentials();
         final Keyring protection = undoable(inputs.secret.protection(
-            inputs.algorithm, inputs.accepted, cluster, inputs.settings));
-        final SenderKeys senderKeys = protection.senderKeys();
-        final long nodeId = senderKeys == null ? random : senderKeys.nodeId(random);
+            inputs.algorithm, inputs.accepted, cluster, inputs.settings, certificates));
+        final Credentials credentials =
+            protection instanceof PairwiseProtection pairwise ? pairwise.credentials() : null;
+        final long nodeId = credentials == null ? random : credentials.nodeId();
         final EngineResources resources = resources(nodeId);
         resources.directory().trackFiles();
         final Host.Endpoint port = open(resources, seed);
         final PacketTransport transport = undoable(port.transport());
         resources.file().address(port.address());
 
-        final OriginAuthenticator authenticator =
-            credentials != null && inputs.hasOriginAuthentication ? credentials.originAuthentication(cluster) : null;
-        if (credentials != null)
+        if (certificates != null)
         {
-            credentials.start(resources.errors());
+            certificates.start(resources.errors());
         }
         final MemberEntry self = newMemberEntry();
         final GossipAgent gossip = new GossipAgent(new GossipContext(
@@ -164,11 +161,15 @@ final class EngineLauncher
             resources.log().buffer(),
             resources.table(),
             resources.journal(),
-            authenticator), self);
+            credentials), self);
         final KeyringCommands keys = new KeyringCommands(
             protection, inputs.secret.origin(cluster), resources.file().responses(), resources.errors());
         final Wakeups wakeups =
             undoable(new Wakeups(resources, selector, resources.table().newReader()::version, inputs.host));
+        if (certificates != null)
+        {
+            certificates.agentWaker(wakeups::wakeEngine);
+        }
         final EngineAgent agent = new EngineAgent(resources, gossip, keys, wakeups, "hearsay-" + inputs.nodeName);
         undo.clear();
         undo.push(agent::onClose);

@@ -531,19 +531,14 @@ public final class GossipEngine implements AutoCloseable
         }
 
         /**
-         * Enables per-node identities. The node then rejects packets from nodes that are not on the trust list, even if
-         * they have the cluster key.
+         * Authenticates nodes by X.509 certificates; see {@link io.hearsay.HearsayBuilder#certificates}.
          *
-         * @param identity the file created by <code>hearsay keygen --identity</code>, which must be accessible only to
-         *     its owner.
-         * @param trustList the file with the signed list of trusted nodes. An update on any node propagates to the
-         *     whole cluster.
+         * @param directory the directory with the PEM files, which are reloaded when they change.
          * @return this context.
          */
-        public Context identity(final Path identity, final Path trustList)
+        public Context certificates(final Path directory)
         {
-            return option(EngineProperty.IDENTITY.key(), identity.toString())
-                .option(EngineProperty.TRUST.key(), trustList.toString());
+            return option(EngineProperty.CERTIFICATES.key(), directory.toString());
         }
 
         /**

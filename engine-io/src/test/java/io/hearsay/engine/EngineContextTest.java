@@ -1,15 +1,5 @@
 package io.hearsay.engine;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
-
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.EngineProperty;
 import io.hearsay.internal.core.config.Settings;
@@ -24,11 +14,22 @@ import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 class EngineContextTest
 {
@@ -136,7 +137,8 @@ class EngineContextTest
                 directory.resolve("b"), directory.resolve("a"), directory.resolve("c"))))
         {
             final EngineInputs inputs = context.conclude().inputs();
-            try (Keyring keyring = inputs.secret.protection(inputs.algorithm, inputs.accepted, "", inputs.settings))
+            try (Keyring keyring =
+                inputs.secret.protection(inputs.algorithm, inputs.accepted, "", inputs.settings, null))
             {
                 assertEquals(
                     List.of(ids.get(1), ids.get(0), ids.get(2)),
@@ -258,18 +260,20 @@ class EngineContextTest
         final Settings settings = new Settings().conclude();
 
         final IllegalArgumentException rejection = assertThrows(
-            IllegalArgumentException.class, () -> secret.protection(Algorithm.AES_256_OCB, Set.of(), "", settings));
+            IllegalArgumentException.class,
+            () -> secret.protection(Algorithm.AES_256_OCB, Set.of(), "", settings, null));
         assertTrue(rejection.getMessage().contains("chmod 600"), rejection.getMessage());
 
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
-        try (PacketProtection protection = secret.protection(Algorithm.AES_256_OCB, Set.of(), "", settings))
+        try (PacketProtection protection = secret.protection(Algorithm.AES_256_OCB, Set.of(), "", settings, null))
         {
             assertEquals(Algorithm.AES_256_OCB.number(), protection.algorithm());
         }
         final ClusterSecret missing = new ClusterSecret();
         missing.passphraseFile = directory.resolve("nowhere");
         final IllegalArgumentException none = assertThrows(
-            IllegalArgumentException.class, () -> missing.protection(Algorithm.AES_256_OCB, Set.of(), "", settings));
+            IllegalArgumentException.class,
+            () -> missing.protection(Algorithm.AES_256_OCB, Set.of(), "", settings, null));
         assertTrue(none.getMessage().contains("nowhere"), none.getMessage());
     }
 }

@@ -246,7 +246,7 @@ class StarterTest
     {
         final List<Member> members = new ArrayList<>();
         others.forEach((id, state) ->
-            members.add(new MemberSnapshot(id, "node-" + id, "", "", "", "", Map.of(), 0, state, 0)));
+            members.add(new MemberSnapshot(id, "node-" + id, "", "", "", "", "", Map.of(), 0, state, 0)));
         return NodeHealth.of(isSynced ? Hearsay.State.RUNNING : Hearsay.State.SYNCING, members, List.of()).isUp() ?
             Status.UP : Status.DOWN;
     }

@@ -155,11 +155,10 @@ class ServiceTest
     }
 
     @Test
-    void shouldReportMissingIdentityDependency()
+    void shouldReportMissingCertificateDependency()
     {
-        final Path file = directory.resolve("key");
-        final Exception failure = assertThrows(
-            Exception.class, () -> GossipEngine.launch(node("a").identity(file, directory.resolve("cluster.trust"))));
+        final Exception failure =
+            assertThrows(Exception.class, () -> GossipEngine.launch(node("a").certificates(directory)));
         assertTrue(failure.getMessage().contains("org.bouncycastle:bcprov-jdk18on"), failure::toString);
     }
 }

@@ -1,21 +1,27 @@
 package io.hearsay.internal.host;
 
-import java.security.SecureRandom;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.Function;
-import java.util.function.IntSupplier;
-import java.util.function.LongSupplier;
-
 import io.hearsay.internal.core.config.EngineProperty;
 import io.hearsay.internal.core.spi.PacketTransport;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
+
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
 
 /**
  * Provides clocks, randomness, threads and the network to engines and clients. The default methods use the real
@@ -123,12 +129,42 @@ public interface Host extends NanoClock, EpochClock
     /** Creates a scheduler with one daemon thread of the given name. The caller shuts it down. */
     default ScheduledExecutorService newScheduler(final String threadName)
     {
-        return new ScheduledThreadPoolExecutor(1, task ->
+        return new ScheduledThreadPoolExecutor(1, daemonThreads(threadName));
+    }
+
+    /**
+     * Creates a daemon thread that runs tasks in order. Submitting a task does not allocate.
+     *
+     * @param capacity the number of tasks that can wait.
+     * @param afterTask runs on that thread after each task.
+     */
+    default ExecutorService newExecutor(final String threadName, final int capacity, final Runnable afterTask)
+    {
+        return new ThreadPoolExecutor(
+            1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(capacity), daemonThreads(threadName))
+        {
+            @Override
+            protected void afterExecute(final Runnable task, final Throwable failure)
+            {
+                afterTask.run();
+            }
+        };
+    }
+
+    /** Returns a thread-safe source of secret keys. */
+    default RandomGenerator secureRandom()
+    {
+        return new SecureRandom();
+    }
+
+    private static ThreadFactory daemonThreads(final String threadName)
+    {
+        return task ->
         {
             final Thread thread = new Thread(task, threadName);
             thread.setDaemon(true);
             return thread;
-        });
+        };
     }
 
     /**

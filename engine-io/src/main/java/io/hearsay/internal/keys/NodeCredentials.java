@@ -1,210 +1,175 @@
 package io.hearsay.internal.keys;
 
+import io.hearsay.internal.core.spi.Credentials;
+import io.hearsay.internal.crypto.certificate.CertificateFiles;
+import io.hearsay.internal.crypto.identity.CertificateContext;
+import io.hearsay.internal.crypto.identity.CertificateCredentials;
+import io.hearsay.internal.crypto.identity.TrustManager;
+import io.hearsay.internal.crypto.protection.Sessions;
+import io.hearsay.internal.host.Host;
+import io.hearsay.internal.shm.FileFailure;
+import org.agrona.ErrorHandler;
+
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.util.Arrays;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-import io.hearsay.internal.core.spi.OriginAuthenticator;
-import io.hearsay.internal.core.spi.SenderKeys;
-import io.hearsay.internal.crypto.identity.Handshakes;
-import io.hearsay.internal.crypto.identity.Identity;
-import io.hearsay.internal.crypto.identity.MacVector;
-import io.hearsay.internal.crypto.identity.TrustFile;
-import io.hearsay.internal.crypto.identity.TrustList;
-import io.hearsay.internal.crypto.protection.NodeKeys;
-import io.hearsay.internal.host.ErrorLogger;
-import io.hearsay.internal.host.Host;
-import org.agrona.CloseHelper;
-import org.agrona.ErrorHandler;
-
 /**
- * Owns this node's identity key pair, the file that lists the trusted members, and the thread that computes handshakes.
- * When the file is updated with a newer list, this node starts using that list. When a peer sends a newer list, this
- * node saves it to the file.
+ * Runs the background threads of a node that uses certificates. The handshake thread also watches the certificate
+ * files. Signatures of messages have a separate thread, so that a flood of handshakes cannot delay them.
  */
-public final class NodeCredentials implements Handshakes.Worker
+public final class NodeCredentials implements CertificateCredentials.Workers
 {
-    private static final long POLL_INTERVAL_MS = 100;
+    private static final long POLL_INTERVAL_MS = 200;
 
-    private final Identity identity;
-    private final Path file;
-    private final ScheduledExecutorService thread;
-    private volatile ErrorHandler errorHandler = ErrorLogger.INSTANCE;
-    private Handshakes handshakes;
-    /** Authenticates the original publisher of each message. Null if origin authentication is disabled. */
-    private MacVector authenticator;
+    /** The callers limit their unfinished tasks to fewer than this. */
+    private static final int SIGNATURE_QUEUE_CAPACITY = 2_048;
 
-    // After startup, only the handshake thread accesses the following fields.
-    private TrustList list;
-    private TrustList listOnDisk;
-    private long readMs;
-    private long seenMs;
-
-    private NodeCredentials(
-        final Identity identity, final Path file, final TrustList list, final long readMs, final Host host)
-    {
-        this.identity = identity;
-        this.file = file;
-        this.list = list;
-        this.listOnDisk = list;
-        this.readMs = readMs;
-        thread = host.newScheduler("hearsay-handshakes");
-    }
-
-    public static NodeCredentials open(final Path identityFile, final Path trustFile, final Host host)
-        throws IOException
-    {
-        final long readMs = trustFile.toFile().lastModified();
-        try
-        {
-            final Identity identity = Identity.read(identityFile);
-            return new NodeCredentials(identity, trustFile, TrustFile.read(trustFile), readMs, host);
-        }
-        catch (final NoClassDefFoundError ex)
-        {
-            throw new IllegalStateException(
-                "An identity needs org.bouncycastle:bcprov-jdk18on on the class path. " +
-                "Add the dependency; hearsay-bom manages its version.", ex);
-        }
-    }
-
-    /** Creates the component that exchanges sender keys with other members. Must be called only once. */
-    public SenderKeys senderKeys(final NodeKeys nodeKeys)
-    {
-        handshakes = new Handshakes(nodeKeys, identity, list, new SecureRandom(), this);
-        return handshakes;
-    }
+    private final CertificateFiles files;
+    private final TrustManager trust;
+    private final Host host;
+    private final Queue<Throwable> earlyErrors = new ConcurrentLinkedQueue<>();
+    private final WatchedFiles certificateFiles;
+    private final WatchedFiles crlFile;
+    private volatile ErrorHandler errorHandler = earlyErrors::add;
+    private volatile Runnable agentWaker = () -> {};
+    private ScheduledExecutorService handshakeThread;
+    private ExecutorService signatureThread;
+    private CertificateCredentials credentials;
 
     /**
-     * Creates the authenticator that proves and verifies which node published a message. Must be called only once,
-     * before the engine starts.
+     * Reads the certificates, and creates this node's keys.
+     *
+     * @param archive the directory in which credentials and CRLs outlive the process, or null.
+     * @throws IllegalArgumentException if a file is unusable. The message names the file and the remedy.
      */
-    public OriginAuthenticator originAuthentication(final String clusterName)
+    public NodeCredentials(
+        final Path directory,
+        final List<String> allowedIdentities,
+        final String clusterName,
+        final long maxClockSkewNs,
+        final Path archive,
+        final Host host)
     {
-        authenticator = new MacVector(identity, list, clusterName);
-        return authenticator;
-    }
-
-    @Override
-    public void onAdopted(final TrustList adopted)
-    {
-        if (authenticator != null)
+        this.host = host;
+        files = new CertificateFiles(directory);
+        // A CA bundle that is still being written could disconnect nodes, but a CRL is safe to read at any time.
+        certificateFiles = new WatchedFiles(List.of(files.chainFile(), files.keyFile(), files.bundleFile()), true);
+        crlFile = new WatchedFiles(List.of(files.crlFile()), false);
+        try
         {
-            authenticator.update(adopted);
+            trust = new TrustManager(new CertificateContext(
+                files, allowedIdentities, clusterName, TimeUnit.NANOSECONDS.toMillis(maxClockSkewNs), archive,
+                host.secureRandom(), host, error -> errorHandler.onError(error)));
         }
-        execute(() -> write(adopted));
+        catch (final IOException ex)
+        {
+            throw new IllegalArgumentException(describe(ex), ex);
+        }
     }
 
-    /** Starts polling the trust list file for changes. */
+    /** Creates the credentials, whose owner must close them. This method must be called only once. */
+    public Credentials newCredentials(final Sessions sessions)
+    {
+        credentials = new CertificateCredentials(trust, sessions, this);
+        return credentials;
+    }
+
+    /** Starts the threads. The journal, if there is one, must have been opened. */
     public void start(final ErrorHandler engineErrors)
     {
         errorHandler = engineErrors;
-        thread.scheduleWithFixedDelay(
-            () -> run(this::pollFile), POLL_INTERVAL_MS, POLL_INTERVAL_MS, TimeUnit.MILLISECONDS);
+        earlyErrors.forEach(engineErrors::onError);
+        credentials.start();
+        handshakeThread = host.newScheduler("hearsay-handshakes");
+        signatureThread = host.newExecutor("hearsay-signatures", SIGNATURE_QUEUE_CAPACITY, this::wakeAgent);
+        handshakeThread.scheduleWithFixedDelay(() -> run(this::poll), 0, POLL_INTERVAL_MS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Sets the action that wakes the agent when a background task has finished. */
+    public void agentWaker(final Runnable waker)
+    {
+        agentWaker = waker;
     }
 
     @Override
-    public void execute(final Runnable step)
+    public void handshake(final Runnable task)
     {
-        try
+        execute(handshakeThread, () -> run(task));
+    }
+
+    @Override
+    public void signature(final Runnable task)
+    {
+        execute(signatureThread, task);
+    }
+
+    @Override
+    public void wakeAgent()
+    {
+        agentWaker.run();
+    }
+
+    @Override
+    public void close()
+    {
+        if (signatureThread != null)
         {
-            thread.execute(() -> run(step));
-        }
-        catch (final RejectedExecutionException ignore)
-        {
-            // The engine is shutting down, so the task can be dropped.
+            handshakeThread.shutdownNow();
+            signatureThread.shutdownNow();
         }
     }
 
-    private void run(final Runnable step)
+    private static void execute(final ExecutorService thread, final Runnable task)
+    {
+        if (!thread.isShutdown())
+        {
+            thread.execute(task);
+        }
+    }
+
+    private void run(final Runnable task)
     {
         try
         {
-            step.run();
+            task.run();
         }
         catch (final Throwable ex)
         {
-            if (!thread.isShutdown())
+            if (!handshakeThread.isShutdown())
             {
                 errorHandler.onError(ex);
             }
         }
     }
 
-    /**
-     * Reloads the trust list file if it has changed. To avoid reading a partially written file, waits until two
-     * consecutive polls see the same modification time.
-     */
-    private void pollFile()
+    private void poll()
     {
-        final long modifiedMs = file.toFile().lastModified();
-        final boolean isStable = modifiedMs == seenMs;
-        seenMs = modifiedMs;
-        if (isStable && modifiedMs != 0 && modifiedMs != readMs)
+        final long nowNs = host.nanoTime();
+        if (certificateFiles.poll(nowNs, credentials::reloadCertificates, this::onReloadFailure))
         {
-            readMs = modifiedMs;
-            try
-            {
-                onFile(TrustFile.read(file));
-            }
-            catch (final IOException ex)
-            {
-                report("could not be reloaded, so the current list remains in use: " + KeySource.describe(ex), ex);
-            }
+            crlFile.invalidate(); // The new bundle may have the issuer of a CRL that was rejected.
+        }
+        crlFile.poll(nowNs, credentials::reloadCrls, this::onReloadFailure);
+        credentials.checkExpiry();
+    }
+
+    private void onReloadFailure(final IOException ex)
+    {
+        if (!handshakeThread.isShutdown())
+        {
+            errorHandler.onError(new IllegalStateException(describe(ex) + " The previous content remains in use.", ex));
         }
     }
 
-    private void onFile(final TrustList read)
+    private static String describe(final IOException ex)
     {
-        listOnDisk = read;
-        if (read.isNewerThan(list))
-        {
-            handshakes.offer(read);
-        }
-        else if (list.isNewerThan(read))
-        {
-            // Overwrite the outdated trust list file, so that the node cannot revert to the older list after a restart.
-            write(list);
-        }
-        else if (!Arrays.equals(read.operator(), list.operator()))
-        {
-            report(
-                "was ignored because another operator signed it. Restart this node to trust the new operator.", null);
-        }
-    }
-
-    private void write(final TrustList adopted)
-    {
-        list = adopted;
-        if (listOnDisk.isNewerThan(adopted) || adopted.isNewerThan(listOnDisk))
-        {
-            try
-            {
-                TrustFile.write(file, adopted);
-                listOnDisk = adopted;
-                readMs = file.toFile().lastModified();
-            }
-            catch (final IOException ex)
-            {
-                report("could not be updated with the list that is in use: " + KeySource.describe(ex), ex);
-            }
-        }
-    }
-
-    private void report(final String problem, final Exception cause)
-    {
-        errorHandler.onError(new IllegalStateException("Trust list file " + file + " " + problem, cause));
-    }
-
-    @Override
-    public void close()
-    {
-        thread.shutdownNow();
-        CloseHelper.close(authenticator);
-        identity.close();
+        return ex instanceof FileSystemException named ? FileFailure.describe(named) : ex.getMessage();
     }
 }

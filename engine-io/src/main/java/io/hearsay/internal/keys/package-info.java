@@ -3,6 +3,6 @@
  * {@link KeyLoader} reads key files in the background. {@link KeyringCommandDescriptor} and {@link KeyringResponse}
  * define the shared-memory messages, which never contain a key or passphrase.
  * <p>
- * {@link NodeCredentials} loads the node's identity, watches the trust list file and runs the handshake thread.
+ * {@link NodeCredentials} watches the node's certificate files, and runs the threads for handshakes and signatures.
  */
 package io.hearsay.internal.keys;

@@ -1,5 +1,10 @@
 package io.hearsay.internal.member;
 
+import io.hearsay.Member;
+import io.hearsay.internal.core.table.MemberEntry;
+import io.hearsay.internal.status.Amounts;
+import io.hearsay.internal.status.MemberStatus;
+
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
@@ -9,15 +14,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-import io.hearsay.Member;
-import io.hearsay.internal.core.table.MemberEntry;
-import io.hearsay.internal.status.Amounts;
-import io.hearsay.internal.status.MemberStatus;
-
 /** Implements {@link Member}. Times are in milliseconds since the epoch, and 0 means that a time is unknown. */
 public record MemberSnapshot(
     long nodeId,
     String name,
+    String identity,
     String address,
     String zone,
     String version,
@@ -46,7 +47,8 @@ public record MemberSnapshot(
     {
         return new MemberSnapshot(
             nodeId,
-            entry.attributes().getOrDefault(MemberEntry.NAME, Amounts.nodeId(nodeId)),
+            entry.name().isEmpty() ? Amounts.nodeId(nodeId) : entry.name(),
+            entry.get(MemberEntry.IDENTITY),
             entry.get(MemberEntry.ADDRESS),
             entry.get(MemberEntry.ZONE),
             entry.get(MemberEntry.VERSION),
@@ -77,7 +79,7 @@ public record MemberSnapshot(
     /** Returns a member whose attributes are unavailable. */
     public static Member unknown(final long nodeId, final State state)
     {
-        return new MemberSnapshot(nodeId, Amounts.nodeId(nodeId), "", "", "", "", Map.of(), 0, state, 0);
+        return new MemberSnapshot(nodeId, Amounts.nodeId(nodeId), "", "", "", "", "", Map.of(), 0, state, 0);
     }
 
     public static Member withState(final Member member, final State state)
@@ -85,6 +87,7 @@ public record MemberSnapshot(
         return new MemberSnapshot(
             member.nodeId(),
             member.name(),
+            member.identity(),
             member.address(), member.zone(), member.version(),
             member.metadata(), member.tags(),
             member.startedAt().toEpochMilli(),
@@ -99,12 +102,13 @@ public record MemberSnapshot(
             !later.tags().equals(earlier.tags()) || !later.metadata().equals(earlier.metadata());
     }
 
-    /** Finds a present member by name, address or hexadecimal node ID; see {@link io.hearsay.Hearsay#member}. */
+    /** Finds a present member by node ID, name, identity or address; see {@link io.hearsay.Hearsay#member}. */
     public static Optional<Member> find(final String text, final List<Member> members)
     {
+        // With certificates, addresses do not identify members, because a member can advertise any address.
         return members.stream().filter(Member::isPresent)
-            .filter(member -> text.equals(member.name()) || text.equals(member.address()) ||
-                text.equals(Amounts.nodeId(member.nodeId())))
+            .filter(member -> text.equals(member.name()) || text.equals(Amounts.nodeId(member.nodeId())) ||
+                text.equals(member.identity().isEmpty() ? member.address() : member.identity()))
             .max(NAME_PRECEDENCE);
     }
 

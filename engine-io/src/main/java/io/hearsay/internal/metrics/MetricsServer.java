@@ -1,6 +1,16 @@
 package io.hearsay.internal.metrics;
 
+import com.sun.net.httpserver.HttpHandler;
+import com.sun.net.httpserver.HttpServer;
+import io.hearsay.internal.net.LocalAddress;
+import io.prometheus.metrics.config.PrometheusProperties;
+import io.prometheus.metrics.exporter.common.PrometheusScrapeHandler;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import org.agrona.ErrorHandler;
+import org.agrona.concurrent.EpochClock;
+
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -9,14 +19,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-
-import com.sun.net.httpserver.HttpServer;
-import io.hearsay.internal.net.LocalAddress;
-import io.prometheus.metrics.config.PrometheusProperties;
-import io.prometheus.metrics.exporter.common.PrometheusScrapeHandler;
-import io.prometheus.metrics.model.registry.PrometheusRegistry;
-import org.agrona.ErrorHandler;
-import org.agrona.concurrent.EpochClock;
+import java.util.regex.Pattern;
 
 /**
  * Serves the metrics, health probes and status page of one engine over HTTP. If more than {@value #MAX_REQUESTS}
@@ -29,6 +32,7 @@ public final class MetricsServer implements AutoCloseable
     private static final int BACKLOG = 16;
     private static final int MAX_REQUESTS = 64;
     private static final long CLOSE_TIMEOUT_S = 5;
+    private static final Pattern LOCAL_HOST = Pattern.compile("(?i)localhost|[0-9.]+|\\[[0-9a-f:.]+]");
 
     private final ExecutorService executor;
     private final HttpServer server;
@@ -50,8 +54,8 @@ public final class MetricsServer implements AutoCloseable
             new PrometheusScrapeHandler(PrometheusProperties.builder().build(), registry);
         final ExecutorService executor = Executors.newCachedThreadPool(MetricsServer::newThread);
         final Deque<Thread> activeThreads = new ArrayDeque<>();
-        server.createContext(PATH, exchange -> scrapes.handleRequest(new TextExchange(exchange)));
-        server.createContext("/", new StatusPage(directory, clock));
+        server.createContext(PATH, checkHost(bind, exchange -> scrapes.handleRequest(new TextExchange(exchange))));
+        server.createContext("/", checkHost(bind, new StatusPage(directory, clock)));
         server.setExecutor(task -> execute(executor, () -> handle(task, activeThreads), errorHandler));
         server.start();
         return new MetricsServer(executor, server);
@@ -71,6 +75,25 @@ public final class MetricsServer implements AutoCloseable
         {
             errorHandler.onError(new IllegalStateException("Cannot start a thread for a metrics request: " + ex, ex));
         }
+    }
+
+    /** On a loopback address, rejects the host names with which a web page could reach the server by DNS rebinding. */
+    private static HttpHandler checkHost(final InetSocketAddress bind, final HttpHandler handler)
+    {
+        return !bind.getAddress().isLoopbackAddress() ? handler : exchange ->
+        {
+            final String header = exchange.getRequestHeaders().getFirst("Host");
+            final String host = header == null ? "localhost" : header.replaceFirst(":[0-9]*$", "");
+            if (LOCAL_HOST.matcher(host).matches() || host.equalsIgnoreCase(bind.getHostString()))
+            {
+                handler.handle(exchange);
+            }
+            else
+            {
+                exchange.sendResponseHeaders(HttpURLConnection.HTTP_FORBIDDEN, -1);
+                exchange.close();
+            }
+        };
     }
 
     private static void handle(final Runnable task, final Deque<Thread> activeThreads)

@@ -20,7 +20,7 @@ class MemberTest
 
     private static Member member(final long id, final String name, final String address, final Member.State state)
     {
-        return new MemberSnapshot(id, name, address, "", "", "", Map.of(), 1, state, 1);
+        return new MemberSnapshot(id, name, "", address, "", "", "", Map.of(), 1, state, 1);
     }
 
     @Test
@@ -55,7 +55,8 @@ class MemberTest
 
     private static Member twin(final long id, final long startedMs, final Member.State state)
     {
-        return new MemberSnapshot(id, "twin", "10.0.0." + id + ":7400", "", "", "", Map.of(), startedMs, state, 1);
+        return new MemberSnapshot(
+            id, "twin", "", "10.0.0." + id + ":7400", "", "", "", Map.of(), startedMs, state, 1);
     }
 
     private static String failure(final String text, final List<Member> members)

@@ -1,5 +1,17 @@
 package io.hearsay.internal.metrics;
 
+import io.hearsay.engine.GossipEngine;
+import io.hearsay.engine.TestEngines;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.shm.EngineFileDescriptor;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.SystemEpochClock;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -16,18 +28,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-
-import io.hearsay.engine.GossipEngine;
-import io.hearsay.engine.TestEngines;
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.testing.Await;
-import io.hearsay.internal.shm.EngineFileDescriptor;
-import org.agrona.CloseHelper;
-import org.agrona.concurrent.SystemEpochClock;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -74,6 +74,25 @@ class MetricsServerTest
             assertFalse(page.body().matches("(?s).*(src|href)=.*"), "The page must be self-contained");
             assertEquals("No engine is running in " + directory + "\n", get(server, "/status").body());
             assertEquals(404, get(server, "/favicon.ico").statusCode());
+        }
+    }
+
+    @Test
+    void shouldRejectForeignHostNameOnLoopbackAddress() throws IOException
+    {
+        try (MetricsServer server = start(0))
+        {
+            for (final String host : List.of("localhost:9100", "[::1]", "rebound.example.org", "127.0.0.1.example.org"))
+            {
+                try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port()))
+                {
+                    socket.getOutputStream()
+                        .write(("GET /status HTTP/1.1\r\nHost: " + host + "\r\n\r\n").getBytes(UTF_8));
+                    assertEquals(
+                        host.endsWith(".org") ? "HTTP/1.1 403" : "HTTP/1.1 200",
+                        new String(socket.getInputStream().readNBytes(12), UTF_8));
+                }
+            }
         }
     }
 

@@ -167,6 +167,6 @@ class ListenerBacklogTest extends HearsayFixture
 
     private static Member member(final long nodeId)
     {
-        return new MemberSnapshot(nodeId, "node-" + nodeId, "", "", "", "", Map.of(), 0, Member.State.ALIVE, 0);
+        return new MemberSnapshot(nodeId, "node-" + nodeId, "", "", "", "", "", Map.of(), 0, Member.State.ALIVE, 0);
     }
 }

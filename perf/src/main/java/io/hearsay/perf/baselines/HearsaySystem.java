@@ -1,5 +1,19 @@
 package io.hearsay.perf.baselines;
 
+import io.hearsay.engine.ClientContext;
+import io.hearsay.engine.GossipClient;
+import io.hearsay.engine.GossipEngine;
+import io.hearsay.engine.MessageHandler;
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.EngineProperty;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.testing.TestCa;
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+import org.agrona.IoUtil;
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.AgentInvoker;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -9,20 +23,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-import io.hearsay.engine.ClientContext;
-import io.hearsay.engine.GossipClient;
-import io.hearsay.engine.GossipEngine;
-import io.hearsay.engine.MemberFiles;
-import io.hearsay.engine.MessageHandler;
-import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.config.EngineProperty;
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import org.agrona.CloseHelper;
-import org.agrona.DirectBuffer;
-import org.agrona.IoUtil;
-import org.agrona.concurrent.Agent;
-import org.agrona.concurrent.AgentInvoker;
-
 /**
  * Runs one Hearsay engine and one client per node. The variant specifies the cipher (<code>OCB</code> or
  * <code>NONE</code>) and the maximum datagram length, optionally followed by one of these words:
@@ -30,7 +30,7 @@ import org.agrona.concurrent.AgentInvoker;
  * <li><code>journal</code> enables a journal in the temporary directory;</li>
  * <li><code>multicast</code> sends to a multicast group;</li>
  * <li><code>thread</code> runs each engine on a dedicated thread with the default idle strategy;</li>
- * <li><code>identities</code> gives each node an identity key.</li>
+ * <li><code>certificates</code> authenticates nodes by a certificate instead of a shared key.</li>
  * </ul>
  * All other options have their defaults unless <code>hearsay.*</code> system properties override them.
  */
@@ -49,8 +49,8 @@ final class HearsaySystem implements LoadSystem
     private final int maxDatagramLength;
     /** The parent directory of the journals, or null if journaling is disabled. */
     private final Path journals;
-    /** The identity files and the trust list, or null if the nodes use only the shared cluster key. */
-    private final MemberFiles members;
+    /** The directory with the certificate that all nodes share, or null if they use a cluster key. */
+    private final Path certificates;
     private final String group;
 
     HearsaySystem(final LoadSpec spec, final ProcessLayout layout, final DeliveryHandler deliveryHandler)
@@ -63,7 +63,9 @@ final class HearsaySystem implements LoadSystem
         final String extra = words.length > 2 ? words[2] : "";
         hasThreads = extra.equals("thread");
         journals = extra.equals("journal") ? newJournals() : null;
-        members = extra.equals("identities") ? new MemberFiles(directory.path(), spec.nodes()) : null;
+        final TestCa ca = new TestCa("benchmark");
+        certificates =
+            extra.equals("certificates") ? ca.issue("node").writeTo(directory.path().resolve("tls"), ca) : null;
         final InetSocketAddress address = Loopback.group(layout);
         group = extra.equals(Loopback.MULTICAST) ? address.getHostString() + ':' + address.getPort() : "";
         try
@@ -102,9 +104,9 @@ final class HearsaySystem implements LoadSystem
             context.journal(journals.resolve("node-" + number))
                 .option(EngineOption.JOURNAL_LENGTH.key(), JOURNAL_LENGTH);
         }
-        if (members != null)
+        if (certificates != null)
         {
-            return members.addTo(context, number);
+            return context.certificates(certificates);
         }
         return isEncrypted ? context.passphrase("shared passphrase for loopback benchmarks") : context.insecure(true);
     }

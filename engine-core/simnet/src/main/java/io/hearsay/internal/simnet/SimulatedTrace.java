@@ -81,9 +81,7 @@ public final class SimulatedTrace
             hex(PacketFlyweight.sender(view, 0));
             if (event == NetworkEvent.SENT)
             {
-                final int trailerLength =
-                    CLEARTEXT_CHECKSUM_LENGTH + PacketFlyweight.macsLength(view, 0, packet.length);
-                describeBody(type, packet.length - trailerLength - PacketFlyweight.padding(view, 0));
+                describeBody(type, packet.length - CLEARTEXT_CHECKSUM_LENGTH - PacketFlyweight.padding(view, 0));
             }
         }
         else

@@ -1,18 +1,15 @@
 package io.hearsay.internal.core.agent;
 
-import java.util.Objects;
-import java.util.function.LongSupplier;
-import java.util.stream.Stream;
-
 import io.hearsay.internal.core.clients.ClientSessions;
 import io.hearsay.internal.core.clients.JournalCursor;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.handshake.CredentialExchange;
 import io.hearsay.internal.core.handshake.KeyExchange;
 import io.hearsay.internal.core.membership.AddressBook;
+import io.hearsay.internal.core.membership.AdmissionEnforcer;
 import io.hearsay.internal.core.membership.Departure;
 import io.hearsay.internal.core.membership.MemberLookup;
 import io.hearsay.internal.core.membership.Members;
-import io.hearsay.internal.core.membership.TrustListDistributor;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.GossipContext;
 import io.hearsay.internal.core.probe.MulticastProber;
@@ -20,6 +17,7 @@ import io.hearsay.internal.core.probe.PathMtuProber;
 import io.hearsay.internal.core.probe.Prober;
 import io.hearsay.internal.core.pull.PeriodicSync;
 import io.hearsay.internal.core.receive.IdRenewal;
+import io.hearsay.internal.core.receive.OriginGate;
 import io.hearsay.internal.core.receive.PacketReceiver;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.spi.PacketProtection;
@@ -29,6 +27,10 @@ import io.hearsay.internal.core.table.TableMaintenance;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.EpochMicroClock;
+
+import java.util.Objects;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * The agent that runs the gossip protocol for one node. Each call to {@link #doWork()} is one duty cycle. A cycle
@@ -59,12 +61,12 @@ public final class GossipAgent implements Agent
     private final IdRenewal idRenewal;
     private final PullWiring pull;
     private final PushWiring push;
-    /**
-     * The component that exchanges per-node encryption keys with peers, or null if all nodes encrypt with the shared
-     * cluster key.
-     */
+    // The following components are null unless the cluster uses certificates.
     private final KeyExchange keyExchange;
-    private final TrustListDistributor trustListDistributor;
+    private final CredentialExchange credentialExchange;
+    private final AdmissionEnforcer admissionEnforcer;
+    private final OriginGate originGate;
+
     private final Prober prober;
     private final PathMtuProber pathMtuProber;
     private final MulticastProber multicastProber;
@@ -103,6 +105,7 @@ public final class GossipAgent implements Agent
         // the results of seeded simulations.
         final ProbeWiring probes = new ProbeWiring(node, transport);
         keyExchange = probes.keyExchange;
+        credentialExchange = probes.credentialExchange;
         prober = probes.prober;
         pathMtuProber = probes.pathMtuProber;
         multicastProber = probes.multicastProber;
@@ -116,7 +119,7 @@ public final class GossipAgent implements Agent
         push.monitor.describer(members::describe);
         memberLookup = membership.memberLookup;
         addressBook = membership.addressBook;
-        trustListDistributor = membership.trustListDistributor;
+        admissionEnforcer = membership.admissionEnforcer;
 
         // The wall clock may return the time of the latest monotonic reading, so that reading must come first.
         final long startNs = node.clock.readNs();
@@ -124,6 +127,7 @@ public final class GossipAgent implements Agent
         final ReceiveWiring inbound =
             new ReceiveWiring(node, transport, protection, probes, pull, push, membership, clockOffsetUs);
         idRenewal = inbound.idRenewal;
+        originGate = inbound.originGate;
         packetReceiver = inbound.packetReceiver;
 
         final PeriodicSync periodicSync = new PeriodicSync(
@@ -164,6 +168,7 @@ public final class GossipAgent implements Agent
             this::send,
             this::flush,
             this::receive,
+            originGate == null ? null : (DutyStep)originGate::onCycle,
             periodicSync::onCycle, // A new peer must get its start position before any push.
             push.streams::onCycle,
             this::send,
@@ -208,7 +213,8 @@ public final class GossipAgent implements Agent
             pathMtuProber::deadlineNs,
             multicastProber::deadlineNs,
             keyExchange == null ? null : keyExchange::deadlineNs,
-            keyExchange == null ? null : trustListDistributor::deadlineNs,
+            keyExchange == null ? null : credentialExchange::deadlineNs,
+            originGate == null ? null : originGate::deadlineNs,
             journalCursor == null ? null : journalCursor::deadlineNs,
             gauges::deadlineNs).filter(Objects::nonNull).toArray(LongSupplier[]::new);
     }
@@ -424,6 +430,10 @@ public final class GossipAgent implements Agent
             try
             {
                 clients.close();
+                if (push.signer != null)
+                {
+                    push.signer.close();
+                }
                 drainToJournal();
                 node.table.checkpoint(true);
                 reportAbandoned();
@@ -486,10 +496,10 @@ public final class GossipAgent implements Agent
         work += pull.lifecycle.onCycle();
         if (keyExchange != null)
         {
-            trustListDistributor.onCycle();
-            work += keyExchange.onCycle();
+            work += admissionEnforcer.onCycle() + credentialExchange.onCycle();
         }
         work += prober.onCycle();
+        work += keyExchange == null ? 0 : keyExchange.onCycle();
         work += pull.suspicions.onCycle();
         members.onCycle();
         work += departure.onCycle();

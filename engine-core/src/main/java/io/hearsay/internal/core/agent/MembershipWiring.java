@@ -1,18 +1,19 @@
 package io.hearsay.internal.core.agent;
 
-import java.util.function.Predicate;
-
 import io.hearsay.internal.core.membership.AddressBook;
+import io.hearsay.internal.core.membership.AdmissionEnforcer;
 import io.hearsay.internal.core.membership.MemberLookup;
 import io.hearsay.internal.core.membership.MemberSync;
 import io.hearsay.internal.core.membership.Members;
-import io.hearsay.internal.core.membership.TrustListDistributor;
+import io.hearsay.internal.core.membership.RecordVerifier;
 import io.hearsay.internal.core.replication.InternalPublisher;
 import io.hearsay.internal.core.replication.TableSync;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.core.table.TableMaintenance;
+
+import java.util.function.Predicate;
 
 /** Creates the components that replicate the tables and maintain the cluster membership. */
 final class MembershipWiring
@@ -23,8 +24,8 @@ final class MembershipWiring
     final MemberSync memberSync;
     final MemberLookup memberLookup;
     final AddressBook addressBook;
-    /** This component is null if all nodes encrypt with the shared cluster key. */
-    final TrustListDistributor trustListDistributor;
+    /** Is null unless the cluster uses certificates. */
+    final AdmissionEnforcer admissionEnforcer;
 
     MembershipWiring(
         final NodeComponents node,
@@ -42,10 +43,12 @@ final class MembershipWiring
             push.publisher, node.settings, node.counters);
         tableMaintenance = new TableMaintenance(node.table, node.localNode::id, push.streams::isLive, node.counters);
         members = new Members(
-            node.clock, node.localNode, node.peers, node.keys, node.settings, node.counters, node.errorHandler,
+            node.clock, node.localNode, node.peers, node.credentials, node.settings, node.counters, node.errorHandler,
             transport, internalPublisher, self, onMemberEvent);
-        memberSync =
-            new MemberSync(node.clock, node.sender, node.settings, node.counters, members, internalPublisher);
+        memberSync = new MemberSync(
+            node.clock, node.sender, node.settings, node.counters, members, internalPublisher,
+            node.credentials == null ? null :
+                new RecordVerifier(node.clock, node.peers, node.credentials, probes.credentialExchange));
         pull.syncWriter.memberDigestWriter(memberSync::putDigest);
         memberLookup = new MemberLookup(node.clock, node.localNode, node.store, node.peers, members, memberSync);
         addressBook = new AddressBook(
@@ -53,12 +56,10 @@ final class MembershipWiring
             members);
         if (probes.keyExchange == null)
         {
-            // With identities, a publisher cannot open packets from this node until packets have passed both ways.
+            // With certificates, a publisher cannot open packets from this node before a handshake.
             pull.ackSender.memberAddresses(addressBook::addressOf);
         }
-        trustListDistributor = probes.keyExchange == null ? null :
-            new TrustListDistributor(
-                node.clock, node.localNode, node.topology, node.peers, node.table, node.keys, node.random,
-                node.errorHandler, probes.keyExchange, members, internalPublisher);
+        admissionEnforcer = node.credentials == null ? null : new AdmissionEnforcer(
+            node.clock, node.peers, node.credentials, probes.keyExchange, probes.credentialExchange, members);
     }
 }

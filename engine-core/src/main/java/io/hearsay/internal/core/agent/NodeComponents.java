@@ -1,7 +1,5 @@
 package io.hearsay.internal.core.agent;
 
-import java.util.random.RandomGenerator;
-
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.EngineCounters;
@@ -14,13 +12,16 @@ import io.hearsay.internal.core.node.RttStats;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.replication.EntryReceiver;
+import io.hearsay.internal.core.spi.Credentials;
 import io.hearsay.internal.core.spi.OriginAuthenticator;
-import io.hearsay.internal.core.spi.SenderKeys;
+import io.hearsay.internal.core.spi.PairwiseProtection;
 import io.hearsay.internal.core.table.PrivateTableMemory;
 import io.hearsay.internal.core.table.TableClock;
 import io.hearsay.internal.core.table.TableHealth;
 import io.hearsay.internal.core.table.TableReplica;
 import org.agrona.ErrorHandler;
+
+import java.util.random.RandomGenerator;
 
 /**
  * Creates and holds the stateful components that the protocol classes of one node share. This holder is used only by
@@ -38,9 +39,9 @@ public final class NodeComponents
     public final TableReplica table;
     public final TableHealth tableHealth;
     public final EntryReceiver entryReceiver;
-    /** The per-node encryption keys, or null if all nodes encrypt with the shared cluster key. */
-    public final SenderKeys keys;
-    /** Computes and verifies the MACs that prove who sent a message. Null if origin authentication is disabled. */
+    /** Is null unless the cluster uses certificates. */
+    public final Credentials credentials;
+    /** Signs and verifies broadcasts. Is null unless the cluster uses certificates. */
     public final OriginAuthenticator authenticator;
     public final RandomGenerator random;
     public final Settings settings;
@@ -55,10 +56,10 @@ public final class NodeComponents
         errorHandler = context.errorHandler();
         random = context.random();
         authenticator = context.authenticator();
-        keys = context.protection().senderKeys();
+        credentials = context.protection() instanceof PairwiseProtection pairwise ? pairwise.credentials() : null;
         clock = new CycleClock(context.nanoClock());
 
-        final long nodeId = keys == null ? context.nodeId() : keys.nodeId(context.nodeId());
+        final long nodeId = credentials == null ? context.nodeId() : credentials.nodeId();
         store = new MessageStore(clock, context.journal(), settings, counters, context.logMemory());
         localNode = new LocalNode(store.origins().add(nodeId, CycleClock.START_NS));
         localNode.origin().startNew(CycleClock.START_NS);
@@ -79,7 +80,7 @@ public final class NodeComponents
         final int configured = settings.getInt(EngineOption.MAX_DATAGRAM_LENGTH);
         final int maxDatagramLength = configured > 0 ? configured : context.transport().maxDatagramLength();
         sender = new PacketSender(
-            nodeId, context.transport(), context.protection(), authenticator, peers, counters, maxDatagramLength);
+            nodeId, context.transport(), context.protection(), peers, counters, maxDatagramLength);
     }
 
     /** Starts a duty cycle at the given monotonic and wall-clock times. */

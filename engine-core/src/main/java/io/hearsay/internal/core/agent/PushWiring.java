@@ -10,6 +10,7 @@ import io.hearsay.internal.core.push.RelayControl;
 import io.hearsay.internal.core.reliability.AckWindows;
 import io.hearsay.internal.core.reliability.OutboundStreams;
 import io.hearsay.internal.core.reliability.SlowMemberMonitor;
+import io.hearsay.internal.core.signing.BurstSigner;
 import io.hearsay.internal.core.table.TableWriter;
 
 /**
@@ -20,6 +21,7 @@ final class PushWiring
     final OutboundStreams streams;
     final SlowMemberMonitor monitor;
     final Publisher publisher;
+    final BurstSigner signer;
     final AckWindows ackWindows;
     final Pusher pusher;
     final Relay relay;
@@ -32,9 +34,10 @@ final class PushWiring
         node.peers.handler(streams);
         node.store.liveness(streams::isLive);
         monitor = new SlowMemberMonitor(node.clock, node.errorHandler);
+        signer = node.authenticator == null ? null : new BurstSigner(node.clock, node.store, node.authenticator);
         publisher = new Publisher(
             node.clock, node.localNode, node.store, node.sender, new TableWriter(node.table, node.tableHealth),
-            node.authenticator, node.counters, streams, pull.lifecycle, monitor);
+            signer, node.counters, streams, pull.lifecycle, monitor);
         ackWindows = new AckWindows(
             node.settings.getInt(EngineOption.ACK_WINDOWS),
             pull.advertiser::advertise,
@@ -46,7 +49,7 @@ final class PushWiring
         final RelayControl relayControl = new RelayControl(
             node.clock, node.topology, node.peers, node.sender, node.settings, streams.broadcast(), relay, monitor);
         pusher = new Pusher(
-            node.clock, node.peers, node.store, streams, writer, pull.advertiser, monitor, relayControl);
+            node.clock, node.peers, node.store, streams, writer, pull.advertiser, monitor, relayControl, signer);
         probeTimer = new ProbeTimer(
             node.clock, node.topology, node.peers, node.sender, node.settings, streams, pull.syncWriter, relayControl);
     }

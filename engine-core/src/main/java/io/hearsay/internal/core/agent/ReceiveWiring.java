@@ -4,6 +4,7 @@ import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.receive.Acceptor;
 import io.hearsay.internal.core.receive.AckReceiver;
 import io.hearsay.internal.core.receive.IdRenewal;
+import io.hearsay.internal.core.receive.OriginGate;
 import io.hearsay.internal.core.receive.PacketDispatcher;
 import io.hearsay.internal.core.receive.PacketReceiver;
 import io.hearsay.internal.core.receive.Rejections;
@@ -19,6 +20,7 @@ final class ReceiveWiring
 {
     final IdRenewal idRenewal;
     final PacketReceiver packetReceiver;
+    final OriginGate originGate;
 
     ReceiveWiring(
         final NodeComponents node,
@@ -36,7 +38,10 @@ final class ReceiveWiring
             clockOffsetUs);
         final Acceptor acceptor = new Acceptor(
             node.clock, node.localNode, node.store, node.entryReceiver, membership.tableSync, membership.memberSync,
-            node.authenticator, node.counters, pull.lifecycle, pull.startPositions, pull.requester, pull.ackSender);
+            node.counters, pull.lifecycle, pull.startPositions, pull.requester, pull.ackSender);
+        originGate = node.authenticator == null ? null : new OriginGate(
+            node.clock, node.localNode, node.store.origins(), node.peers, node.counters, node.authenticator, acceptor,
+            probes.credentialExchange == null ? (peer, id) -> {} : probes.credentialExchange::requestCredential);
         final StreamLeases leases = new StreamLeases(node.clock, node.settings.get(EngineOption.PEER_TIMEOUT));
         final SyncReceiver syncReceiver = new SyncReceiver(
             node.clock, node.localNode, node.rtt, node.store.origins(), node.sender, node.table, node.counters,
@@ -47,13 +52,13 @@ final class ReceiveWiring
             node.clock, node.localNode, node.rtt, node.peers, node.sender, node.settings, node.counters,
             push.ackWindows, push.streams, probes.pathMtuProber, probes.multicastProber);
         final PacketDispatcher dispatcher = new PacketDispatcher(
-            node.localNode, node.peers, node.counters, acceptor, pull.ackSender, ackReceiver, syncReceiver,
-            pull.responder, membership.memberSync, leases, push.relay);
+            node.localNode, node.peers, node.counters, acceptor, originGate, probes.credentialExchange, pull.ackSender,
+            ackReceiver, syncReceiver, pull.responder, membership.memberSync, leases, push.relay);
         final Rejections rejections =
             new Rejections(node.peers, node.counters, node.errorHandler, transport, protection);
         packetReceiver = new PacketReceiver(
-            node.clock, node.localNode, node.store.origins(), node.peers, node.sender, node.authenticator,
-            node.counters, protection, rejections, dispatcher, idRenewal, probes.keyExchange, probes.prober,
+            node.clock, node.localNode, node.store.origins(), node.peers, node.counters, protection, rejections,
+            dispatcher, idRenewal, probes.keyExchange, probes.prober,
             pull.advertiser);
     }
 }

@@ -138,7 +138,7 @@ final class ClientPublication implements ControlledMessageHandler
         {
             return onFragment(buffer, payload, payloadLength, flags);
         }
-        if (payloadLength > BatchFlyweight.MAX_PAYLOAD_LENGTH - publisher.authenticatorLength())
+        if (payloadLength > publisher.maxPayloadLength(isPointToPoint))
         {
             return splitForAuthenticator(buffer, payload, payloadLength, flags);
         }
@@ -166,7 +166,7 @@ final class ClientPublication implements ControlledMessageHandler
     }
 
     /**
-     * Publishes a message as two fragments. This is needed if the message and the MACs that authenticate its publisher
+     * Publishes a message as two fragments. This is needed if the message and its publisher's signature
      * together exceed the maximum batch length.
      */
     private Action splitForAuthenticator(

@@ -98,6 +98,10 @@ public final class JournalCursor
             final int record = log.offset(cursor.position());
             if (needsAppend(logBuffer, record))
             {
+                if (RecordDescriptor.is(logBuffer, record, RecordDescriptor.UNSIGNED))
+                {
+                    break;
+                }
                 if (!append(logBuffer, record))
                 {
                     counters.increment(CounterDescriptor.JOURNAL_BACK_PRESSURED);

@@ -67,17 +67,13 @@ public enum EngineProperty
     INSECURE("insecure", "false",
         "Disables encryption and authentication if true. Any host on the network can then read and forge messages."),
 
-    IDENTITY("identity", "",
-        "Private key file of this node, created by 'keygen --identity'. Requires hearsay.trust. Without identities, " +
-        "every holder of the cluster key is trusted."),
+    CERTIFICATES("certificates", "",
+        "Directory with the PEM files tls.crt, tls.key, ca.crt and optionally ca.crl, which authenticate each node. " +
+        "Changed files are reloaded. The cluster key is then optional."),
 
-    TRUST("trust", "",
-        "Trust list file, which contains the members' public keys and is signed by the operator. Requires " +
-        "hearsay.identity."),
-
-    ORIGIN_AUTHENTICATION("originAuthentication", "true",
-        "Authenticates the publisher of each message when identities are used. If false, members can impersonate " +
-        "each other. Must be the same on all nodes."),
+    ALLOWED_IDENTITIES("allowedIdentities", "",
+        "Comma-separated patterns for the URI or DNS names of the certificates that may join, such as " +
+        "spiffe://example.org/ns/prod/sa/*. By default, only this node's own name is allowed."),
 
     JOURNAL("journal", "",
         "Dedicated directory in which messages are persisted. The journal is disabled if this option is empty."),
@@ -93,7 +89,7 @@ public enum EngineProperty
 
     private static final Set<EngineProperty> SUPPORTED = EnumSet.of(
         BIND, ADVERTISE, MULTICAST, DISCOVERY, DIRECTORY, NODE_NAME, ZONE, TAGS, CLUSTER, ALGORITHM,
-        KEY_FILE, PASSPHRASE_FILE, INSECURE, IDENTITY, TRUST, JOURNAL, JOURNAL_SYNC);
+        KEY_FILE, PASSPHRASE_FILE, INSECURE, CERTIFICATES, ALLOWED_IDENTITIES, JOURNAL, JOURNAL_SYNC);
 
     private final String name;
     private final String defaultValue;

@@ -1,9 +1,7 @@
 package io.hearsay.internal.core.handshake;
 
-import java.util.BitSet;
-import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
-
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
@@ -11,149 +9,172 @@ import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.spi.Credentials;
 import io.hearsay.internal.core.spi.PacketTransport;
-import io.hearsay.internal.core.spi.SenderKeys;
-import io.hearsay.internal.core.wire.KeyFlyweight;
-import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.core.wire.ControlFlyweight;
 import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 import org.agrona.collections.Int2ObjectHashMap;
-import org.agrona.collections.IntArrayQueue;
+import org.agrona.collections.Long2ObjectHashMap;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.LongConsumer;
+import java.util.random.RandomGenerator;
 
 /**
- * Exchanges sender keys with other nodes when node identities are enabled. A sender key is the key with which one node
- * encrypts its packets.
- * <p>
- * A key exchange packet from node A to node B carries two key IDs. One identifies A's newest key. The other identifies
- * the newest key that A has received from B. From these IDs, B can determine whether either node is missing a key.
- * <p>
- * This node retransmits the packets that request or offer a key, but does not retransmit responses. The exchange is
- * finished when both nodes have each other's keys and this node considers the remote node live.
+ * Establishes sessions with other nodes in a cluster with certificates. The initiator retransmits its request until it
+ * has a response, and then probes the peer. That probe is the first packet of the session, and confirms it.
  */
 public final class KeyExchange
 {
-    private static final long MIN_RETRY_NS = 250_000_000L;
-    private static final long MAX_RETRY_NS = 1_000_000_000L;
+    /** The limit of background operations. Addresses that are not in the peer table can use only half of it. */
+    static final int MAX_PENDING = 128;
 
-    /**
-     * How long this node waits before it retries a key exchange that failed because the remote node was not on the list
-     * of trusted members.
-     */
-    private static final long REJECTION_PAUSE_NS = 60_000_000_000L;
+    private static final long RETRY_NS = 250 * CycleClock.MS_NS;
+    private static final long SLOW_RETRY_NS = 1_000 * CycleClock.MS_NS;
+    private static final long BUSY_RETRY_NS = 10 * CycleClock.MS_NS;
+    private static final int QUICK_RETRIES = 3;
+    private static final long MAX_REQUEST_AGE_NS = 10_000 * CycleClock.MS_NS;
 
-    /**
-     * The interval at which this node replaces the key that encrypts its packets. Replacing the key provides forward
-     * secrecy for older traffic.
-     */
-    private static final long KEY_ROTATION_NS = 3_600_000_000_000L;
-
-    /** The maximum time to wait for all peers to receive this node's new encryption key before using the key. */
-    private static final long HAND_OVER_NS = 500_000_000L;
-
-    /**
-     * Maximum number of asynchronous handshake computations in progress. Half of this capacity is reserved for
-     * addresses in the peer table, so that unknown senders cannot use all of it.
-     */
-    private static final int MAX_STEPS = 128;
+    /** The interval at which all keys are replaced, which provides forward secrecy for older traffic. */
+    private static final long REKEY_INTERVAL_NS = 3_600_000 * CycleClock.MS_NS;
 
     private final CycleClock clock;
     private final LocalNode localNode;
     private final PeerTable peers;
-    private final PacketSender sender;
-    private final SenderKeys keys;
+    private final Credentials credentials;
     private final EngineCounters counters;
-    private final ErrorHandler errorHandler;
     private final PacketTransport transport;
-    /**
-     * The key exchange state of remote nodes, by address. The map covers two kinds of nodes: those that may still need
-     * this node's key, and those that are not on the trust list.
-     */
-    private final Int2ObjectHashMap<Contact> contacts = new Int2ObjectHashMap<>();
-    private final IntArrayQueue established = new IntArrayQueue(PacketTransport.NULL_ADDRESS);
-    private final SenderKeys.StepHandler stepHandler = this::onStep;
-    private final Predicate<Contact> retryOrFinish = this::retryOrFinish;
-    /**
-     * The members for which no "not on the trust list" error should be logged, as a bit set indexed by member number. A
-     * bit is set once the error has been logged, or when the member is deliberately removed from the trust list.
-     */
-    private final BitSet reported = new BitSet();
+    private final ControlSender sender;
+    private final HandshakeFailures failures;
+    private final HandshakeResponder responder;
+    private final ControlAssembler knownFragments;
+    private final ControlAssembler unknownFragments;
+    private final long maxRequestAgeNs;
+    private final Int2ObjectHashMap<Attempt> attemptByAddress = new Int2ObjectHashMap<>();
+    private final Long2ObjectHashMap<Attempt> attemptByRequest = new Long2ObjectHashMap<>();
+
+    private Probes probes;
     private String cloneAddress;
-    private int stepCount;
-    private long checkNs;
-    private long establishedNs;
-    private long rotatedNs;
-    private boolean isHandingOver;
+    private long dueNs = CycleClock.NEVER;
+    private long rekeyedNs = CycleClock.START_NS;
+
+    /** The probes that a key exchange depends on. */
+    public interface Probes
+    {
+        void probe(int address, long nodeId);
+
+        /** Stops using multicast for each peer until it has shown that it can open this node's multicast packets. */
+        void restartMulticast();
+    }
+
+    /** The handshake with one address. The address is contacted again when {@code dueNs} has been reached. */
+    private static final class Attempt
+    {
+        private int address;
+        private Credentials.Initiation initiation;
+        private long requestId;
+        private long createdNs;
+        private long sentNs;
+        private long dueNs;
+        private int retries = QUICK_RETRIES;
+        private boolean isBusy;
+
+        /** Is true if the attempt ends when it is next due, unless another connection is requested before. */
+        private boolean isIdle;
+
+        /** The ID of the node that has responded, or 0. */
+        private long peerId;
+    }
 
     public KeyExchange(
         final CycleClock clock,
         final LocalNode localNode,
         final PeerTable peers,
-        final PacketSender sender,
-        final SenderKeys keys,
+        final PacketSender packetSender,
+        final Credentials credentials,
+        final RandomGenerator random,
+        final Settings settings,
         final EngineCounters counters,
         final ErrorHandler errorHandler,
         final PacketTransport transport)
     {
-        this.transport = transport;
         this.clock = clock;
         this.localNode = localNode;
         this.peers = peers;
-        this.sender = sender;
-        this.keys = keys;
+        this.credentials = credentials;
         this.counters = counters;
-        this.errorHandler = errorHandler;
-        rotatedNs = CycleClock.START_NS;
+        this.transport = transport;
+        final long maxClockSkewNs = settings.get(EngineOption.MAX_CLOCK_SKEW);
+        maxRequestAgeNs = Math.min(MAX_REQUEST_AGE_NS, maxClockSkewNs / 2);
+        sender = new ControlSender(clock, packetSender, random);
+        failures = new HandshakeFailures(clock, peers, counters, errorHandler, transport);
+        responder = new HandshakeResponder(
+            clock, peers, credentials, sender, failures, transport, maxClockSkewNs, counters);
+        knownFragments = new ControlAssembler(failures::count);
+        unknownFragments = new ControlAssembler(failures::count);
     }
 
-    /**
-     * Invites the node at the given address to exchange encryption keys. The invitation replaces the usual liveness
-     * probe, because the remote node cannot decrypt a probe until it has this node's key.
-     */
-    public void offer(final int address)
+    public void probes(final Probes newProbes)
     {
-        final Contact contact = contacts.get(address);
-        final long id = contact == null ? idAt(address) : contact.id;
-        if (keys.isAdmitted(id))
+        probes = newProbes;
+    }
+
+    public boolean hasSession(final long nodeId)
+    {
+        return credentials.hasSession(nodeId);
+    }
+
+    /** Starts or continues a handshake with an address in the peer table, at most four times per second. */
+    public void connect(final int address)
+    {
+        final Attempt attempt = attemptByAddress.get(address);
+        if (attempt == null && peers.contains(address) && !peers.isLocal(address))
         {
-            send(address, id, KeyFlyweight.OFFER, null);
+            restart(address);
+        }
+        else if (attempt != null && attempt.isIdle)
+        {
+            attempt.isIdle = false;
+            schedule(attempt, attempt.sentNs + RETRY_NS);
         }
     }
 
-    /**
-     * Returns true if the node at a seemingly unresponsive address may have responded from a different address. Any key
-     * exchange packet from a node that has already exchanged keys with this node could be that response. This method
-     * therefore returns true only if such a packet arrived within the last minute.
-     */
-    public boolean mayRespondFromOtherAddress(final int address)
+    /** Starts a new handshake with every peer. Existing sessions remain in use until they have been replaced. */
+    public void reconnectAll()
     {
-        return clock.nowNs() - establishedNs < REJECTION_PAUSE_NS && peers.at(address) == null &&
-            !peers.isCandidate(address) && !contacts.containsKey(address);
-    }
-
-    /**
-     * Dequeues the address of a node that has completed the key exchange and should be probed, or returns
-     * {@link PacketTransport#NULL_ADDRESS}.
-     */
-    public int pollEstablished()
-    {
-        int address = established.pollInt();
-        while (address != PacketTransport.NULL_ADDRESS && !peers.contains(address))
+        List.copyOf(attemptByAddress.values()).forEach(this::discard);
+        for (int i = 0; i < peers.candidateCount(); i++)
         {
-            address = established.pollInt(); // The address has left the peer table, and its handle was released.
+            final Peer peer = peers.candidatePeer(i);
+            if (peer != null)
+            {
+                restart(peer.address());
+            }
         }
-        return address;
     }
 
-    /** Returns true if {@link #pollEstablished()} may return an address. */
-    public boolean hasEstablished()
+    public void rotateSenderKey()
     {
-        return !established.isEmpty();
+        credentials.rotateSenderKey();
+        probes.restartMulticast();
     }
 
-    /**
-     * Returns the address of another node that proved in a handshake that it has this node's identity and node ID, as a
-     * cloned VM would. Returns null if no such node was detected since the last call.
-     */
+    /** Requests a new node ID. After switching to it, the caller must call {@link #onIdRenewed()}. */
+    public void renewId(final LongConsumer callback)
+    {
+        credentials.renewId(callback);
+    }
+
+    public void onIdRenewed()
+    {
+        rotateSenderKey();
+        reconnectAll();
+    }
+
+    /** Returns the address of a node that has proved to have this node's keys, as a cloned VM would, or null. */
     public String pollCloneAddress()
     {
         final String address = cloneAddress;
@@ -161,340 +182,212 @@ public final class KeyExchange
         return address;
     }
 
-    /**
-     * Handles a well-formed key exchange packet. Decrypting the packet proved that the sender has the shared cluster
-     * key, but the sender's identity has not been authenticated yet.
-     *
-     * @param keyId the ID of the cluster key that encrypted the packet.
-     */
-    public void onPacket(
-        final int address, final long senderId, final int keyId, final DirectBuffer buffer, final int body)
+    /** Handles the well-formed body of a KeyExchange packet, whose sender has not been authenticated. */
+    public void onPacket(final int address, final DirectBuffer buffer, final int body)
     {
-        if (!keys.isAdmitted(senderId))
+        final long id = ControlFlyweight.id(buffer, body);
+        final Attempt reflected = attemptByRequest.get(id);
+        if (reflected != null)
         {
-            onNotAdmitted(address, senderId);
+            // Never responding to an open request also ensures that only a clone can respond under this node's ID.
+            counters.increment(CounterDescriptor.REFLECTED);
+            peers.onReflected(reflected.address, clock.nowNs());
+            reflected.retries = 0;
             return;
         }
 
-        final int kind = KeyFlyweight.kind(buffer, body);
-        final boolean hasLocalKey = KeyFlyweight.knownKey(buffer, body) == keys.localKeyId();
-        final boolean isKeyMissing = keys.keyId(senderId) != KeyFlyweight.newestKey(buffer, body);
-        establishedNs = hasLocalKey && !isKeyMissing ? clock.nowNs() : establishedNs;
-        if (peers.contains(address))
+        final byte[] message = peers.contains(address) ?
+            knownFragments.add(address, buffer, body) : unknownFragments.add(0, buffer, body);
+        if (message != null && ControlFlyweight.kind(buffer, body) == ControlFlyweight.HANDSHAKE_REQUEST)
         {
-            contact(address, senderId).hasLocalKey = hasLocalKey;
+            responder.onRequest(address, id, message);
         }
-
-        if (KeyFlyweight.isHandshake(kind))
+        else if (message != null)
         {
-            begin(address, () ->
-                keys.respond(kind, senderId, address, keyId, buffer, body + KeyFlyweight.MESSAGE_OFFSET));
-        }
-        else if (isKeyMissing && isInitiator(senderId, hasLocalKey))
-        {
-            begin(address, () -> keys.initiate(senderId, address));
-        }
-        else if (kind == KeyFlyweight.OFFER)
-        {
-            send(address, senderId, KeyFlyweight.HAVE, null);
-        }
-        probeIfEstablished(address, senderId);
-    }
-
-    /**
-     * Returns true if this node, which needs a peer's key, should initiate the handshake. If the peer also needs this
-     * node's key, only the node with the lower ID initiates, because one handshake transfers both keys.
-     */
-    private boolean isInitiator(final long id, final boolean hasLocalKey)
-    {
-        return hasLocalKey || Long.compareUnsigned(localNode.id(), id) <= 0;
-    }
-
-    private void begin(final int address, final BooleanSupplier step)
-    {
-        if (stepCount >= (peers.contains(address) ? MAX_STEPS : MAX_STEPS / 2))
-        {
-            counters.increment(CounterDescriptor.HANDSHAKES_REJECTED);
-        }
-        else if (step.getAsBoolean())
-        {
-            peers.pin(address);
-            stepCount++;
-        }
-    }
-
-    private void onStep(final int kind, final long nodeId, final int address, final byte[] message)
-    {
-        stepCount--;
-        if (kind == 0)
-        {
-            counters.increment(CounterDescriptor.HANDSHAKES_REJECTED);
-        }
-        else if (nodeId == localNode.id() && kind != KeyFlyweight.ASK)
-        {
-            cloneAddress = transport.describe(address);
-        }
-        else
-        {
-            send(address, nodeId, kind, message);
-            probeIfEstablished(address, nodeId);
-        }
-        peers.unpin(address);
-    }
-
-    /** Records that a peer was removed from the trust list. Always returns true, for use in a removal predicate. */
-    public boolean onRemoved(final long id)
-    {
-        // The member was deliberately removed from the trust list, so do not log an error when its packets are
-        // rejected.
-        reported.set(SenderKeys.memberOf(id));
-        contact(peers.find(id).address(), id);
-        return true;
-    }
-
-    private void onNotAdmitted(final int address, final long senderId)
-    {
-        counters.increment(CounterDescriptor.REJECTED_NOT_ADMITTED);
-        final int number = SenderKeys.memberOf(senderId);
-        if (peers.contains(address))
-        {
-            contact(address, senderId);
-        }
-        if (peers.isDiscovered(address) && !reported.get(number))
-        {
-            reported.set(number);
-            errorHandler.onError(new IllegalStateException("Rejected packet from " + transport.describe(address) +
-                ": member " + number + " is not on the trust list. To admit the node, run 'hearsay trust add'."));
-        }
-    }
-
-    /**
-     * Schedules a key exchange with the sender of a packet that was encrypted with an unknown key. The exchange is
-     * scheduled only if the packet's source address is in the peer table.
-     */
-    public void onUnknownKey(final int address)
-    {
-        if (peers.contains(address) && !contacts.containsKey(address))
-        {
-            contact(address, idAt(address)).dueNs = clock.nowNs();
-        }
-    }
-
-    /** Generates a new sender key and starts distributing it to all live peers. */
-    public void rotateKey()
-    {
-        keys.generateKey(localNode.id());
-        rotatedNs = clock.nowNs();
-        isHandingOver = true;
-        contacts.values().forEach(contact -> contact.hasLocalKey = false);
-        for (int i = 0; i < peers.candidateCount(); i++)
-        {
-            final Peer peer = peers.candidatePeer(i);
-            if (peer != null)
-            {
-                contacts.put(peer.address(), new Contact(peer.address(), peer.id(), clock.nowNs()));
-            }
+            onResponse(message);
         }
     }
 
     public int onCycle()
     {
-        final int work = keys.poll(stepHandler);
-        if (clock.nowNs() - checkNs < CycleClock.MS_NS)
+        if (clock.nowNs() - rekeyedNs >= REKEY_INTERVAL_NS)
         {
-            return work;
+            rekeyedNs = clock.nowNs();
+            rotateSenderKey();
+            reconnectAll();
+        }
+        if (clock.nowNs() < dueNs)
+        {
+            return 0;
         }
 
-        checkNs = clock.nowNs();
-        contacts.values().removeIf(retryOrFinish);
-        if (clock.nowNs() - rotatedNs >= KEY_ROTATION_NS)
+        dueNs = CycleClock.NEVER;
+        for (final Attempt attempt : List.copyOf(attemptByAddress.values()))
         {
-            rotateKey();
+            if (clock.nowNs() >= attempt.dueNs)
+            {
+                onDue(attempt);
+            }
+            else
+            {
+                dueNs = Math.min(dueNs, attempt.dueNs);
+            }
         }
-        if (isHandingOver && (clock.nowNs() - rotatedNs >= HAND_OVER_NS || isHandedOver()))
-        {
-            isHandingOver = false;
-            keys.activateKey();
-        }
-        return work;
+
+        return 1;
     }
 
-    /** Returns the time of the next retry or key change. Handshake steps on the worker thread are polled. */
     public long deadlineNs()
     {
-        if (stepCount > 0 || isHandingOver || cloneAddress != null)
-        {
-            return clock.retryNs();
-        }
-
-        long dueNs = rotatedNs + KEY_ROTATION_NS;
-        for (final Contact contact : contacts.values())
-        {
-            dueNs = Math.min(dueNs, contact.dueNs);
-        }
-        return Math.max(dueNs, checkNs + CycleClock.MS_NS);
+        return credentials.hasResults() || cloneAddress != null ? clock.nowNs() :
+            Math.min(credentials.pendingCount() > 0 ? clock.retryNs() : rekeyedNs + REKEY_INTERVAL_NS, dueNs);
     }
 
-    private boolean isHandedOver()
+    private void restart(final int address)
     {
-        for (final Contact contact : contacts.values())
-        {
-            if (!contact.hasLocalKey && isLive(contact))
-            {
-                return false;
-            }
-        }
-
-        return true;
+        final Attempt attempt = new Attempt();
+        attempt.address = address;
+        attemptByAddress.put(address, attempt);
+        schedule(attempt, clock.nowNs());
     }
 
-    /**
-     * Retries the key exchange with a node if a retry is due. Returns true if the exchange no longer needs tracking.
-     */
-    private boolean retryOrFinish(final Contact contact)
+    private void schedule(final Attempt attempt, final long timeNs)
     {
-        if (clock.nowNs() - contact.dueNs < 0)
-        {
-            return false;
-        }
-        if (!peers.contains(contact.address))
-        {
-            return true;
-        }
-        if (!keys.isAdmitted(contact.id))
-        {
-            return retryRejected(contact);
-        }
+        attempt.dueNs = timeNs;
+        dueNs = Math.min(dueNs, timeNs);
+    }
 
-        final boolean isLive = isLive(contact);
-        if (isEstablished(contact))
+    private void onDue(final Attempt attempt)
+    {
+        if (attempt.isIdle || !peers.contains(attempt.address))
         {
-            if (isLive)
-            {
-                return true;
-            }
-            established.addInt(contact.address);
+            discard(attempt);
         }
-        else if (contact.id != localNode.id() && !hasKeyOf(contact) && isInitiator(contact.id, contact.hasLocalKey))
+        else if (attempt.peerId != 0)
         {
-            begin(contact.address, () -> keys.initiate(contact.id, contact.address));
+            final Peer peer = peers.find(attempt.peerId);
+            if (attempt.retries-- == 0 || peer != null && peers.isLive(peer) && peer.lastSeenNs() >= attempt.createdNs)
+            {
+                discard(attempt);
+            }
+            else
+            {
+                probe(attempt);
+            }
+        }
+        else if (attempt.isBusy)
+        {
+            schedule(attempt, clock.nowNs() + RETRY_NS);
+        }
+        else if (attempt.initiation != null && clock.nowNs() - attempt.createdNs < maxRequestAgeNs)
+        {
+            transmit(attempt);
+        }
+        else if (credentials.pendingCount() >= MAX_PENDING * 3 / 4)
+        {
+            schedule(attempt, clock.nowNs() + BUSY_RETRY_NS);
         }
         else
         {
-            offer(contact.address);
-        }
-        contact.dueNs = clock.nowNs() + contact.intervalNs;
-        contact.intervalNs = Math.min(2 * contact.intervalNs, MAX_RETRY_NS);
-        // Stop the key exchange's retry timer if the backoff has reached its maximum and the peer is still not live.
-        // The exchange can still complete later, because this node proposes it again whenever a periodic probe of the
-        // peer's address is due.
-        return contact.intervalNs == MAX_RETRY_NS && !isLive;
-    }
-
-    /**
-     * Retries the key exchange with an address one minute after a packet from it failed the trust list check. That
-     * packet may have been spoofed, so a legitimate member could still be at the address.
-     *
-     * @return true if the retry was sent, or false if this call only started the one-minute timer.
-     */
-    private boolean retryRejected(final Contact contact)
-    {
-        final boolean result = contact.intervalNs == REJECTION_PAUSE_NS;
-        if (result)
-        {
-            send(contact.address, localNode.id(), KeyFlyweight.OFFER, null);
-        }
-        contact.intervalNs = REJECTION_PAUSE_NS;
-        contact.dueNs = clock.nowNs() + REJECTION_PAUSE_NS;
-        return result;
-    }
-
-    /** Schedules a probe to a remote node that has completed the key exchange but is not yet considered live. */
-    private void probeIfEstablished(final int address, final long id)
-    {
-        final Contact contact = contacts.get(address);
-        if (contact != null && contact.id == id && isEstablished(contact) && !isLive(contact))
-        {
-            established.addInt(address);
+            closeRequest(attempt);
+            attempt.isBusy = true;
+            schedule(attempt, CycleClock.NEVER);
+            credentials.initiate(initiation -> onInitiated(attempt, initiation));
         }
     }
 
-    private boolean isEstablished(final Contact contact)
+    private void onInitiated(final Attempt attempt, final Credentials.Initiation initiation)
     {
-        return contact.hasLocalKey && hasKeyOf(contact);
-    }
-
-    /**
-     * Returns true if this node has any encryption key of the peer. There is no need to check that the key is current,
-     * because the peer starts a new key exchange whenever it replaces its key.
-     */
-    private boolean hasKeyOf(final Contact contact)
-    {
-        return keys.keyId(contact.id) != SenderKeys.NO_KEY;
-    }
-
-    private boolean isLive(final Contact contact)
-    {
-        final Peer peer = peers.find(contact.id);
-        return peer != null && peer.address() == contact.address && peers.isLive(peer);
-    }
-
-    /** Returns the ID of the peer at an address, or the local node ID if no peer is known there. */
-    private long idAt(final int address)
-    {
-        final Peer peer = peers.at(address);
-        return peer == null ? localNode.id() : peer.id();
-    }
-
-    /**
-     * Returns the key exchange state for an address, creating the state if necessary. Records the given ID as the node
-     * currently at that address.
-     */
-    private Contact contact(final int address, final long id)
-    {
-        Contact contact = contacts.get(address);
-        if (contact == null || keys.isAdmitted(id) && !keys.isAdmitted(contact.id))
+        attempt.isBusy = false;
+        attempt.initiation = initiation;
+        if (attemptByAddress.get(attempt.address) != attempt || !peers.contains(attempt.address))
         {
-            contact = new Contact(address, id, clock.nowNs() + MIN_RETRY_NS);
-            contacts.put(address, contact);
+            discard(attempt);
+            return;
         }
-        contact.id = id;
-        return contact;
+
+        attempt.requestId = ControlSender.idOf(initiation.request());
+        attempt.createdNs = clock.nowNs();
+        attemptByRequest.put(attempt.requestId, attempt);
+        transmit(attempt);
     }
 
-    private void send(final int address, final long nodeId, final int kind, final byte[] message)
+    /** After the quick retries, only a live peer is contacted again. For other addresses, probing sets the pace. */
+    private void transmit(final Attempt attempt)
     {
-        if (sender.isReady(clock.nowNs()))
+        sender.send(attempt.address, ControlFlyweight.HANDSHAKE_REQUEST, attempt.initiation.request());
+        attempt.sentNs = clock.nowNs();
+        final Peer peer = peers.at(attempt.address);
+        attempt.isIdle = attempt.retries == 0 && (peer == null || !peers.isLive(peer));
+        final long retryNs = attempt.retries > 0 ? RETRY_NS : SLOW_RETRY_NS;
+        schedule(attempt, clock.nowNs() + (attempt.isIdle ? maxRequestAgeNs : retryNs));
+        attempt.retries = Math.max(0, attempt.retries - 1);
+    }
+
+    /** A response is matched by its request's ID, because a multi-homed node may respond from another address. */
+    private void onResponse(final byte[] message)
+    {
+        final Attempt attempt =
+            message.length < Long.BYTES ? null : attemptByRequest.get(ByteBuffer.wrap(message).getLong());
+        if (attempt == null || attempt.isBusy)
         {
-            KeyFlyweight.put(
-                sender.packet(),
-                PacketFlyweight.BODY_OFFSET,
-                keys.localKeyId(),
-                keys.keyId(nodeId),
-                kind,
-                message);
-            sender.seal(PacketFlyweight.KEY_EXCHANGE, KeyFlyweight.LENGTH, clock.nowUs());
-            sender.sendTo(address, clock.nowNs());
+            failures.count();
+            return;
+        }
+
+        attempt.isBusy = true;
+        attempt.initiation.finish(
+            Arrays.copyOfRange(message, Long.BYTES, message.length), outcome -> onOutcome(attempt, outcome));
+    }
+
+    private void onOutcome(final Attempt attempt, final Credentials.Outcome outcome)
+    {
+        attempt.isBusy = false;
+        if (attemptByAddress.get(attempt.address) != attempt || !peers.contains(attempt.address))
+        {
+            discard(attempt);
+        }
+        else if (outcome.peerId() == 0)
+        {
+            failures.onRejected(attempt.address, outcome.rejection());
+        }
+        else if (outcome.peerId() == localNode.id())
+        {
+            counters.increment(CounterDescriptor.ID_CONFLICTS);
+            cloneAddress = transport.describe(attempt.address);
+            discard(attempt);
+        }
+        else
+        {
+            counters.increment(CounterDescriptor.HANDSHAKES_COMPLETED);
+            closeRequest(attempt);
+            attempt.peerId = outcome.peerId();
+            attempt.createdNs = clock.nowNs();
+            attempt.retries = QUICK_RETRIES;
+            attempt.isIdle = false;
+            probe(attempt);
         }
     }
 
-    /**
-     * The progress of the key exchange with one remote address. If several nodes have used the address, this object
-     * refers to the most recent sender.
-     */
-    private static final class Contact
+    private void probe(final Attempt attempt)
     {
-        private final int address;
-        private long id;
-        private boolean hasLocalKey;
-        private long dueNs;
-        private long intervalNs = MIN_RETRY_NS;
+        probes.probe(attempt.address, attempt.peerId);
+        schedule(attempt, clock.nowNs() + RETRY_NS);
+    }
 
-        private Contact(final int address, final long id, final long dueNs)
+    private void discard(final Attempt attempt)
+    {
+        closeRequest(attempt);
+        attemptByAddress.remove(attempt.address, attempt);
+    }
+
+    private void closeRequest(final Attempt attempt)
+    {
+        if (attempt.initiation != null)
         {
-            this.address = address;
-            this.id = id;
-            this.dueNs = dueNs;
+            attemptByRequest.remove(attempt.requestId);
+            attempt.initiation.close();
+            attempt.initiation = null;
         }
     }
 }

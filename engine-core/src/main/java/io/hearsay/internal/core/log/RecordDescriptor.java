@@ -58,6 +58,9 @@ public final class RecordDescriptor
     /** Flag: the batch was published locally with best-effort delivery. */
     public static final byte BEST_EFFORT = 32;
 
+    /** Flag: the batch is waiting for its signature, and must not be sent or journaled yet. */
+    public static final byte UNSIGNED = 64;
+
     /** Flag: the batch has been appended to the journal. */
     public static final byte JOURNALED = (byte)128;
 

@@ -3,6 +3,7 @@ package io.hearsay.internal.core.membership;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.replication.InternalPublisher;
+import io.hearsay.internal.core.spi.Credentials;
 import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.MemberRecordFlyweight;
@@ -16,8 +17,10 @@ final class MemberAnnouncer
     private final CycleClock clock;
     private final LocalNode localNode;
     private final InternalPublisher publisher;
+    private final Credentials credentials;
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
     private MemberEntry entry;
+    private byte[] description;
 
     /** The node ID under which this node last published its record. */
     private long announcedId;
@@ -26,11 +29,16 @@ final class MemberAnnouncer
     private long announcedNs;
 
     MemberAnnouncer(
-        final CycleClock clock, final LocalNode localNode, final InternalPublisher publisher, final MemberEntry entry)
+        final CycleClock clock,
+        final LocalNode localNode,
+        final InternalPublisher publisher,
+        final Credentials credentials,
+        final MemberEntry entry)
     {
         this.clock = clock;
         this.localNode = localNode;
         this.publisher = publisher;
+        this.credentials = credentials;
         this.entry = entry;
     }
 
@@ -42,6 +50,12 @@ final class MemberAnnouncer
     long version()
     {
         return version;
+    }
+
+    /** Returns the description that was last announced. */
+    byte[] description()
+    {
+        return description;
     }
 
     void replace(final MemberEntry newEntry)
@@ -71,7 +85,9 @@ final class MemberAnnouncer
         version = Math.max(clock.nowUs(), announcedId == localNode.id() ? version + 1 : 1);
         announcedId = localNode.id();
         announcedNs = clock.nowNs();
-        final int length = MemberRecordFlyweight.put(buffer, announcedId, version, 0, 0, entry.value());
+        description =
+            credentials == null ? entry.value() : SignedDescription.encode(credentials, announcedId, version, entry);
+        final int length = MemberRecordFlyweight.put(buffer, announcedId, version, 0, 0, description);
         isDue = !publisher.publish(BatchFlyweight.MEMBER_TOPIC, buffer, length);
         return !isDue;
     }

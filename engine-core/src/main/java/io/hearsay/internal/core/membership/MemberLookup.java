@@ -1,8 +1,5 @@
 package io.hearsay.internal.core.membership;
 
-import java.util.Objects;
-import java.util.stream.Stream;
-
 import io.hearsay.internal.core.clients.MemberChange;
 import io.hearsay.internal.core.clients.MemberSource;
 import io.hearsay.internal.core.log.MessageLog;
@@ -13,7 +10,11 @@ import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.table.MemberEntry;
+
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * Looks up a publisher's description, so that it can be delivered to clients. If the member's record is discarded, this
@@ -92,7 +93,11 @@ public final class MemberLookup implements MemberSource
         final long lastSeenNs = nodeId == localNode.id() ? clock.nowNs() :
             peer != null ? peer.lastSeenNs() : member == null ? 0 : member.lastSeenNs();
         final long lastSeenMs = lastSeenNs == 0 ? 0 : clock.nowMs() - (clock.nowNs() - lastSeenNs) / CycleClock.MS_NS;
-        return new MemberChange(nodeId, event, entryOf(nodeId), lastSeenMs, log.head());
+        final MemberEntry entry = entryOf(nodeId);
+        final boolean needsPlaceholder = entry == MemberEntry.UNKNOWN && event == DeliveryDescriptor.MEMBER_JOINED;
+
+        return new MemberChange(
+            nodeId, event, needsPlaceholder ? members.placeholderOf(nodeId) : entry, lastSeenMs, log.head());
     }
 
     @Override

@@ -1,15 +1,15 @@
 package io.hearsay.internal.core.membership;
 
+import io.hearsay.internal.core.ids.SecretHash;
+import io.hearsay.internal.core.ids.Sha256Digest;
+import org.agrona.collections.Long2ObjectHashMap;
+
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-
-import io.hearsay.internal.core.ids.SecretHash;
-import org.agrona.collections.Long2ObjectHashMap;
 
 import static io.hearsay.internal.core.wire.RangeFlyweight.MEMBER_BUCKET_COUNT;
 
@@ -27,7 +27,7 @@ final class MemberRegistry
     private final Long2ObjectHashMap<KnownMember> memberById = new Long2ObjectHashMap<>();
     private final ArrayList<KnownMember> members = new ArrayList<>();
     private final long[] digests = new long[MEMBER_BUCKET_COUNT];
-    private final MessageDigest sha256 = newSha256();
+    private final MessageDigest sha256 = Sha256Digest.create();
     private int currentCount;
 
     static int bucket(final long nodeId)
@@ -119,17 +119,5 @@ final class MemberRegistry
         return members.stream().filter(member -> !member.isCurrent())
             .min(Comparator.comparing((KnownMember member) -> !member.hasLeft()).thenComparing(KnownMember::aliveNs))
             .orElseThrow();
-    }
-
-    private static MessageDigest newSha256()
-    {
-        try
-        {
-            return MessageDigest.getInstance("SHA-256");
-        }
-        catch (final NoSuchAlgorithmException ex)
-        {
-            throw new IllegalStateException("The JVM does not provide SHA-256.", ex);
-        }
     }
 }

@@ -103,7 +103,7 @@ final class MemberRows
         }
 
         onDescriptionChanged(member);
-        rows.allocate(member.row(), member.entry().get(MemberEntry.NAME));
+        rows.allocate(member.row(), member.entry().name());
         return true;
     }
 

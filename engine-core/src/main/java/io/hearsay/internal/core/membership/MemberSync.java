@@ -1,8 +1,5 @@
 package io.hearsay.internal.core.membership;
 
-import java.nio.ByteOrder;
-import java.util.ArrayDeque;
-
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
@@ -20,6 +17,11 @@ import io.hearsay.internal.core.wire.RangeFlyweight;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
+
+import java.nio.ByteOrder;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.function.Consumer;
 
 import static io.hearsay.internal.core.wire.RangeFlyweight.FIRST_MEMBER_BUCKET;
 import static io.hearsay.internal.core.wire.RangeFlyweight.MEMBER_BUCKET_COUNT;
@@ -52,6 +54,9 @@ public final class MemberSync
     private final Members members;
     private final MemberRegistry registry;
     private final InternalPublisher publisher;
+
+    /** Is null unless the cluster uses certificates. */
+    private final RecordVerifier verifier;
     private final BatchReader reader;
     private final long recentlyAbsentNs;
     private final ArrayDeque<Transfer> transfers = new ArrayDeque<>();
@@ -80,13 +85,15 @@ public final class MemberSync
         final Settings settings,
         final EngineCounters counters,
         final Members members,
-        final InternalPublisher publisher)
+        final InternalPublisher publisher,
+        final RecordVerifier verifier)
     {
         this.clock = clock;
         this.sender = sender;
         this.counters = counters;
         this.members = members;
         this.publisher = publisher;
+        this.verifier = verifier;
         registry = members.registry();
         recentlyAbsentNs = 2 * settings.get(EngineOption.PEER_TIMEOUT);
         reader = new BatchReader(
@@ -234,10 +241,11 @@ public final class MemberSync
     /** Sends the next requested records. Peers are served round-robin. */
     public int onCycle()
     {
+        final int verified = verifier == null ? 0 : verifier.onCycle();
         final Transfer transfer = transfers.poll();
         if (transfer == null)
         {
-            return 0;
+            return verified;
         }
 
         int count = 0;
@@ -250,13 +258,14 @@ public final class MemberSync
         {
             transfers.add(transfer);
         }
-        return count;
+
+        return verified + count;
     }
 
     /** Returns the time at which a transfer continues. */
     public long deadlineNs()
     {
-        return transfers.isEmpty() ? CycleClock.NEVER : clock.retryNs();
+        return !transfers.isEmpty() ? clock.retryNs() : verifier == null ? CycleClock.NEVER : verifier.deadlineNs();
     }
 
     private boolean send(final Transfer transfer, final KnownMember member)
@@ -281,19 +290,49 @@ public final class MemberSync
 
     private void onRecord(final DirectBuffer buffer, final int offset, final int length)
     {
-        if (!isAcceptable(buffer, offset, length) || !members.onRecord(
-            MemberRecordFlyweight.nodeId(buffer, offset),
-            MemberRecordFlyweight.version(buffer, offset),
-            MemberRecordFlyweight.description(buffer, offset, length),
-            MemberRecordFlyweight.absenceNs(buffer, offset),
-            MemberRecordFlyweight.hasFlag(buffer, offset, MemberRecordFlyweight.LEFT)))
+        if (!isAcceptable(buffer, offset, length))
         {
             counters.increment(CounterDescriptor.MEMBER_RECORDS_REJECTED);
+            return;
         }
-        else if (MemberRecordFlyweight.hasFlag(buffer, offset, MemberRecordFlyweight.HISTORY))
+
+        final long id = MemberRecordFlyweight.nodeId(buffer, offset);
+        final long version = MemberRecordFlyweight.version(buffer, offset);
+        final byte[] description = MemberRecordFlyweight.description(buffer, offset, length);
+        final long absenceNs = MemberRecordFlyweight.absenceNs(buffer, offset);
+        final boolean hasLeft = MemberRecordFlyweight.hasFlag(buffer, offset, MemberRecordFlyweight.LEFT);
+        final boolean isHistory = MemberRecordFlyweight.hasFlag(buffer, offset, MemberRecordFlyweight.HISTORY);
+        final Consumer<Boolean> apply = isAuthentic ->
         {
-            historyRecoveryCount = members.recoveryCount();
+            if (!isAuthentic || !members.onRecord(id, version, description, absenceNs, hasLeft))
+            {
+                counters.increment(CounterDescriptor.MEMBER_RECORDS_REJECTED);
+            }
+            else if (isHistory)
+            {
+                historyRecoveryCount = members.recoveryCount();
+            }
+        };
+
+        if (!changesDescription(id, version, description))
+        {
+            apply.accept(true);
         }
+        else if (verifier == null)
+        {
+            apply.accept(SignedDescription.identityIn(description).isEmpty()); // Only a certificate proves an identity.
+        }
+        else
+        {
+            verifier.verify(source.publisher(), id, version, description, apply);
+        }
+    }
+
+    private boolean changesDescription(final long id, final long version, final byte[] description)
+    {
+        final KnownMember known = registry.find(id);
+        return known == null || version > known.version() ||
+            version == known.version() && !Arrays.equals(description, known.description());
     }
 
     /** A node may broadcast only its own record. The version must leave the member a way to outrank a forgery. */

@@ -1,14 +1,5 @@
 package io.hearsay.internal.core.membership;
 
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
-import java.util.Arrays;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
-
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
@@ -20,10 +11,19 @@ import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.replication.InternalPublisher;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
+import io.hearsay.internal.core.spi.Credentials;
 import io.hearsay.internal.core.spi.PacketTransport;
-import io.hearsay.internal.core.spi.SenderKeys;
 import io.hearsay.internal.core.table.MemberEntry;
 import org.agrona.ErrorHandler;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 
 /**
  * Maintains the list of cluster members from their records and the verdicts of the failure detector.
@@ -58,7 +58,7 @@ public final class Members
     private final CycleClock clock;
     private final LocalNode localNode;
     private final PeerTable peers;
-    private final SenderKeys keys;
+    private final Credentials credentials;
     private final EngineCounters counters;
     private final SharedOptions sharedOptions;
     private final PacketTransport transport;
@@ -91,7 +91,7 @@ public final class Members
         final CycleClock clock,
         final LocalNode localNode,
         final PeerTable peers,
-        final SenderKeys keys,
+        final Credentials credentials,
         final Settings settings,
         final EngineCounters counters,
         final ErrorHandler errorHandler,
@@ -103,7 +103,7 @@ public final class Members
         this.clock = clock;
         this.localNode = localNode;
         this.peers = peers;
-        this.keys = keys;
+        this.credentials = credentials;
         this.counters = counters;
         this.sharedOptions = new SharedOptions(settings, errorHandler);
         this.transport = transport;
@@ -112,7 +112,7 @@ public final class Members
         rows = new MemberRows(clock, registry, counters, peerTimeoutNs);
         addresses = new MemberAddresses(
             localNode, peers, transport, registry, this::hasLeft, settings.getInt(EngineOption.MAX_PEERS));
-        announcer = new MemberAnnouncer(clock, localNode, publisher, sharedOptions.addTo(self));
+        announcer = new MemberAnnouncer(clock, localNode, publisher, credentials, sharedOptions.addTo(self));
         peers.failureListener(this::onFailed);
     }
 
@@ -162,10 +162,17 @@ public final class Members
         return member != null ? member.entry() : id == localNode.id() ? announcer.entry() : MemberEntry.UNKNOWN;
     }
 
+    /** Returns an entry for a node whose record has not arrived. It contains the node's identity, if that is known. */
+    MemberEntry placeholderOf(final long id)
+    {
+        final String identity = credentials == null ? null : credentials.identity(id);
+        return identity == null ? MemberEntry.UNKNOWN : MemberEntry.UNKNOWN.with(MemberEntry.IDENTITY, identity);
+    }
+
     /** Returns the name and address of a peer for use in a log message. */
     public String describe(final Peer peer)
     {
-        final String name = entryOf(peer.id()).get(MemberEntry.NAME);
+        final String name = entryOf(peer.id()).name();
         final String address = transport.describe(peer.address());
         return name.isEmpty() || name.equals(address) ? address : name + " at " + address;
     }
@@ -184,8 +191,14 @@ public final class Members
             return false;
         }
 
-        merge(localNode.id(), announcer.version(), announcer.entry().value(), 0, false);
+        merge(localNode.id(), announcer.version(), announcer.description(), 0, false);
         return true;
+    }
+
+    /** Publishes this node's record again, because its certificate or its CRLs have changed. */
+    void announceAgain()
+    {
+        announcer.replace(announcer.entry());
     }
 
     /**
@@ -472,22 +485,16 @@ public final class Members
         }
     }
 
-    /** Returns true if the trust list admits the node, or if no trust list is in use. */
-    private boolean isAdmitted(final long id)
-    {
-        return keys == null || keys.isAdmitted(id);
-    }
-
-    /** Returns true if a member has announced its departure or is not on the trust list. */
+    /** Returns true if a member has announced its departure or its certificate has been revoked. */
     private boolean hasLeft(final KnownMember member)
     {
-        return member.hasLeft() || !isAdmitted(member.id());
+        return member.hasLeft() || credentials != null && credentials.isRevoked(member.id());
     }
 
     private boolean isLive(final long id)
     {
         final Peer peer = peers.find(id);
-        return peer != null && peers.isLive(peer) && isAdmitted(id);
+        return peer != null && peers.isLive(peer);
     }
 
     /** Returns true if another member is present at the address of an absent member, and does not merely claim it. */

@@ -57,7 +57,7 @@ final class SharedOptions
         if (!differences.isEmpty())
         {
             errorHandler.onError(new IllegalStateException(
-                "Member " + remote.get(MemberEntry.NAME) + " at " + remote.get(MemberEntry.ADDRESS) + " uses " +
+                "Member " + remote.name() + " at " + remote.get(MemberEntry.ADDRESS) + " uses " +
                 differences +
                 ". Configure the same values on all nodes."));
         }

@@ -1,5 +1,5 @@
 /**
  * Cluster membership: the member list and its events, the addresses of seeds and members, graceful departure, and
- * distribution of the trust list.
+ * the verification of signed member records.
  */
 package io.hearsay.internal.core.membership;

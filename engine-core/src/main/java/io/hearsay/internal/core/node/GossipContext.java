@@ -30,7 +30,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * @param logMemory zeroed memory for the message log, or null to let the agent allocate it.
  * @param tableMemory memory for the replicated tables, or null to let the agent allocate it.
  * @param journal persistent message storage, or null. The agent restores from the journal but does not close it.
- * @param authenticator authenticates the origin of messages, or null if origin authentication is disabled.
+ * @param authenticator signs and verifies broadcasts, or is null if they are not signed.
  */
 public record GossipContext(
     long nodeId,

@@ -4,9 +4,9 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
-import io.hearsay.internal.core.spi.OriginAuthenticator;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.spi.PacketTransport;
+import io.hearsay.internal.core.spi.PairwiseProtection;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.RouteFlyweight;
 import org.agrona.BufferUtil;
@@ -26,18 +26,16 @@ public final class PacketSender
     private static final int MAX_WAITING = 128;
     private static final long MAX_WAIT_NS = 100_000_000;
     private static final long LAST_PACKET_NUMBER = -1L;
-    private static final int MAX_LENGTH =
-        PacketFlyweight.MAX_PACKET_LENGTH + PacketFlyweight.MAX_OVERHEAD_LENGTH + OriginAuthenticator.MAX_LENGTH + 1;
+    private static final int MAX_LENGTH = PacketFlyweight.MAX_PACKET_LENGTH + PacketFlyweight.MAX_OVERHEAD_LENGTH;
 
     private final UnsafeBuffer packet = new UnsafeBuffer(
         BufferUtil.allocateDirectAligned(MAX_LENGTH, 64));
-    private final UnsafeBuffer hash = new UnsafeBuffer(new byte[OriginAuthenticator.HASH_LENGTH]);
     private final int[] waiting = new int[MAX_WAITING];
     private long nodeId;
     private final PacketTransport transport;
     private final PacketProtection protection;
-    /** Computes the MACs that prove who sent a packet. Null if origin authentication is disabled. */
-    private final OriginAuthenticator authenticator;
+    /** Seals a packet separately for each destination. Is null unless the cluster uses certificates. */
+    private final PairwiseSealer pairwise;
     private final PeerTable peers;
     private final EngineCounters counters;
     private final int interfaceLength;
@@ -47,7 +45,7 @@ public final class PacketSender
     private int waitingCount;
     private long waitingSinceNs;
     private int packetLength;
-    private boolean hasMacs;
+    private boolean isPairwise;
     /**
      * The node ID of the current packet's destination. The value 0 means that the ID is looked up from the destination
      * address.
@@ -63,7 +61,7 @@ public final class PacketSender
         final long nodeId,
         final PacketTransport transport,
         final PacketProtection protection,
-        final OriginAuthenticator authenticator,
+        
         final PeerTable peers,
         final EngineCounters counters,
         final int maxDatagramLength)
@@ -71,7 +69,7 @@ public final class PacketSender
         this.nodeId = nodeId;
         this.transport = transport;
         this.protection = protection;
-        this.authenticator = authenticator;
+        pairwise = protection instanceof PairwiseProtection sessions ? new PairwiseSealer(sessions, peers) : null;
         this.peers = peers;
         this.counters = counters;
         this.interfaceLength = transport.maxDatagramLength();
@@ -130,7 +128,7 @@ public final class PacketSender
 
     private int capacity(final int pathMtu)
     {
-        return bodyLength(Math.min(pathMtu, maxDatagramLength)) - macsLength(transport.hasMulticast() ? 0 : 1);
+        return bodyLength(Math.min(pathMtu, maxDatagramLength)) - (transport.hasMulticast() ? macsLength() : 0);
     }
 
     /**
@@ -142,19 +140,16 @@ public final class PacketSender
         return datagramLength - PacketFlyweight.BODY_OFFSET - protection.overheadLength();
     }
 
-    /** Returns the number of padding bytes that make a probe exactly the given datagram length. */
-    public int probePadding(final int datagramLength, final long id)
+    /** Returns the number of padding bytes that make a multicast probe exactly as long as the shared path MTU. */
+    public int multicastProbePadding()
     {
-        return bodyLength(datagramLength) - macsLength(id);
+        return bodyLength(sharedPathMtu) - macsLength();
     }
 
-    /**
-     * Returns the number of bytes that the sender's MACs add to a packet for the given destination node. An ID of 0
-     * stands for a packet that carries a MAC for every node.
-     */
-    private int macsLength(final long id)
+    /** Returns the number of bytes that MACs add to a multicast packet. */
+    private int macsLength()
     {
-        return authenticator == null ? 0 : (id == 0 ? authenticator.length() : Long.BYTES) + Byte.BYTES;
+        return pairwise == null ? 0 : pairwise.macsLength();
     }
 
     public int maxDatagramLength()
@@ -347,22 +342,20 @@ public final class PacketSender
     {
         final long packetNumber = nextPacketNumber++;
         PacketFlyweight.putHeader(packet, 0, type, nodeId, packetNumber, nowUs);
-        hasMacs = authenticator != null && type != PacketFlyweight.KEY_EXCHANGE;
+        isPairwise = pairwise != null && type != PacketFlyweight.KEY_EXCHANGE;
         PacketFlyweight.flags(packet, 0, (byte)(
             (hasLeavingFlag(packetNumber) ? PacketFlyweight.LEAVING : 0) |
                 (isNew ? PacketFlyweight.NEW : 0) |
-                flags | (hasMacs ? PacketFlyweight.HAS_MACS : 0)));
+                flags));
         if (paddingLength > 0)
         {
             PacketFlyweight.padding(packet, 0, paddingLength);
             packet.setMemory(PacketFlyweight.BODY_OFFSET + bodyLength, paddingLength, (byte)0);
         }
         receiver = id;
-        if (hasMacs)
-        {
-            authenticator.hash(packet, 0, PacketFlyweight.BODY_OFFSET + bodyLength, hash);
-        }
-        packetLength = protection.seal(packet, 0, bodyLength + paddingLength);
+        packetLength = isPairwise ?
+            pairwise.prepare(packet, bodyLength + paddingLength) :
+            protection.seal(packet, 0, bodyLength + paddingLength);
         return packetNumber;
     }
 
@@ -373,15 +366,15 @@ public final class PacketSender
      */
     public boolean sendTo(final int address, final long nowNs)
     {
-        final int length = packetLength + (hasMacs ? macsLength(receiverAt(address)) : 0);
+        
         if (address == PacketTransport.MULTICAST)
         {
-            if (hasMacs && length > sharedPathMtu)
+            if (isPairwise && packetLength + macsLength() > sharedPathMtu)
             {
                 return false;
             }
         }
-        else if (!peers.takeCredit(address, length))
+        else if (isPairwise && !pairwise.hasSession(receiverAt(address)) || !peers.takeCredit(address, packetLength))
         {
             counters.increment(CounterDescriptor.SEND_WITHHELD);
             return false;
@@ -407,8 +400,15 @@ public final class PacketSender
     private void send(final int address, final long nowNs)
     {
         final Peer peer = address == PacketTransport.MULTICAST ? null : peers.at(address);
-        final int length = hasMacs ? putMacs(receiverAt(address)) : packetLength;
-        final int result = transport.send(address, packet, 0, length);
+        final int length = !isPairwise ? packetLength :
+            address == PacketTransport.MULTICAST ? pairwise.sealForGroup() : pairwise.sealFor(receiverAt(address));
+        if (length == PairwiseProtection.NO_SESSION)
+        {
+            counters.increment(CounterDescriptor.SEND_ABANDONED);
+            return;
+        }
+
+        final int result = transport.send(address, isPairwise ? pairwise.sealed() : packet, 0, length);
         if (result == PacketTransport.BACK_PRESSURED)
         {
             counters.increment(CounterDescriptor.SEND_BACK_PRESSURED);
@@ -436,23 +436,5 @@ public final class PacketSender
                 peer.onSent(length);
             }
         }
-    }
-
-    /**
-     * Appends MACs that authenticate this node as the packet's sender, and returns the new packet length.
-     *
-     * @param id the ID of the destination node to append one MAC for that node, or 0 to append one MAC for each member.
-     */
-    private int putMacs(final long id)
-    {
-        final int count = id == 0 ? authenticator.length() / Long.BYTES : 1;
-        int at = packetLength;
-        for (int i = 0; i < count; i++, at += Long.BYTES)
-        {
-            packet.putLong(at, authenticator.mac(id == 0 ? i : id, hash), BIG_ENDIAN);
-        }
-        packet.putByte(at++, (byte)count);
-        PacketFlyweight.size(packet, 0, at - PacketFlyweight.LABEL_LENGTH);
-        return at;
     }
 }

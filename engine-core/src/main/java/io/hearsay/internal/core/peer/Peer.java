@@ -339,6 +339,11 @@ public final class Peer extends Liveness<Peer>
         isMulticastReachable = true;
     }
 
+    public void suspendMulticast()
+    {
+        isMulticastReachable = false;
+    }
+
     public PathMtu pathMtu()
     {
         return pathMtu;

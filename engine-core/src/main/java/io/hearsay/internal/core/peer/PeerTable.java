@@ -436,8 +436,14 @@ public final class PeerTable
     /** Returns true if an address is a second address of a known peer, rather than another node. */
     public boolean isAlias(final int address)
     {
+        return aliasedPeer(address) != null;
+    }
+
+    /** Returns the peer for which an address is an alias, or null. */
+    public Peer aliasedPeer(final int address)
+    {
         final Peer peer = addresses.aliases.get(address);
-        return peer != null && !peer.isRemoved();
+        return peer == null || peer.isRemoved() ? null : peer;
     }
 
     /**

@@ -74,8 +74,7 @@ public final class MulticastProber
             return 0;
         }
         intervalNs = Math.min(MAX_INTERVAL_NS, 2 * intervalNs);
-        packetNumber = prober.send(
-            PacketTransport.MULTICAST, 0, sender.probePadding(sender.sharedPathMtu(), 0));
+        packetNumber = prober.send(PacketTransport.MULTICAST, 0, sender.multicastProbePadding());
         return 1;
     }
 
@@ -83,6 +82,18 @@ public final class MulticastProber
     public long deadlineNs()
     {
         return hasMulticast && peerCount > 0 && !topology.exceedsDirectLimit() ? nextNs : CycleClock.NEVER;
+    }
+
+    /** Sends to every peer by unicast until it has acknowledged another multicast probe. */
+    public void restart()
+    {
+        for (int i = 0; i < peers.candidateCount() && peers.candidatePeer(i) != null; i++)
+        {
+            peers.candidatePeer(i).suspendMulticast();
+        }
+        packetNumber = NONE;
+        intervalNs = minIntervalNs;
+        nextNs = clock.nowNs();
     }
 
     /**

@@ -169,7 +169,7 @@ public final class PathMtuProber
             // Flush before and after the MTU probe to keep it out of a GSO batch. Datagrams in such a batch may be
             // fragmented along the path, which would let an oversized probe succeed.
             transport.flush();
-            final int padding = sender.probePadding(length, peer.id());
+            final int padding = sender.bodyLength(length);
             path.onProbed(length, prober.send(peer.address(), peer.id(), padding), clock.nowNs());
             transport.flush();
         }

@@ -37,7 +37,7 @@ public final class Prober
 
     public int onCycle()
     {
-        int probes = keyExchange == null ? 0 : probeEstablished();
+        int probes = 0;
         while (sender.isReady(clock.nowNs()))
         {
             final int address = peers.nextProbe(clock.nowNs());
@@ -45,20 +45,13 @@ public final class Prober
             {
                 break;
             }
-            if (keyExchange == null || isLive(address))
+            if (keyExchange == null)
             {
                 probe(address, null, 0);
             }
             else
             {
-                keyExchange.offer(address);
-                if (keyExchange.mayRespondFromOtherAddress(address))
-                {
-                    // A multi-homed peer may respond to the key exchange from a different address than this node
-                    // contacted. Send a probe as well: the peer's ACK identifies the probe, which lets this node match
-                    // the peer to the contacted address.
-                    probe(address, null, 0);
-                }
+                probeOrConnect(address);
             }
             probes++;
         }
@@ -69,28 +62,22 @@ public final class Prober
     /** Returns the time of the next probe. */
     public long deadlineNs()
     {
-        return keyExchange != null && keyExchange.hasEstablished() ?
-            clock.nowNs() : peers.probeDeadlineNs(clock.nowNs());
+        return peers.probeDeadlineNs(clock.nowNs());
     }
 
-    private int probeEstablished()
+    /** A node that does not respond may have restarted, in which case only a handshake can reach it. */
+    private void probeOrConnect(final int address)
     {
-        int probes = 0;
-        for (int address = keyExchange.pollEstablished();
-            address != PacketTransport.NULL_ADDRESS;
-            address = keyExchange.pollEstablished())
+        final Peer peer = peers.at(address) != null ? peers.at(address) : peers.aliasedPeer(address);
+        final boolean hasSession = peer != null && keyExchange.hasSession(peer.id());
+        if (hasSession)
         {
-            probe(address, null, 0);
-            probes++;
+            probe(address, null, peer.id());
         }
-
-        return probes;
-    }
-
-    private boolean isLive(final int address)
-    {
-        final Peer peer = peers.at(address);
-        return peer != null && peers.isLive(peer);
+        if (!hasSession || !peers.isLive(peer) || peer.unackedProbes() > 2)
+        {
+            keyExchange.connect(address);
+        }
     }
 
     /**

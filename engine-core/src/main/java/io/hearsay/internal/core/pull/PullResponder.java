@@ -186,7 +186,8 @@ public final class PullResponder
             final int record = isInRange ? retainedIndex.get(origin.index(), first) : RetainedIndex.NOT_RETAINED;
             if (record >= 0)
             {
-                final int count = responseWriter.add(log.buffer(), record + RecordDescriptor.BODY_OFFSET, first, last);
+                final int count = RecordDescriptor.is(log.buffer(), record, RecordDescriptor.UNSIGNED) ? 0 :
+                    responseWriter.add(log.buffer(), record + RecordDescriptor.BODY_OFFSET, first, last);
                 if (count == 0)
                 {
                     break;

@@ -75,7 +75,7 @@ final class ResponseWriter
 
     /**
      * Copies the messages that a peer requested from a batch into the response packet, until the packet is full. If the
-     * batch carries its publisher's MACs, it is copied whole or not at all.
+     * batch carries its publisher's signature, it is copied whole or not at all.
      *
      * @param from the first requested sequence number, which must be in the batch.
      * @param to the last requested sequence number, which may be beyond the batch.

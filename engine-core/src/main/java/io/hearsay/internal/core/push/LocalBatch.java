@@ -6,7 +6,8 @@ import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.origin.Origin;
-import io.hearsay.internal.core.spi.OriginAuthenticator;
+import io.hearsay.internal.core.signing.BurstSigner;
+import io.hearsay.internal.core.wire.AuthenticatorDescriptor;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.FragmentFlyweight;
 import org.agrona.DirectBuffer;
@@ -20,11 +21,12 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class LocalBatch
 {
     private static final int ENTRIES_OFFSET = RecordDescriptor.BODY_OFFSET + BatchFlyweight.HEADER_LENGTH;
+    private static final byte[] EMPTY_AUTHENTICATOR = new byte[AuthenticatorDescriptor.OVERHEAD];
 
     private final CycleClock clock;
     private final MessageStore store;
     private final PacketSender sender;
-    private final OriginAuthenticator authenticator;
+    private final BurstSigner signer;
     private final MessageLog log;
 
     /** The stream of the open batch, or null if no batch is open. */
@@ -41,12 +43,12 @@ final class LocalBatch
         final CycleClock clock,
         final MessageStore store,
         final PacketSender sender,
-        final OriginAuthenticator authenticator)
+        final BurstSigner signer)
     {
         this.clock = clock;
         this.store = store;
         this.sender = sender;
-        this.authenticator = authenticator;
+        this.signer = signer;
         log = store.log();
     }
 
@@ -88,10 +90,11 @@ final class LocalBatch
         final int recordFlags,
         final int entryLength)
     {
-        final int datagramLength = authenticator == null ?
+        final int authenticatorLength = authenticatorLength(messageStream.isPointToPoint());
+        final int datagramLength = authenticatorLength == 0 ?
             sender.batchCapacity() : Math.min(sender.batchCapacity(), BatchFlyweight.MAX_AUTHENTICATED_LENGTH);
         final int recordLength = Math.max(
-            ENTRIES_OFFSET + entryLength + authenticatorLength(), RecordDescriptor.BODY_OFFSET + datagramLength);
+            ENTRIES_OFFSET + entryLength + authenticatorLength, RecordDescriptor.BODY_OFFSET + datagramLength);
         offset = store.claim(recordLength, recordLength / BatchFlyweight.ENTRY_HEADER_LENGTH);
         if (offset == MessageLog.FULL)
         {
@@ -102,7 +105,7 @@ final class LocalBatch
         topic = messageTopic;
         flags = recordFlags;
         length = ENTRIES_OFFSET;
-        capacity = recordLength - authenticatorLength();
+        capacity = recordLength - authenticatorLength;
         return true;
     }
 
@@ -151,9 +154,10 @@ final class LocalBatch
             final int body = offset + RecordDescriptor.BODY_OFFSET;
             BatchFlyweight.putHeader(log.buffer(), body, stream.wireId(), first, topic, 0, count);
             BatchFlyweight.publishedMs(log.buffer(), body, clock.nowMs());
-            if (authenticator != null)
+            if (authenticatorLength(stream.isPointToPoint()) > 0)
             {
-                appendAuthenticator(log.buffer(), body);
+                reserveAuthenticator(log.buffer(), body);
+                signer.onBatch(stream.publisher(), first);
             }
             log.append(offset, length, RecordDescriptor.BATCH, flags, stream.index(),
                 (int)(clock.nowNs() / CycleClock.MS_NS), clientId);
@@ -163,21 +167,18 @@ final class LocalBatch
         count = 0;
     }
 
-    private void appendAuthenticator(final UnsafeBuffer logBuffer, final int batch)
+    private void reserveAuthenticator(final UnsafeBuffer logBuffer, final int batch)
     {
         BatchFlyweight.hasAuthenticator(logBuffer, batch, true);
-        BatchFlyweight.authenticatorLength(logBuffer, offset + length, authenticator.length());
-        length += BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH;
-        authenticator.authenticate(stream.publisher(), logBuffer, batch, length - RecordDescriptor.BODY_OFFSET);
-        length += authenticator.length();
+        logBuffer.putBytes(offset + length, EMPTY_AUTHENTICATOR);
+        BatchFlyweight.authenticatorLength(logBuffer, offset + length, AuthenticatorDescriptor.LENGTH);
+        length += AuthenticatorDescriptor.OVERHEAD;
+        flags |= RecordDescriptor.UNSIGNED;
     }
 
-    /**
-     * Returns the length of the MACs that authenticate a batch's publisher, including their header, or 0 if there are
-     * none.
-     */
-    int authenticatorLength()
+    /** Returns the number of bytes that a signature adds to a batch. Point-to-point batches are never signed. */
+    int authenticatorLength(final boolean isPointToPoint)
     {
-        return authenticator == null ? 0 : BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH + authenticator.length();
+        return signer == null || isPointToPoint ? 0 : AuthenticatorDescriptor.OVERHEAD;
     }
 }

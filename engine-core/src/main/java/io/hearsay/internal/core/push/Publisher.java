@@ -15,7 +15,7 @@ import io.hearsay.internal.core.reliability.OutboundStream;
 import io.hearsay.internal.core.reliability.OutboundStreams;
 import io.hearsay.internal.core.reliability.SlowMemberMonitor;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
-import io.hearsay.internal.core.spi.OriginAuthenticator;
+import io.hearsay.internal.core.signing.BurstSigner;
 import io.hearsay.internal.core.table.TableWriter;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.DirectBuffer;
@@ -53,7 +53,7 @@ public final class Publisher
         final MessageStore store,
         final PacketSender sender,
         final TableWriter tableWriter,
-        final OriginAuthenticator authenticator,
+        final BurstSigner signer,
         final EngineCounters counters,
         final OutboundStreams streams,
         final OriginLifecycle lifecycle,
@@ -66,7 +66,7 @@ public final class Publisher
         this.streams = streams;
         this.lifecycle = lifecycle;
         this.monitor = monitor;
-        batch = new LocalBatch(clock, store, sender, authenticator);
+        batch = new LocalBatch(clock, store, sender, signer);
         this.tableWriter = tableWriter;
     }
 
@@ -253,12 +253,9 @@ public final class Publisher
         }
     }
 
-    /**
-     * Returns the number of bytes added to each message batch to authenticate its publisher, or 0 if publishers are not
-     * authenticated.
-     */
-    public int authenticatorLength()
+    /** Returns the length of the longest message that does not have to be fragmented. */
+    public int maxPayloadLength(final boolean isPointToPoint)
     {
-        return batch.authenticatorLength();
+        return BatchFlyweight.MAX_PAYLOAD_LENGTH - batch.authenticatorLength(isPointToPoint);
     }
 }

@@ -99,7 +99,7 @@ public final class PushWriter
 
     /**
      * Adds a record's messages, except the first {@code skipped}, and returns how many were added. A batch that does
-     * not fit is left for the next packet. It is split only if it exceeds an empty packet and carries no MACs.
+     * not fit is left for the next packet. It is split only if it exceeds an empty packet and is not signed.
      */
     int add(final int record, final int skipped)
     {

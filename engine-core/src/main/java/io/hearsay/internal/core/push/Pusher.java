@@ -11,6 +11,7 @@ import io.hearsay.internal.core.pull.Advertiser;
 import io.hearsay.internal.core.reliability.OutboundStream;
 import io.hearsay.internal.core.reliability.OutboundStreams;
 import io.hearsay.internal.core.reliability.SlowMemberMonitor;
+import io.hearsay.internal.core.signing.BurstSigner;
 
 /**
  * Pushes the new messages of the streams that this node publishes. Each message is pushed once; a member that misses it
@@ -31,6 +32,9 @@ public final class Pusher
     private final Advertiser advertiser;
     private final SlowMemberMonitor monitor;
     private final RelayControl relayControl;
+
+    /** Is null if broadcasts are not signed. */
+    private final BurstSigner signer;
     private int first;
 
     public Pusher(
@@ -41,7 +45,8 @@ public final class Pusher
         final PushWriter writer,
         final Advertiser advertiser,
         final SlowMemberMonitor monitor,
-        final RelayControl relayControl)
+        final RelayControl relayControl,
+        final BurstSigner signer)
     {
         this.clock = clock;
         this.peers = peers;
@@ -51,17 +56,20 @@ public final class Pusher
         this.advertiser = advertiser;
         this.monitor = monitor;
         this.relayControl = relayControl;
+        this.signer = signer;
     }
 
     public int onCycle()
     {
         relayControl.update();
+        final int bursts = signer == null ? 0 : signer.onCycle(relayControl.isRelaying());
         int packets = 0;
         first = first + 1 < streams.size() ? first + 1 : 0;
         for (int i = 0; i < streams.size(); i++)
         {
             final OutboundStream stream = streams.get((first + i) % streams.size());
             while (packets < MAX_PACKETS_PER_CYCLE && stream.origin().sendWindow().unsentLength() > 0 &&
+                isSigned(stream.origin(), stream.origin().sendWindow().sent() + 1) &&
                 writer.begin() && selectTargets(stream))
             {
                 push(stream.origin());
@@ -72,13 +80,13 @@ public final class Pusher
         {
             streams.onSent();
         }
-        return packets;
+        return packets + bursts;
     }
 
     /** Returns the time at which unsent messages are tried again, unless an ACK arrives first. */
     public long deadlineNs()
     {
-        long deadlineNs = CycleClock.NEVER;
+        long deadlineNs = signer == null ? CycleClock.NEVER : signer.deadlineNs(relayControl.isRelaying());
         for (int i = 0; i < streams.size(); i++)
         {
             final OutboundStream stream = streams.get(i);
@@ -131,12 +139,18 @@ public final class Pusher
         return !origin.isPointToPoint() && relayControl.isRelaying();
     }
 
+    private boolean isSigned(final Origin origin, final long sequence)
+    {
+        return signer == null || !RecordDescriptor.is(
+            store.log().buffer(), store.index().get(origin.index(), sequence), RecordDescriptor.UNSIGNED);
+    }
+
     private void push(final Origin origin)
     {
         final SendWindow window = origin.sendWindow();
         long sent = window.sent();
         int added = 1;
-        while (added > 0 && sent < origin.window.highest())
+        while (added > 0 && sent < origin.window.highest() && isSigned(origin, sent + 1))
         {
             final int record = store.index().get(origin.index(), sent + 1);
             added = writer.add(record, (int)(sent + 1 - RecordDescriptor.first(store.log().buffer(), record)));

@@ -18,7 +18,6 @@ import io.hearsay.internal.core.reliability.AckSender;
 import io.hearsay.internal.core.replication.EntryReceiver;
 import io.hearsay.internal.core.replication.TableSync;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
-import io.hearsay.internal.core.spi.OriginAuthenticator;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.FragmentFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
@@ -37,7 +36,7 @@ public final class Acceptor
     private final EntryReceiver entryReceiver;
     private final TableSync tableSync;
     private final MemberSync memberSync;
-    private final OriginAuthenticator authenticator;
+    
     private final EngineCounters counters;
     private final OriginLifecycle lifecycle;
     private final StartPositions startPositions;
@@ -56,7 +55,7 @@ public final class Acceptor
         final EntryReceiver entryReceiver,
         final TableSync tableSync,
         final MemberSync memberSync,
-        final OriginAuthenticator authenticator,
+        
         final EngineCounters counters,
         final OriginLifecycle lifecycle,
         final StartPositions startPositions,
@@ -69,7 +68,7 @@ public final class Acceptor
         this.entryReceiver = entryReceiver;
         this.tableSync = tableSync;
         this.memberSync = memberSync;
-        this.authenticator = authenticator;
+        
         this.counters = counters;
         this.lifecycle = lifecycle;
         this.startPositions = startPositions;
@@ -91,7 +90,8 @@ public final class Acceptor
             final boolean isFromOrigin = BatchFlyweight.origin(packet.buffer, batch) == packet.sender ||
                 BatchFlyweight.isPointToPoint(packet.buffer, batch);
             recordFlags = (isPull ? RecordDescriptor.BY_PULL : 0) | (isFromOrigin ? RecordDescriptor.FROM_ORIGIN : 0);
-            final Origin origin = originOf(batch, packet.batchEnd(i));
+            final Origin origin = packet.rejection(i) == null ? originOf(batch) :
+                reject(packet.rejection(i), BatchFlyweight.count(packet.buffer, batch));
             if (origin != null)
             {
                 acceptBatch(origin, batch, packet.batchEnd(i));
@@ -107,7 +107,7 @@ public final class Acceptor
     }
 
     /** Returns the stream to which a batch belongs, or counts the batch as rejected and returns null. */
-    private Origin originOf(final int batch, final int batchEnd)
+    private Origin originOf(final int batch)
     {
         final long id = BatchFlyweight.origin(packet.buffer, batch);
         final int count = BatchFlyweight.count(packet.buffer, batch);
@@ -123,10 +123,6 @@ public final class Acceptor
         {
             // The sequence numbers are out of range, or the batch is addressed to a previous incarnation of this node.
             return reject(CounterDescriptor.REJECTED_BEYOND_WINDOW, count);
-        }
-        if (authenticator != null && !isAuthentic(batch, batchEnd, isPointToPoint ? packet.sender : id, first, last))
-        {
-            return reject(CounterDescriptor.REJECTED_ORIGIN_MAC, count);
         }
         final Origin origin = isPointToPoint ?
             lifecycle.findOrAddPointToPoint(packet.sender, id, last) : lifecycle.findOrAdd(id, last);
@@ -190,37 +186,6 @@ public final class Acceptor
         {
             ackSender.onProgress(origin);
         }
-    }
-
-    /**
-     * Verifies the MAC that proves which node published a batch. Must be called before the batch changes any state. A
-     * batch that contains only duplicates will be discarded, so it passes without the cost of verification.
-     */
-    private boolean isAuthentic(final int batch, final int batchEnd, final long id, final long first, final long last)
-    {
-        final Origin origin = first > Origin.MAX_SEQUENCE ?
-            origins.findPointToPoint(id, localNode.id()) : origins.find(id);
-        if (origin != null && origin.window.nextMissing(first) > last)
-        {
-            return true;
-        }
-        final DirectBuffer buffer = packet.buffer;
-        final int count = BatchFlyweight.count(buffer, batch);
-        final int length = BatchFlyweight.skipEntries(buffer, batch + BatchFlyweight.HEADER_LENGTH, count) - batch +
-            BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH;
-        final int result = !BatchFlyweight.hasAuthenticator(buffer, batch) ?
-            OriginAuthenticator.INVALID : authenticator.verify(id, buffer, batch, length, batchEnd - batch - length);
-        if (result == OriginAuthenticator.TOO_OLD && origin != null && origin.window.isStarted() &&
-            packet.peer != null && packet.sender == id && first <= origin.window.contiguous() + 1)
-        {
-            // The batch was published before this node was trusted, so no copy of it can ever be verified.
-            final long next = origin.window.contiguous() + 1;
-            origin.extendTo(last, clock.nowNs());
-            final long end = origin.window.endOfHole(next, last);
-            counters.add(CounterDescriptor.GAPS_DECLARED, store.appendGap(origin, end) ? end - next + 1 : 0);
-            requester.onBatch(origin, false);
-        }
-        return result == OriginAuthenticator.VALID;
     }
 
     private void append(

@@ -1,7 +1,5 @@
 package io.hearsay.internal.core.receive;
 
-import java.util.random.RandomGenerator;
-
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.counters.EngineCounters;
@@ -16,9 +14,10 @@ import io.hearsay.internal.core.pull.Advertiser;
 import io.hearsay.internal.core.pull.OriginLifecycle;
 import io.hearsay.internal.core.reliability.OutboundStreams;
 import io.hearsay.internal.core.spi.PacketTransport;
-import io.hearsay.internal.core.spi.SenderKeys;
 import org.agrona.ErrorHandler;
 import org.agrona.collections.LongArrayList;
+
+import java.util.random.RandomGenerator;
 
 /**
  * Changes this node's ID to prevent the reuse of a nonce or a message sequence number. In each of these cases, the node
@@ -77,6 +76,10 @@ public final class IdRenewal
     private long conflictNs;
     private String cause;
 
+    /** With certificates, a new ID is generated in the background. It is 0 until it is ready. */
+    private long generatedId;
+    private boolean isGenerating;
+
     public IdRenewal(
         final CycleClock clock,
         final LocalNode localNode,
@@ -112,7 +115,6 @@ public final class IdRenewal
     /**
      * Handles a received packet whose sender ID equals this node's ID. The packet is either an echo of this node's own
      * packet or comes from another node with the same ID. If another node has the ID, this node changes its own ID.
-     * When nodes have cryptographic identities, an authenticated handshake must first confirm the conflict.
      */
     void onPacketWithLocalId(final int address, final long packetNumber)
     {
@@ -123,7 +125,7 @@ public final class IdRenewal
         }
 
         counters.increment(CounterDescriptor.ID_CONFLICTS);
-        if (keyExchange == null && isPauseOver())
+        if (isPauseOver())
         {
             onConflict(transport.describe(address));
         }
@@ -187,9 +189,14 @@ public final class IdRenewal
         {
             halt("the packet or sequence numbers of the previous ID were exhausted. No action is required.");
         }
-        if (cause != null)
+        if (cause != null && (keyExchange == null || generatedId != 0))
         {
             renew();
+        }
+        else if (cause != null && !isGenerating)
+        {
+            isGenerating = true;
+            keyExchange.renewId(id -> generatedId = id);
         }
     }
 
@@ -212,7 +219,9 @@ public final class IdRenewal
         advertiser.advertise(before.index());
         if (keyExchange != null)
         {
-            keyExchange.rotateKey();
+            keyExchange.onIdRenewed();
+            generatedId = 0;
+            isGenerating = false;
         }
         counters.increment(CounterDescriptor.IDS_RENEWED);
         errorHandler.onError(new IllegalStateException(
@@ -240,9 +249,9 @@ public final class IdRenewal
         {
             // Mix the current time into the new node ID, because all VMs that are restored from one snapshot generate
             // the same random numbers.
-            id = (random.nextLong() ^ clock.nowUs()) & ~SenderKeys.MEMBER_MASK | id & SenderKeys.MEMBER_MASK;
+            id = generatedId != 0 ? generatedId : random.nextLong() ^ clock.nowUs();
         }
-        while (id == 0 || origins.find(id) != null || peers.find(id) != null);
+        while (generatedId == 0 && (id == 0 || origins.find(id) != null || peers.find(id) != null));
         localNode.switchTo(origins.add(id, clock.nowNs()));
         localNode.origin().startNew(clock.nowNs());
         peers.localId(id);

@@ -3,7 +3,6 @@ package io.hearsay.internal.core.receive;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.wire.BatchFlyweight;
-import io.hearsay.internal.core.wire.KeyFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.PacketValidator;
 import io.hearsay.internal.core.wire.RouteFlyweight;
@@ -39,6 +38,7 @@ final class Packet
     int messageCount;
 
     private final int[] batchEnds = new int[PacketFlyweight.MAX_PACKET_LENGTH / BatchFlyweight.HEADER_LENGTH];
+    private final CounterDescriptor[] rejections = new CounterDescriptor[batchEnds.length];
 
     /**
      * Decodes the header of a packet that has been authenticated and decrypted.
@@ -85,13 +85,6 @@ final class Packet
             null : CounterDescriptor.MALFORMED_BODY;
     }
 
-    /** Returns true if the packet is a handshake message. The content of the message is not validated. */
-    boolean isHandshake()
-    {
-        return type == PacketFlyweight.KEY_EXCHANGE && bodyLength == KeyFlyweight.LENGTH &&
-            KeyFlyweight.isHandshake(KeyFlyweight.kind(buffer, body));
-    }
-
     boolean requestsAck()
     {
         return (flags & PacketFlyweight.ACK_NOW) != 0;
@@ -131,6 +124,18 @@ final class Packet
         return batchEnds[index];
     }
 
+    /** Marks a batch as not authentic. */
+    void reject(final int index, final CounterDescriptor cause)
+    {
+        rejections[index] = cause;
+    }
+
+    /** Returns the cause for which a batch was marked as not authentic, or null. */
+    CounterDescriptor rejection(final int index)
+    {
+        return rejections[index];
+    }
+
     private CounterDescriptor readBatches()
     {
         final int end = body + bodyLength;
@@ -144,6 +149,7 @@ final class Packet
                     CounterDescriptor.REJECTED_FLAGS : CounterDescriptor.MALFORMED_BODY;
             }
             messageCount += BatchFlyweight.count(buffer, at);
+            rejections[batchCount] = null;
             batchEnds[batchCount++] = batchEnd;
             at = batchEnd;
         }

@@ -2,6 +2,7 @@ package io.hearsay.internal.core.receive;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.handshake.CredentialExchange;
 import io.hearsay.internal.core.membership.MemberSync;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.peer.PeerTable;
@@ -10,6 +11,8 @@ import io.hearsay.internal.core.push.Relay;
 import io.hearsay.internal.core.reliability.AckSender;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.RangeFlyweight;
+
+import java.util.function.Consumer;
 
 import static java.nio.ByteOrder.BIG_ENDIAN;
 
@@ -21,7 +24,8 @@ public final class PacketDispatcher
     private final LocalNode localNode;
     private final PeerTable peers;
     private final EngineCounters counters;
-    private final Acceptor acceptor;
+    private final Consumer<Packet> acceptor;
+    private final CredentialExchange credentialExchange;
     private final AckSender ackSender;
     private final AckReceiver ackReceiver;
     private final SyncReceiver syncReceiver;
@@ -35,6 +39,8 @@ public final class PacketDispatcher
         final PeerTable peers,
         final EngineCounters counters,
         final Acceptor acceptor,
+        final OriginGate originGate,
+        final CredentialExchange credentialExchange,
         final AckSender ackSender,
         final AckReceiver ackReceiver,
         final SyncReceiver syncReceiver,
@@ -46,7 +52,8 @@ public final class PacketDispatcher
         this.localNode = localNode;
         this.peers = peers;
         this.counters = counters;
-        this.acceptor = acceptor;
+        this.acceptor = originGate == null ? acceptor::accept : originGate::accept;
+        this.credentialExchange = credentialExchange;
         this.ackSender = ackSender;
         this.ackReceiver = ackReceiver;
         this.syncReceiver = syncReceiver;
@@ -67,6 +74,7 @@ public final class PacketDispatcher
             case PacketFlyweight.PUSH_ACK -> ackReceiver.onAck(packet);
             case PacketFlyweight.PULL_SYNC -> onSync(packet);
             case PacketFlyweight.PULL_REQUEST -> onRequest(packet);
+            case PacketFlyweight.CREDENTIALS -> credentialExchange.onPacket(packet.peer, packet.buffer, packet.body);
             default -> onMessages(packet);
         }
         final boolean isAckEliciting = packet.isRouted() ?

@@ -23,6 +23,7 @@ public final class Rejections
     private static final int CAUSE_BITS = 8;
     private static final int VERSION = 0;
     private static final int FLAGS = (1 << CAUSE_BITS) - 1;
+    private static final int CERTIFICATES = FLAGS - 1;
 
     /**
      * Number of packets from an address that must be rejected for the same cause before an error is logged. One
@@ -59,6 +60,11 @@ public final class Rejections
         {
             report(address, "the sender uses protocol version " + PacketFlyweight.version(packet, offset) +
                 ", but this node uses version " + PacketFlyweight.VERSION + ". Run the same Hearsay release on both.");
+        }
+        else if (cause == CounterDescriptor.MALFORMED_TYPE && peers.isDiscovered(address) &&
+            PacketFlyweight.type(packet, offset) == PacketFlyweight.KEY_EXCHANGE && shouldReport(address, CERTIFICATES))
+        {
+            report(address, "the sender uses certificates, but this node does not. Set hearsay.certificates on both.");
         }
     }
 

@@ -15,7 +15,7 @@ import org.agrona.concurrent.ringbuffer.RingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 
 /**
- * Publishes member records and the trust list on behalf of the engine. This class attaches to the engine as an internal
+ * Publishes member records on behalf of the engine. This class attaches to the engine as an internal
  * client, in order to reuse the fragmentation and flow control of client messages.
  */
 public final class InternalPublisher implements ClientPort

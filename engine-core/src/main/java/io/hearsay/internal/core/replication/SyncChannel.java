@@ -18,7 +18,7 @@ import org.agrona.ExpandableArrayBuffer;
  */
 final class SyncChannel implements DifferenceScan.Output
 {
-    /** The longest payload that fits into a batch with any number of MACs. */
+    /** The longest payload that fits into a batch with a signature. */
     private static final int MAX_LENGTH = FragmentFlyweight.BYTES_LENGTH;
 
     /** Each message follows its length, and a further field so that a fragment header can precede it. */

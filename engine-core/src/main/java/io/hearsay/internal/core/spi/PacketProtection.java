@@ -63,26 +63,6 @@ public interface PacketProtection extends AutoCloseable
      */
     int overheadLength();
 
-    /**
-     * Verifies which member sent a packet. The cipher's authentication tag does not prove this, because every member
-     * knows the sender's encryption key and could forge the tag.
-     */
-    @FunctionalInterface
-    interface SenderCheck
-    {
-        /**
-         * Returns true if the packet really comes from the sender in its header. The packet has been decrypted, but its
-         * flags and body have not been validated.
-         */
-        boolean isFromSender(DirectBuffer packet, int offset, int bodyLength);
-    }
-
-    /**
-     * Sets the callback that verifies that a packet comes from the sender named in its header. {@link #open} uses the
-     * callback for every packet type except KeyExchange.
-     */
-    void senderCheck(SenderCheck check);
-
     /** Updates the current time at the start of a duty cycle, and resets the per-cycle limits on key derivations. */
     void onCycle(long nowNs, long nowUs);
 
@@ -108,12 +88,6 @@ public interface PacketProtection extends AutoCloseable
      * does not indicate a configuration error. The caller logs the text after the sender's address.
      */
     String explain(int code, DirectBuffer packet, int offset);
-
-    /** Returns the per-node sender keys, or null if all nodes seal packets with the shared cluster key. */
-    default SenderKeys senderKeys()
-    {
-        return null;
-    }
 
     /** Erases the keys from memory. This method is idempotent. */
     @Override

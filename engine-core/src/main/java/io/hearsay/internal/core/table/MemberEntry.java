@@ -44,6 +44,18 @@ public record MemberEntry(Map<String, String> attributes, byte[] metadata)
     /** The name of the attribute that contains the member's zone. It is absent if no zone is configured. */
     public static final String ZONE = "zone";
 
+    /** The subject alternative name of the member's certificate. The engine rejects records with any other value. */
+    public static final String IDENTITY = "identity";
+
+    /** The member's signature of its record, in Base64. */
+    public static final String SIGNATURE = "signature";
+
+    /** The time at which the member's certificate expires, in milliseconds since the epoch. */
+    public static final String EXPIRES = "expires";
+
+    /** The comma-separated numbers of the CRLs that the member enforces. */
+    public static final String CRL = "crl";
+
     public static final int MAX_METADATA_LENGTH = 1_024;
 
     /** Member state: this node recently received a packet from the member. */
@@ -110,6 +122,22 @@ public record MemberEntry(Map<String, String> attributes, byte[] metadata)
     }
 
     /**
+     * Returns the member's name. With certificates, the name is the identity or ends with "@" and the identity. An
+     * identity cannot contain "@", so no member can choose the name of a member with a different identity.
+     */
+    public String name()
+    {
+        final String name = get(NAME);
+        final String identity = get(IDENTITY);
+        if (identity.isEmpty())
+        {
+            return name;
+        }
+
+        return name.isEmpty() || name.equals(identity) || name.equals(get(ADDRESS)) ? identity : name + "@" + identity;
+    }
+
+    /**
      * Returns a copy of this entry with a zone, or this entry if the name is empty.
      *
      * @throws IllegalArgumentException if the name is not valid as the value of a Kubernetes label.
@@ -144,6 +172,12 @@ public record MemberEntry(Map<String, String> attributes, byte[] metadata)
     public long startedMs()
     {
         return get(STARTED).matches("[0-9]{1,18}") ? Long.parseLong(get(STARTED)) : 0;
+    }
+
+    /** Returns the expiry time of the member's certificate in milliseconds since the epoch, or 0 if it has none. */
+    public long expiresMs()
+    {
+        return get(EXPIRES).matches("[0-9]{1,18}") ? Long.parseLong(get(EXPIRES)) : 0;
     }
 
     /** Returns the member's tags, sorted by key. */

@@ -30,7 +30,6 @@ public final class TableReplica
     private final StagedEntry staged = new StagedEntry();
     private final Checkpoint checkpoint;
     private final TableStore store;
-    private EntryHandler trustListHandler = (buffer, offset, length) -> {};
 
     /** The mark of the latest sync session. A new record has this mark, so that the session does not delete it. */
     private short mark;
@@ -127,21 +126,6 @@ public final class TableReplica
         vector.merge(summary, clock.nowUs());
         syncedUs = source.syncedUs;
         checkpoint(true);
-    }
-
-    /** Passes the current {@linkplain TrustEntry trust list} and all later changes to the handler. */
-    public void onTrustList(final EntryHandler handler)
-    {
-        trustListHandler = handler;
-        forEach(this::notifyIfTrustList);
-    }
-
-    private void notifyIfTrustList(final DirectBuffer buffer, final int offset, final int length)
-    {
-        if (TrustEntry.isTrustEntry(buffer, offset))
-        {
-            trustListHandler.onEntry(buffer, offset, length);
-        }
     }
 
     /** Visits all entries, including tombstones and hidden entries. The handler must not modify this replica. */
@@ -317,7 +301,7 @@ public final class TableReplica
         {
             vector.add(loser, counter);
         }
-        notifyIfTrustList(staged.buffer(), ENTRY, staged.length());
+        
         return true;
     }
 

@@ -127,10 +127,8 @@ final class TableStore
             return true;
         }
 
-        // If a member fills the table, the operator must still be able to store a trust list that excludes it.
         final long needed = valueLength + growth;
-        boolean isAdmitted =
-            needed <= layout.replicaLimit() || TrustEntry.isTrustEntry(entry.buffer(), StagedEntry.ENTRY);
+        boolean isAdmitted = needed <= layout.replicaLimit();
         final long usable =
             layout.segmentLength - layout.indexLength - Math.max(largestRecord, footprint) -
             TableRecord.END_MARKER_LENGTH;

@@ -54,7 +54,7 @@ public final class BatchFlyweight
         PacketFlyweight.MAX_OVERHEAD_LENGTH - HEADER_LENGTH - ENTRY_HEADER_LENGTH;
 
     /**
-     * Maximum length of a batch that carries its publisher's MACs. Splitting the batch would invalidate the MACs, so
+     * Maximum length of a batch that carries its publisher's signature. Splitting it would invalidate that, so
      * the batch must fit the smallest supported path MTU.
      */
     public static final int MAX_AUTHENTICATED_LENGTH = HEADER_LENGTH + ENTRY_HEADER_LENGTH + MAX_PAYLOAD_LENGTH;
@@ -77,7 +77,7 @@ public final class BatchFlyweight
     /** The topic of {@linkplain TableSyncFlyweight table sync sessions}. Only the engine may publish on it. */
     public static final int TABLE_SYNC_TOPIC = Integer.MIN_VALUE + 4;
 
-    /** The flag that indicates that a message batch ends with MACs that authenticate its publisher. */
+    /** The flag that indicates that a message batch ends with its publisher's signature. */
     static final byte HAS_AUTHENTICATOR = 0x10;
 
     private static final int FRAGMENT = 0x8000;

@@ -5,7 +5,7 @@ import org.agrona.MutableDirectBuffer;
 
 /**
  * Selects consecutive messages from a batch and copies them as a new batch, for example to fit a packet or a ring
- * record. The publisher's MACs cover the whole batch, so they are only copied if all messages are selected. Reusable
+ * record. A signature covers the whole batch, so it is only copied if all messages are selected. Reusable
  * and not thread-safe.
  */
 public final class BatchSlice

@@ -43,8 +43,11 @@ public final class PacketFlyweight
     public static final byte PULL_REQUEST = 4;
     public static final byte PULL_RESPONSE = 5;
 
-    /** Packet type of the key exchange handshake, which is only used if each node has an identity key pair. */
+    /** The packet type of handshakes, which is used only with certificates. */
     public static final byte KEY_EXCHANGE = 6;
+
+    /** The packet type that carries credentials and CRLs between nodes that have completed a handshake. */
+    public static final byte CREDENTIALS = 7;
 
     public static final int TYPE_OFFSET = 0;
     public static final int ALGORITHM_OFFSET = TYPE_OFFSET + Byte.BYTES;
@@ -71,11 +74,7 @@ public final class PacketFlyweight
      */
     public static final byte ACK_NOW = 4;
 
-    /**
-     * The flag that marks a packet in which the cipher's authentication tag is followed by additional MACs. These MACs
-     * prove who sent the packet, because each uses a key that the sender shares with only one receiver. See
-     * {@link io.hearsay.internal.core.spi.OriginAuthenticator#mac}.
-     */
+    /** The flag that marks a multicast packet whose authentication tag is followed by one pairwise MAC per receiver. */
     public static final byte HAS_MACS = 0x10;
 
     /** The flag that marks a PushMessage whose body begins with a {@linkplain RouteFlyweight route}. */
@@ -134,14 +133,10 @@ public final class PacketFlyweight
         return (buffer.getByte(offset + FLAGS_OFFSET) & NEW) != 0;
     }
 
-    /**
-     * Returns the length of the datagram's trailer, which consists of the MACs and one byte that holds the number of
-     * MACs. For a malformed datagram, the returned length can exceed the datagram length.
-     */
-    public static int macsLength(final DirectBuffer buffer, final int offset, final int length)
+    /** Returns the length of the trailer of a packet that has MACs for the given number of receivers. */
+    public static int macsLength(final int receiverCount)
     {
-        return (buffer.getByte(offset + FLAGS_OFFSET) & HAS_MACS) == 0 ? 0 :
-            (buffer.getByte(offset + length - 1) & 0xFF) * Long.BYTES + Byte.BYTES;
+        return receiverCount * Long.BYTES + Byte.BYTES;
     }
 
     /**

@@ -43,7 +43,7 @@ public final class PacketValidator
         }
 
         final byte type = PacketFlyweight.type(buffer, offset);
-        return type < PacketFlyweight.PUSH_MESSAGE || type > PacketFlyweight.KEY_EXCHANGE ?
+        return type < PacketFlyweight.PUSH_MESSAGE || type > PacketFlyweight.CREDENTIALS ?
             CounterDescriptor.MALFORMED_TYPE : null;
     }
 
@@ -88,9 +88,8 @@ public final class PacketValidator
                 return length > 0 && areBatchesValid(buffer, offset, length);
 
             case PacketFlyweight.KEY_EXCHANGE:
-                return length == KeyFlyweight.LENGTH &&
-                    KeyFlyweight.kind(buffer, offset) >= KeyFlyweight.OFFER &&
-                    KeyFlyweight.kind(buffer, offset) <= KeyFlyweight.HAVE;
+            case PacketFlyweight.CREDENTIALS:
+                return ControlFlyweight.isValid(type, buffer, offset, length);
 
             default:
                 return false;

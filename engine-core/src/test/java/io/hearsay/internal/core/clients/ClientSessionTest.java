@@ -34,7 +34,7 @@ class ClientSessionTest
         appendGap();
         final Publisher publisher = new Publisher(
             node.clock, node.localNode, node.store, node.sender, new TableWriter(node.table, node.tableHealth),
-            node.authenticator, node.counters,
+            null, node.counters,
             new OutboundStreams(
                 node.clock, node.localNode, node.store, node.peers, node.sender, node.settings, node.counters,
                 node.errorHandler), null, null);

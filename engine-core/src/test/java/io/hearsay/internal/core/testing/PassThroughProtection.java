@@ -34,12 +34,6 @@ public final class PassThroughProtection implements PacketProtection
     }
 
     @Override
-    public void senderCheck(final SenderCheck check)
-    {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
     public int algorithm()
     {
         return 0;

@@ -57,7 +57,7 @@ class PacketValidatorTest
         putHeader(PUSH_MESSAGE, LENGTH);
         buffer.putByte(PacketFlyweight.VERSION_OFFSET, (byte)2);
         assertEquals(CounterDescriptor.MALFORMED_VERSION, PacketValidator.checkHeader(buffer, 0, LENGTH));
-        for (final int type : new int[]{0, 7, 255})
+        for (final int type : new int[]{0, 8, 255})
         {
             putHeader((byte)type, LENGTH);
             assertEquals(CounterDescriptor.MALFORMED_TYPE, PacketValidator.checkHeader(buffer, 0, LENGTH));

@@ -29,7 +29,7 @@ final class ReferenceValidator
         buffer.get(); // Skip the algorithm, which packet protection validates.
         final long size = buffer.getInt() & 0xFFFF_FFFFL;
         final int version = buffer.get();
-        return type >= 1 && type <= 6 && size == datagram.length - LABEL && version == 1;
+        return type >= 1 && type <= 7 && size == datagram.length - LABEL && version == 1;
     }
 
     static boolean isBodyValid(final int type, final byte[] body)
@@ -56,7 +56,8 @@ final class ReferenceValidator
                     return left.hasRemaining() && areBatches(left);
 
                 case 6:
-                    return body.length == 121 && body[8] >= 1 && body[8] <= 5;
+                case 7:
+                    return isFragment(type, left);
 
                 default:
                     return false;
@@ -66,6 +67,17 @@ final class ReferenceValidator
         {
             return false;
         }
+    }
+
+    private static boolean isFragment(final int type, final ByteBuffer left)
+    {
+        left.getLong();
+        final long length = left.getInt() & 0xFFFF_FFFFL;
+        final long start = left.getChar() * 1_024L;
+        final int kind = left.get();
+        return (type == 6 ? kind == 1 || kind == 2 : kind >= 3 && kind <= 6) &&
+            length <= (kind == 6 ? 262_144 : 16_384) && (start < length || start == 0) &&
+            left.remaining() == Math.min(1_024, length - start);
     }
 
     private static boolean areBatches(final ByteBuffer left)

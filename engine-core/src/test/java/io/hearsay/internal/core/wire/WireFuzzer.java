@@ -104,6 +104,12 @@ class WireFuzzer
                 }
                 break;
 
+            case PacketFlyweight.KEY_EXCHANGE:
+            case PacketFlyweight.CREDENTIALS:
+                at += ControlFlyweight.HEADER_LENGTH + ControlFlyweight.dataLength(
+                    ControlFlyweight.messageLength(buffer, body), ControlFlyweight.index(buffer, body));
+                break;
+
             default:
                 while (at < end)
                 {
@@ -170,6 +176,10 @@ class WireFuzzer
         seeds.add(seed(0, PacketBuilder.of(PacketFlyweight.PULL_SYNC, 1, 2, 3).raw((byte)0xFF).range(7, 1, 5)));
         seeds.add(seed(0, PacketBuilder.of(PacketFlyweight.PULL_REQUEST, 1, 2, 3).to(9).range(7, 1, 5)));
         seeds.add(seed(0, PacketBuilder.of(PacketFlyweight.PULL_RESPONSE, 1, 2, 3).batch(7, 1, 3, new byte[5])));
+        // These seeds are the second fragment of a 1,026-byte handshake request, and an empty CRL status.
+        seeds.add(seed(2, PacketBuilder.of(PacketFlyweight.KEY_EXCHANGE, 1, 2, 3)
+            .raw(new byte[10]).raw(new byte[]{4, 2, 0, 1, 1})));
+        seeds.add(seed(0, PacketBuilder.of(PacketFlyweight.CREDENTIALS, 1, 2, 3).raw(new byte[14]).raw((byte)5)));
         // These payloads are at the maximum length and one byte above it.
         seeds.add(seed(1_050, PacketBuilder.of(PacketFlyweight.PUSH_MESSAGE, 1, 2, 3)
             .raw(new byte[15]).raw((byte)1).raw(new byte[13]).raw((byte)1, (byte)0x04, (byte)0x1A)));

@@ -1,12 +1,8 @@
 /**
- * Handshakes and node identities. {@link Handshakes} runs a Noise IK handshake ({@link IkHandshake}) with each peer,
- * which authenticates both nodes and exchanges their sender keys. The core's {@code handshake} package decides when to
- * send and retransmit the handshake messages.
+ * Authenticates nodes by their X.509 certificates (PROTOCOL.md, "Certificates").
  * <p>
- * Each node has an X25519 key pair ({@link Identity}). The {@link TrustList}, signed with an {@link OperatorKey},
- * contains the public keys that may join. {@link MacVector} implements origin authentication.
- * <p>
- * BouncyCastle provides the elliptic curves. A handshake takes about 0.5 ms of CPU time, so it runs on a worker thread.
- * This package depends on {@code cipher}, {@code keys} and {@code protection}.
+ * {@link CertificateCredentials} is the entry point, and runs on the agent thread. It passes all public-key operations
+ * to the handshake thread, on which {@link TrustManager} validates credentials and CRLs, and {@link Handshakes}
+ * computes the Noise handshake. Their results return to the agent in order, as immutable values.
  */
 package io.hearsay.internal.crypto.identity;

@@ -100,11 +100,6 @@ final class CipherSuite implements AutoCloseable
         lastOpenedUs = nowUs;
     }
 
-    long packetsOpened()
-    {
-        return packetsOpened;
-    }
-
     KeyringEntry entry(final boolean isSending)
     {
         return new KeyringEntry(keyId, algorithm, isSending, packetsOpened, lastOpenedUs);

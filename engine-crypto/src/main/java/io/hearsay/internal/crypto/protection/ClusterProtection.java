@@ -1,16 +1,15 @@
 package io.hearsay.internal.crypto.protection;
 
+import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.spi.Credentials;
+import io.hearsay.internal.crypto.cipher.Algorithm;
+import io.hearsay.internal.crypto.keys.ClusterKey;
+
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.random.RandomGenerator;
-
-import io.hearsay.internal.core.config.Settings;
-import io.hearsay.internal.core.spi.SenderKeys;
-import io.hearsay.internal.crypto.cipher.Algorithm;
-import io.hearsay.internal.crypto.keys.ClusterKey;
 
 /**
  * Builds the component that encrypts and authenticates a node's packets:
@@ -32,8 +31,7 @@ public final class ClusterProtection
     private List<ClusterKey> acceptedKeys = List.of();
     private String clusterName = "";
     private Settings settings = new Settings();
-    private RandomGenerator random;
-    private Function<NodeKeys, SenderKeys> senderKeys;
+    private Function<Sessions, Credentials> credentials;
 
     /** Sets the algorithm for outgoing packets, which is also accepted for incoming packets. */
     public ClusterProtection algorithm(final Algorithm algorithm)
@@ -95,17 +93,14 @@ public final class ClusterProtection
     }
 
     /**
-     * Makes each node encrypt its datagrams with a separate sender key instead of the shared cluster key. This mode is
-     * used when nodes have identities (individual key pairs).
+     * Authenticates nodes by their certificates. The cluster key is then optional, and protects only handshakes. The
+     * keyring will be a {@link PairwiseProtection}, and closes the credentials.
      *
-     * @param random generates this node's sender keys.
-     * @param senderKeys creates the component that exchanges sender keys with other members.
+     * @param credentials creates the component that adds a session for each handshake.
      */
-    public ClusterProtection senderKeys(
-        final RandomGenerator random, final Function<NodeKeys, SenderKeys> senderKeys)
+    public ClusterProtection credentials(final Function<Sessions, Credentials> credentials)
     {
-        this.random = random;
-        this.senderKeys = senderKeys;
+        this.credentials = credentials;
         return this;
     }
 
@@ -123,22 +118,22 @@ public final class ClusterProtection
                 "Algorithm NONE cannot be combined with another algorithm, because plaintext packets can be forged. " +
                 "Check hearsay.algorithm and hearsay.acceptedAlgorithms.");
         }
-        if (algorithm.isKeyed() && key == null)
+        if (algorithm.isKeyed() && key == null && credentials == null)
         {
             throw new IllegalArgumentException(
                 "Algorithm " + algorithm.label() + " needs a cluster key. Provide a key file or a passphrase.");
         }
 
-        if (!algorithm.isKeyed() && senderKeys != null)
+        if (!algorithm.isKeyed() && credentials != null)
         {
             throw new IllegalArgumentException(
-                "Nodes with identities need a cluster key. Provide a key file or a passphrase.");
+                "Certificates require encryption. Remove hearsay.insecure or hearsay.certificates.");
         }
 
         final Settings checked = settings.conclude();
         final SuiteRing ring = algorithm.isKeyed() ? keyedRing() : SuiteRing.plaintext(clusterName);
-        final Keyring protection = senderKeys == null ?
-            new SuiteProtection(checked, ring) : nodeProtection(checked, ring);
+        final Keyring protection = credentials == null ?
+            new SuiteProtection(checked, ring) : new NodeProtection(checked, ring, credentials);
         try
         {
             if (algorithm.isKeyed())
@@ -154,15 +149,11 @@ public final class ClusterProtection
         }
     }
 
-    private Keyring nodeProtection(final Settings checked, final SuiteRing ring)
-    {
-        final NodeKeys nodeKeys = new NodeKeys(ring, random);
-        return new NodeProtection(checked, ring, nodeKeys, senderKeys.apply(nodeKeys));
-    }
-
     private SuiteRing keyedRing()
     {
-        try (ClusterKey named = key.forCluster(clusterName))
+        // Without a cluster key, handshake packets use a key of zeros, which only separates the cluster names.
+        final ClusterKey first = key == null ? ClusterKey.take(new byte[ClusterKey.LENGTH]) : key;
+        try (ClusterKey named = first.forCluster(clusterName))
         {
             return SuiteRing.keyed(algorithm, accepted, named);
         }

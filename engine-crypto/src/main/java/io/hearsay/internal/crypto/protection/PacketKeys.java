@@ -1,15 +1,14 @@
 package io.hearsay.internal.crypto.protection;
 
-import java.security.MessageDigest;
-import java.util.Arrays;
-
 import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.crypto.cipher.HkdfSha256;
 import io.hearsay.internal.crypto.keys.ClusterKey;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import java.security.MessageDigest;
+import java.util.Arrays;
+
 import static java.nio.ByteOrder.BIG_ENDIAN;
-import static java.nio.charset.StandardCharsets.US_ASCII;
 
 /**
  * Derives the packet keys of all senders from one cluster key: HKDF-SHA-256(cluster key, no salt, {@code "hearsay 1" ‖
@@ -17,7 +16,6 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
  */
 final class PacketKeys implements AutoCloseable
 {
-    private static final String HANDSHAKE_PURPOSE = "hearsay handshake";
     private static final byte[] INFO_PURPOSE = {'h', 'e', 'a', 'r', 's', 'a', 'y', ' ', '1'};
     private static final int INFO_ALGORITHM_OFFSET = INFO_PURPOSE.length;
     private static final int INFO_SENDER_OFFSET = INFO_ALGORITHM_OFFSET + Byte.BYTES;
@@ -51,17 +49,6 @@ final class PacketKeys implements AutoCloseable
         infoBuffer.putLong(INFO_SENDER_OFFSET, sender, BIG_ENDIAN);
         infoBuffer.putInt(INFO_EPOCH_OFFSET, epoch, BIG_ENDIAN);
         hkdf.expand(info, target, algorithm.keyLength());
-    }
-
-    /**
-     * Derives the handshake pre-shared key as HKDF-SHA-256(cluster key, no salt, "hearsay handshake"). The caller must
-     * zero the result.
-     */
-    byte[] handshakeKey()
-    {
-        final byte[] key = new byte[ClusterKey.LENGTH];
-        hkdf.expand(HANDSHAKE_PURPOSE.getBytes(US_ASCII), key, key.length);
-        return key;
     }
 
     /**

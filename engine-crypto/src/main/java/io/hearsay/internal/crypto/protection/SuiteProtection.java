@@ -37,39 +37,32 @@ final class SuiteProtection implements Keyring
     private static final long MAX_AHEAD_US = TimeUnit.HOURS.toMicros(1);
 
     private final SuiteRing ring;
-    /** The per-node sender keys, or null if packets are encrypted with the cluster key. */
-    private final NodeKeys nodeKeys;
     private final boolean hasReplayWindows;
     private final Sealer sealer;
     private final SenderTable senders;
     private final DerivationBudget derivations = new DerivationBudget();
     private final long maxClockSkewUs;
 
-    private SenderCheck senderCheck = (packet, offset, bodyLength) -> true;
     private long nowNs;
     private long nowUs;
     private boolean isClosed;
 
     SuiteProtection(final Settings settings, final SuiteRing ring)
     {
-        this(settings, ring, null, true);
+        this(settings, ring, true);
     }
 
     /**
      * Creates the component that encrypts and authenticates packets.
      *
-     * @param nodeKeys the encryption keys of individual nodes, or null if packets are encrypted with the shared cluster
-     *     key.
      * @param hasReplayWindows true to detect replays with a sliding window of packet numbers per sender, or false to
      *     check only timestamps. Windows have a drawback: an attacker who has a sender's key can block that sender by
      *     forging a high packet number.
      */
-    SuiteProtection(
-        final Settings settings, final SuiteRing ring, final NodeKeys nodeKeys, final boolean hasReplayWindows)
+    SuiteProtection(final Settings settings, final SuiteRing ring, final boolean hasReplayWindows)
     {
         this.hasReplayWindows = hasReplayWindows;
         this.ring = ring;
-        this.nodeKeys = nodeKeys;
         final int replayWindow = settings.getInt(EngineOption.REPLAY_WINDOW);
         final long maxClockSkewNs = settings.get(EngineOption.MAX_CLOCK_SKEW);
         maxClockSkewUs = maxClockSkewNs / NS_PER_US;
@@ -89,12 +82,6 @@ final class SuiteProtection implements Keyring
     public int overheadLength()
     {
         return ring.sending().algorithm().overheadLength();
-    }
-
-    @Override
-    public void senderCheck(final SenderCheck check)
-    {
-        senderCheck = check;
     }
 
     @Override
@@ -122,7 +109,7 @@ final class SuiteProtection implements Keyring
     public int seal(final MutableDirectBuffer packet, final int offset, final int bodyLength)
     {
         requireOpen();
-        final CipherSuite sending = nodeKeys == null ? ring.sending() : nodeKeys.sending();
+        final CipherSuite sending = ring.sending();
         final Algorithm algorithm = sending.algorithm();
         if (bodyLength < 0 || bodyLength > MAX_PACKET_LENGTH - BODY_OFFSET - algorithm.overheadLength())
         {
@@ -151,11 +138,10 @@ final class SuiteProtection implements Keyring
 
         final int keyId = PacketFlyweight.keyId(packet, offset);
         final int algorithm = PacketFlyweight.algorithm(packet, offset);
-        final CipherSuite suite = nodeKeys == null ?
-            ring.find(keyId, algorithm) : nodeKeys.find(PacketFlyweight.sender(packet, offset), keyId, algorithm);
+        final CipherSuite suite = ring.find(keyId, algorithm);
         if (suite == null)
         {
-            return nodeKeys == null && ring.hasKey(keyId) ? ALGORITHM_NOT_ACCEPTED : UNKNOWN_KEY;
+            return ring.hasKey(keyId) ? ALGORITHM_NOT_ACCEPTED : UNKNOWN_KEY;
         }
 
         return open(suite, packet, offset, length - BODY_OFFSET, discovered);
@@ -221,12 +207,6 @@ final class SuiteProtection implements Keyring
         }
     }
 
-    /** Wipes the ciphers derived from removed keys, incrementally over the next duty cycles. */
-    void wipeClosedSuites()
-    {
-        senders.wipeClosedSuites();
-    }
-
     int senderCount()
     {
         return senders.size();
@@ -245,7 +225,7 @@ final class SuiteProtection implements Keyring
         }
 
         final long packetNumber = PacketFlyweight.packetNumber(packet, offset);
-        final Sender sender = senders.get(senderId(packet, offset));
+        final Sender sender = senders.get(PacketFlyweight.sender(packet, offset));
         final int rejection =
             sender == null ? checkUnknown(packet, offset, discovered) : checkKnown(sender, packet, offset);
         if (rejection < 0)
@@ -260,7 +240,7 @@ final class SuiteProtection implements Keyring
             return openWithNewKey(suite, sender, packet, offset, sealedLength, discovered);
         }
 
-        final int bodyLength = open(cipher, packetNumber, packet, offset, sealedLength);
+        final int bodyLength = cipher.open(NONCE_HIGH, packetNumber, packet, offset, BODY_OFFSET, sealedLength);
         if (bodyLength < 0)
         {
             return NOT_AUTHENTIC;
@@ -268,17 +248,6 @@ final class SuiteProtection implements Keyring
 
         accept(suite, sender, discovered, packetNumber, PacketFlyweight.sentAtUs(packet, offset));
         return bodyLength;
-    }
-
-    private int open(
-        final PacketCipher cipher,
-        final long packetNumber,
-        final MutableDirectBuffer packet,
-        final int offset,
-        final int sealedLength)
-    {
-        final int bodyLength = cipher.open(NONCE_HIGH, packetNumber, packet, offset, BODY_OFFSET, sealedLength);
-        return bodyLength >= 0 && senderCheck.isFromSender(packet, offset, bodyLength) ? bodyLength : NOT_AUTHENTIC;
     }
 
     /**
@@ -302,7 +271,7 @@ final class SuiteProtection implements Keyring
         final long packetNumber = PacketFlyweight.packetNumber(packet, offset);
         final int epoch = Sender.epoch(packetNumber);
         final PacketCipher cipher = suite.newOpener(id, epoch);
-        final int bodyLength = open(cipher, packetNumber, packet, offset, sealedLength);
+        final int bodyLength = cipher.open(NONCE_HIGH, packetNumber, packet, offset, BODY_OFFSET, sealedLength);
         if (bodyLength < 0)
         {
             suite.reuse(cipher);
@@ -319,27 +288,10 @@ final class SuiteProtection implements Keyring
             suite.onPacketOpened(nowUs);
             return bodyLength;
         }
-        final Sender sender = known == null ? senders.add(senderId(packet, offset), nowUs) : known;
+        final Sender sender = known == null ? senders.add(id, nowUs) : known;
         sender.cache(suite, epoch, cipher);
         accept(suite, sender, discovered, packetNumber, PacketFlyweight.sentAtUs(packet, offset));
         return bodyLength;
-    }
-
-    /**
-     * Returns the ID under which the replay window of a packet's sender is stored. With a shared cluster key, this ID
-     * is the sender's node ID.
-     * <p>
-     * With per-node keys, the ID also depends on the key, so each key has a separate replay window. A revoked member
-     * that knows a sender's old key could forge high packet numbers. With a single window, the sender's genuine packets
-     * under its new key would then be rejected as too old.
-     * <p>
-     * The returned IDs of two members never collide, because they keep the lowest byte of the node ID, which is unique
-     * to each member.
-     */
-    private long senderId(final DirectBuffer packet, final int offset)
-    {
-        final long id = PacketFlyweight.sender(packet, offset);
-        return nodeKeys == null ? id : id ^ (long)PacketFlyweight.keyId(packet, offset) << Integer.SIZE;
     }
 
     private int checkUnknown(final MutableDirectBuffer packet, final int offset, final boolean discovered)

@@ -79,31 +79,14 @@ final class SuiteRing implements AutoCloseable
         return null;
     }
 
-    /**
-     * Creates a cipher suite for the key with which one node encrypts its packets. Returns null if this node is not
-     * configured to accept the algorithm.
-     */
-    CipherSuite newSuite(final int algorithm, final PacketKeys packetKeys)
+    /** Returns the algorithm with the given number, or null if this node does not accept it. */
+    Algorithm accepted(final int number)
     {
-        for (final Algorithm accepted : algorithms)
+        for (final CipherSuite suite : suites)
         {
-            if (accepted.number() == algorithm)
+            if (suite.algorithm().number() == number)
             {
-                return CipherSuite.keyed(accepted, packetKeys, ciphers);
-            }
-        }
-
-        return null;
-    }
-
-    /** Returns the handshake pre-shared key derived from a cluster key, or null if the key ID is unknown. */
-    byte[] handshakeKey(final int keyId)
-    {
-        for (final PacketKeys key : keys)
-        {
-            if (key.keyId() == keyId)
-            {
-                return key.handshakeKey();
+                return suite.algorithm();
             }
         }
 

@@ -1,8 +1,21 @@
 package io.hearsay.internal.crypto.protection;
 
+import com.sun.management.HotSpotDiagnosticMXBean;
+import io.hearsay.internal.core.spi.Credentials;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.crypto.cipher.Algorithm;
+import io.hearsay.internal.crypto.cipher.HkdfSha256;
+import io.hearsay.internal.crypto.keys.ClusterKey;
+import io.hearsay.internal.crypto.testing.ReferenceCiphers;
+import io.hearsay.internal.crypto.testing.TestPacket;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.ref.Reference;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
@@ -10,22 +23,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
-import java.util.random.RandomGenerator;
-
-import com.sun.management.HotSpotDiagnosticMXBean;
-import io.hearsay.internal.core.wire.PacketFlyweight;
-import io.hearsay.internal.crypto.cipher.Algorithm;
-import io.hearsay.internal.crypto.cipher.HkdfSha256;
-import io.hearsay.internal.crypto.keys.ClusterKey;
-import io.hearsay.internal.crypto.testing.ReferenceCiphers;
-import io.hearsay.internal.crypto.testing.TestPacket;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -37,7 +38,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class KeyWipeTest
 {
     private static final Set<Algorithm> KEYED = EnumSet.complementOf(EnumSet.of(Algorithm.NONE));
-    private static final long SWEEP_NS = 1_000_000L * NodeKeys.SWEEP_MS;
     private static final int OLD = 0;
     private static final int NEW = 100;
 
@@ -90,30 +90,24 @@ class KeyWipeTest
         Reference.reachabilityFence(rings);
     }
 
-    /** Forward secrecy requires that a replaced sender key does not remain in memory. */
+    /** Forward secrecy requires that a replaced session key does not remain in memory. */
     @Test
-    void shouldWipeRetiredSenderKeys() throws IOException
+    void shouldWipeRetiredSessionKeys() throws IOException
     {
         final List<Keyring> rings = new ArrayList<>();
-        final List<NodeKeys> keys = new ArrayList<>();
+        final List<Sessions> sessions = new ArrayList<>();
         for (final Algorithm algorithm : KEYED)
         {
             watch(algorithm, OLD);
             watch(algorithm, NEW);
-            rings.add(nodeRing(algorithm, keys));
-            rings.add(nodeRing(algorithm, keys));
+            rings.add(nodeRing(algorithm, sessions));
+            rings.add(nodeRing(algorithm, sessions));
         }
-        distributeKeys(keys);
-        exchange(rings, 1);
+        addSessions(rings, sessions, OLD);
         assertFound(OLD, "the search must find active keys");
 
-        keys.forEach(NodeKeys::generateKey);
-        distributeKeys(keys);
-        keys.forEach(NodeKeys::activateKey);
-        for (int i = 1; i <= 3; i++)
-        {
-            exchange(rings, i * SWEEP_NS);
-        }
+        addSessions(rings, sessions, NEW);
+        rings.forEach(ring -> ring.onCycle(2 * PeerSessions.RETIREMENT_NS, TestPacket.NOW_US));
         assertEquals(Set.of(), found(OLD), "replaced keys remain in the heap");
         assertFound(NEW, "the search must find active keys");
         rings.forEach(Keyring::close);
@@ -121,41 +115,31 @@ class KeyWipeTest
         Reference.reachabilityFence(rings);
     }
 
-    /** Copies the sender keys of the first node in each pair to the second node. */
-    private static void distributeKeys(final List<NodeKeys> keys)
+    /** Adds a session to each pair of nodes, and sends a packet from the first node to the second. */
+    private static void addSessions(final List<Keyring> rings, final List<Sessions> sessions, final int key)
     {
-        for (int i = 0; i < keys.size(); i += 2)
+        for (int i = 0; i < rings.size(); i += 2)
         {
-            keys.get(i + 1).put(TestPacket.SENDER, keys.get(i).localKeys());
+            final Algorithm algorithm = algorithmOf(i);
+            sessions.get(i).reset(TestPacket.SENDER);
+            sessions.get(i).add(1, new Sessions.Secrets(key(algorithm, key), TestPacket.key(key), TestPacket.key(0)));
+            sessions.get(i + 1).add(
+                TestPacket.SENDER, new Sessions.Secrets(TestPacket.key(key), key(algorithm, key), null));
+
+            final UnsafeBuffer packet = new UnsafeBuffer(new byte[128]);
+            PacketFlyweight.putHeader(packet, 0, PacketFlyweight.PUSH_MESSAGE, TestPacket.SENDER, 0, TestPacket.NOW_US);
+            assertEquals(9, rings.get(i + 1).open(packet, 0, sessions.get(i).sealFor(1, packet, 9), true));
         }
     }
 
-    /** Creates a keyring whose first two generated sender keys are {@code OLD} and {@code NEW}. */
-    private static Keyring nodeRing(final Algorithm algorithm, final List<NodeKeys> keys)
+    private static Keyring nodeRing(final Algorithm algorithm, final List<Sessions> sessions)
     {
-        final Iterator<Integer> seeds = List.of(OLD, NEW).iterator();
-        final RandomGenerator random = new RandomGenerator()
+        return new ClusterProtection().algorithm(algorithm).credentials(created ->
         {
-            @Override
-            public long nextLong()
-            {
-                throw new IllegalStateException("Only nextBytes is supported.");
-            }
-
-            @Override
-            public void nextBytes(final byte[] target)
-            {
-                new SplittableRandom(seeds.next() + algorithm.number()).nextBytes(target);
-            }
-        };
-        try (ClusterKey key = TestPacket.key(1))
-        {
-            return new ClusterProtection().algorithm(algorithm).key(key).senderKeys(random, nodeKeys ->
-            {
-                keys.add(nodeKeys);
-                return NodeProtectionTest.noHandshakes();
-            }).build();
-        }
+            sessions.add(created);
+            return (Credentials)Proxy.newProxyInstance(
+                Credentials.class.getClassLoader(), new Class<?>[]{Credentials.class}, (proxy, method, args) -> null);
+        }).build();
     }
 
     private void assertFound(final int key, final String message) throws IOException

@@ -1,12 +1,5 @@
 package io.hearsay.internal.cli;
 
-import java.io.IOException;
-import java.io.PrintStream;
-import java.io.PrintWriter;
-import java.time.Instant;
-import java.time.ZoneId;
-import java.util.function.Function;
-
 import io.hearsay.engine.History;
 import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.shm.FileFailure;
@@ -18,6 +11,13 @@ import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
+import java.io.IOException;
+import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.function.Function;
+
 /**
  * The entry point of <code>java -jar hearsay.jar</code>. A failure is reported as one line on standard error. The exit
  * code is 0 for success, 1 for failure and 2 for invalid arguments.
@@ -28,7 +28,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
     versionProvider = HearsayCommand.Version.class,
     description = "Run, inspect and manage the nodes of a Hearsay cluster.",
     subcommands = {
-        NodeCommand.class, KeygenCommand.class, KeysCommand.class, TrustCommand.class,
+        NodeCommand.class, KeygenCommand.class, KeysCommand.class,
         PublishCommand.class, SendCommand.class, TailCommand.class, TableCommand.class, MembersCommand.class,
         StatCommand.class, RowCommand.Peers.class, RowCommand.Origins.class, RowCommand.Clients.class,
         LatencyCommand.class, ErrorsCommand.class, MetricsCommand.class, JournalCommand.class})
@@ -45,6 +45,8 @@ public final class HearsayCommand implements Runnable
     {
         // Suppress SLF4J's warning about a missing provider. Only chronicle-bytes uses SLF4J.
         System.setProperty("slf4j.internal.verbosity", "ERROR");
+        // Idle connections to the metrics server would otherwise be able to use up the node's file descriptors.
+        System.getProperties().putIfAbsent("jdk.httpserver.maxConnections", "512");
         final PrintStream out = StandardOutput.INSTANCE.buffered();
         System.setOut(out);
         final int code = commandLine().execute(args);

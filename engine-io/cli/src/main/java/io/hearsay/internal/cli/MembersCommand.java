@@ -22,6 +22,7 @@ import picocli.CommandLine.Mixin;
             "members remain listed for one hour.",
         "seen: time since the member's last packet.",
         "cannot reach: nodes that the member reports as unreachable, which helps to locate a partition.",
+        "expires, crl: with certificates, the time left on the member's certificate and the numbers of its CRLs.",
         "This command also works after a crash.",
         "Example: hearsay members --watch"})
 final class MembersCommand implements Callable<Integer>
@@ -44,16 +45,24 @@ final class MembersCommand implements Callable<Integer>
             return sorted.stream().map(MembersCommand::json).toList();
         }
 
-        final List<String> lines = new ArrayList<>(List.of(""));
-        lines.addAll(new ReportTable<MemberStatus>()
+        final ReportTable<MemberStatus> table = new ReportTable<MemberStatus>()
             .text("name", member -> SafeText.line(name(member)))
             .text("state", MembersCommand::state)
-            .text("address", member -> SafeText.line(member.entry().get(MemberEntry.ADDRESS)))
+            .text("address", member -> attribute(member, MemberEntry.ADDRESS))
             .number("seen", member -> member.lastSeenMs() == 0 ?
-                "never" : Amounts.duration(Math.max(0, nowMs - member.lastSeenMs())))
+                "never" : Amounts.duration(Math.max(0, nowMs - member.lastSeenMs())));
+        if (members.stream().anyMatch(member -> member.entry().expiresMs() != 0))
+        {
+            table.number("expires", member -> member.entry().expiresMs() == 0 ? "" :
+                member.entry().expiresMs() < nowMs ? "expired" : Amounts.duration(member.entry().expiresMs() - nowMs))
+                .text("crl", member -> attribute(member, MemberEntry.CRL));
+        }
+
+        final List<String> lines = new ArrayList<>(List.of(""));
+        lines.addAll(table
             .text("cannot reach", member -> SafeText.line(String.join(" ", member.entry().unreachable())))
-            .text("version", member -> SafeText.line(member.entry().get(MemberEntry.VERSION)))
-            .text("tags", member -> SafeText.line(member.entry().get(MemberEntry.TAGS)))
+            .text("version", member -> attribute(member, MemberEntry.VERSION))
+            .text("tags", member -> attribute(member, MemberEntry.TAGS))
             .freeText("metadata", member -> SafeText.line(member.entry().text()))
             .lines(sorted));
         return lines;
@@ -61,7 +70,12 @@ final class MembersCommand implements Callable<Integer>
 
     private static String name(final MemberStatus member)
     {
-        return member.entry().get(MemberEntry.NAME);
+        return member.entry().name();
+    }
+
+    private static String attribute(final MemberStatus member, final String attribute)
+    {
+        return SafeText.line(member.entry().get(attribute));
     }
 
     private static String state(final MemberStatus member)
@@ -88,6 +102,9 @@ final class MembersCommand implements Callable<Integer>
             "tags", member.entry().tags(),
             "unreachable", member.entry().unreachable(),
             "startedMs", member.entry().startedMs(),
-            "lastSeenMs", member.lastSeenMs());
+            "lastSeenMs", member.lastSeenMs(),
+            "identity", member.entry().get(MemberEntry.IDENTITY),
+            "expiresMs", member.entry().expiresMs(),
+            "crl", member.entry().get(MemberEntry.CRL));
     }
 }

@@ -90,12 +90,14 @@ final class NodeCommand implements Callable<Integer>
     private TopicArgument topic = TopicArgument.DEFAULT;
 
     @Option(
-        names = "--identity", paramLabel = "FILE",
-        description = "Private key of this node, created by 'keygen --identity'. Requires --trust.")
-    private Path identity;
+        names = "--certificates", paramLabel = "DIR",
+        description = "Directory with tls.crt, tls.key, ca.crt and optionally ca.crl. Makes the cluster key optional.")
+    private Path certificates;
 
-    @Option(names = "--trust", paramLabel = "FILE", description = "Signed list of admitted nodes. See 'hearsay trust'.")
-    private Path trustList;
+    @Option(
+        names = "--allowed-identities", paramLabel = "PATTERNS",
+        description = "Comma-separated URI or DNS names that may join, with * as a wildcard. Default: this node's.")
+    private String allowedIdentities;
 
     @Option(names = "--dir", paramLabel = "DIR", description = "Directory for the engine's shared-memory files.")
     private Path directory;
@@ -231,8 +233,8 @@ final class NodeCommand implements Callable<Integer>
             EngineProperty.ACCEPTED_ALGORITHMS.key(),
             Arrays.stream(others).map(Algorithm::label).collect(Collectors.joining(","))));
         ifGiven(directory, context::directory);
-        ifGiven(identity, file -> context.option(EngineProperty.IDENTITY.key(), file.toString()));
-        ifGiven(trustList, file -> context.option(EngineProperty.TRUST.key(), file.toString()));
+        ifGiven(certificates, context::certificates);
+        ifGiven(allowedIdentities, text -> context.option(EngineProperty.ALLOWED_IDENTITIES.key(), text));
         if (secret != null)
         {
             ifGiven(secret.keyFiles, context::keyFile);

@@ -394,7 +394,7 @@ class ClientConsoleTest
     {
         final MessagePrinter printer = new MessagePrinter(new PrintStream(out), err, false, false);
         final Member member =
-            new MemberSnapshot(0xAB, "b\u001b", "10.0.0.6:7400", "", "", "", Map.of(), 0, Member.State.ALIVE, 0);
+            new MemberSnapshot(0xAB, "b\u001b", "", "10.0.0.6:7400", "", "", "", Map.of(), 0, Member.State.ALIVE, 0);
         for (final Member.Event event : Member.Event.values())
         {
             printer.onMember(event, member);

@@ -24,7 +24,7 @@ class CommandLineFuzzer
 {
     private static final String[] COMMANDS = {
         "node", "keygen", "keys", "publish", "tail", "stat", "peers", "origins", "clients", "latency",
-        "errors", "metrics", "trust"};
+        "errors", "metrics"};
     private static final Set<String> READ_ONLY_COMMANDS =
         Set.of("stat", "peers", "origins", "clients", "latency", "errors");
     private static final String NOWHERE = "/nonexistent/hearsay";

@@ -61,6 +61,22 @@ class DeployTest
     }
 
     @Test
+    void shouldMountSecretOfCertManager() throws IOException, InterruptedException
+    {
+        final Path patch = DEPLOY.resolve("certificates-patch.yaml");
+        final String arguments = Files.readString(patch).split("args: \\[")[1].split("]")[0];
+        HearsayCommand.commandLine().parseArgs(arguments.replace("'", "").split(", "));
+        assertTrue(Files.readString(DEPLOY.resolve("cert-manager.yaml")).contains("secretName: limits-tls\n"));
+        assumeInstalled("kubectl");
+
+        final String statefulSet = Files.readString(DEPLOY.resolve("kubernetes.yaml")).split("(?m)^---$")[1];
+        final String patched = String.join("\n", run(
+            statefulSet, "kubectl", "patch", "--local", "-f", "-", "--patch-file", patch.toString(), "-o", "yaml"));
+        assertTrue(patched.contains("secretName: limits-tls") && !patched.contains("limits-key"), patched);
+        assertEquals(List.of(), unknown(patched, "env", "A=b"));
+    }
+
+    @Test
     void shouldPassTopologyLabelToZoneOption() throws IOException, InterruptedException
     {
         final String guide = Files.readString(DEPLOY.resolve("../docs/KUBERNETES.md"));

@@ -1,19 +1,5 @@
 package io.hearsay.internal.sim;
 
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.EnumMap;
-import java.util.List;
-import java.util.Map;
-import java.util.SplittableRandom;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
-import java.util.function.IntSupplier;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
-
 import io.hearsay.Endpoint;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.EngineProperty;
@@ -23,6 +9,22 @@ import io.hearsay.internal.simnet.SimulatedNetwork;
 import io.hearsay.internal.simnet.SimulatedTransport;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 
 /**
  * A simulated process on a simulated machine. Each of its threads is simulated by repeatedly running one iteration of
@@ -48,7 +50,7 @@ public final class SimulatedHost implements Host
     private static final int MAX_FUTILE_CYCLES = 1_000;
     private static final List<EngineProperty> OVERRIDDEN = List.of(
         EngineProperty.DISCOVERY, EngineProperty.ADVERTISE, EngineProperty.KEY_FILE, EngineProperty.ALGORITHM,
-        EngineProperty.ACCEPTED_ALGORITHMS, EngineProperty.IDENTITY, EngineProperty.TRUST);
+        EngineProperty.ACCEPTED_ALGORITHMS, EngineProperty.CERTIFICATES, EngineProperty.ALLOWED_IDENTITIES);
 
     private final Simulation simulation;
     private final SimulatedNetwork network;
@@ -272,6 +274,19 @@ public final class SimulatedHost implements Host
     public ScheduledExecutorService newScheduler(final String threadName)
     {
         return new SimulatedExecutor(this);
+    }
+
+    /** The hook is not needed, because a simulated thread that has done work wakes all others. */
+    @Override
+    public ExecutorService newExecutor(final String threadName, final int capacity, final Runnable afterTask)
+    {
+        return new SimulatedExecutor(this);
+    }
+
+    @Override
+    public RandomGenerator secureRandom()
+    {
+        return random.split();
     }
 
     @Override

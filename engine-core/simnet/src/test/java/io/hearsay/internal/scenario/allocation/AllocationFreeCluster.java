@@ -35,7 +35,7 @@ final class AllocationFreeCluster
     private final EngineCounters[] counters;
     private final UnsafeBuffer message = new UnsafeBuffer(BufferUtil.allocateDirectAligned(1_024, 64));
     private final UnsafeBuffer pointToPointMessage = new UnsafeBuffer(BufferUtil.allocateDirectAligned(1_024, 64));
-    private SimulatedAuthenticator.Members members;
+    private boolean signsBroadcasts;
     private long nowNs = 1;
     private long receivedCount;
     private final MessageHandler handler = (type, buffer, index, length) ->
@@ -55,14 +55,14 @@ final class AllocationFreeCluster
     /** Enables origin authentication for the nodes that are started afterward. */
     void enableOriginAuthentication()
     {
-        members = new SimulatedAuthenticator.Members(agents.length);
+        signsBroadcasts = true;
     }
 
     void start(final int i, final Settings settings, final MessageJournal journal, final TestPort port)
     {
         counters[i] = TestCounters.create(2 * agents.length);
         agents[i] = new GossipAgent(new GossipContext(
-            SimulatedAuthenticator.nodeId(256, i),
+            256 + i,
             network.transport(i),
             new ClearProtection(1, Long.MAX_VALUE),
             () -> nowNs,
@@ -74,7 +74,7 @@ final class AllocationFreeCluster
             null,
             null,
             journal,
-            members == null ? null : new SimulatedAuthenticator(i, members)),
+            signsBroadcasts ? new SimulatedAuthenticator() : null),
             TestMembers.entry("node-" + i, network.transport(i).describe(i)));
         final String[] addresses = new String[agents.length];
         for (int j = 0; j < addresses.length; j++)

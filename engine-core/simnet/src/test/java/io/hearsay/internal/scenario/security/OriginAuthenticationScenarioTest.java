@@ -1,8 +1,5 @@
 package io.hearsay.internal.scenario.security;
 
-import java.util.List;
-
-import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
@@ -17,6 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.util.List;
+
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -27,33 +26,32 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  */
 class OriginAuthenticationScenarioTest
 {
-    /** The offset, from the end of a batch, of the last byte of the MAC for the third of four members. */
-    private static final int RECEIVER_MAC_OFFSET = -Long.BYTES - 1;
+    /** The offset of a byte in the signature, counted from the end of the batch. */
+    private static final int SIGNATURE_OFFSET = -9;
 
     @Test
     void shouldFragmentMessageThatDoesNotFitWithAuthenticator()
     {
         final SimulatedCluster cluster =
-            new SimulatedCluster(2).originAuthentication(8).link(SimulatedLink.LAN.withLoss(0.1)).start(3);
+            new SimulatedCluster(2).signedBroadcasts().link(SimulatedLink.LAN.withLoss(0.1)).start(3);
         cluster.run(SECOND_NS);
-        for (int length = 900; length <= 1_050; length += 10)
+        for (int length = 780; length <= 930; length += 10)
         {
             assertTrue(cluster.node(0).client().offer("x".repeat(length)));
         }
 
         cluster.settle(10 * SECOND_NS);
 
-        // A batch holds 1,050 payload bytes. An authenticator for 8 members takes 66 bytes, so 7 messages are
-        // fragmented.
+        // A batch holds 1,050 payload bytes. The authenticator takes 188 of them, so 7 messages are fragmented.
         assertEquals(16 + 7, cluster.node(0).messages(CounterDescriptor.MESSAGES_PUBLISHED));
-        assertEquals(0, cluster.sum(CounterDescriptor.REJECTED_ORIGIN_MAC));
+        assertEquals(0, cluster.sum(CounterDescriptor.REJECTED_SIGNATURE));
     }
 
     @ParameterizedTest
     @ValueSource(ints = {
         BatchFlyweight.ORIGIN_OFFSET, BatchFlyweight.ORIGIN_OFFSET + 7, BatchFlyweight.FIRST_SEQUENCE_OFFSET + 6,
         BatchFlyweight.FLAGS_OFFSET, BatchFlyweight.PUBLISHED_OFFSET + 5, BatchFlyweight.TOPIC_OFFSET,
-        BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH, RECEIVER_MAC_OFFSET})
+        BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH, SIGNATURE_OFFSET})
     void shouldRejectTamperedMessageAndAcceptOriginalLater(final int tamperOffset)
     {
         final TamperingProtection tampering = new TamperingProtection(tamperOffset);
@@ -70,7 +68,7 @@ class OriginAuthenticationScenarioTest
 
         assertEquals(10, cluster.node(1).client().messages().size());
         assertTrue(tampering.forgedCount > 0);
-        assertTrue(last.counter(CounterDescriptor.REJECTED_ORIGIN_MAC) > 0);
+        assertTrue(last.counter(CounterDescriptor.REJECTED_SIGNATURE) > 0);
         assertEquals(0, last.client().messages().size());
         final long requests = last.counter(CounterDescriptor.REQUESTS_SENT) - requestsBefore;
         // The relay tampers with two streams: the origin's broadcasts, and the member records that it sends itself.
@@ -85,7 +83,7 @@ class OriginAuthenticationScenarioTest
     @Test
     void shouldPullFromAnotherPeerWhenRelayTampers()
     {
-        final SimulatedCluster cluster = clusterWith(new TamperingProtection(RECEIVER_MAC_OFFSET));
+        final SimulatedCluster cluster = clusterWith(new TamperingProtection(SIGNATURE_OFFSET));
         final SimulatedNode last = cluster.node(2);
         cluster.add().attach(new SimulatedClient());
         cluster.discoverAll();
@@ -99,7 +97,7 @@ class OriginAuthenticationScenarioTest
         cluster.run(5 * SECOND_NS);
 
         assertEquals(100, last.client().messages().size());
-        assertTrue(last.counter(CounterDescriptor.REJECTED_ORIGIN_MAC) > 0);
+        assertTrue(last.counter(CounterDescriptor.REJECTED_SIGNATURE) > 0);
         cluster.assertNoErrors();
     }
 
@@ -133,7 +131,7 @@ class OriginAuthenticationScenarioTest
 
     private static SimulatedCluster clusterWith(final TamperingProtection tampering, final DatagramFilter filter)
     {
-        final SimulatedCluster cluster = new SimulatedCluster(3).originAuthentication(4).start(1);
+        final SimulatedCluster cluster = new SimulatedCluster(3).signedBroadcasts().start(1);
         cluster.protections((settings) -> tampering).add().attach(new SimulatedClient());
         cluster.protections((settings) -> new ClearProtection(TamperingProtection.KEY_ID, Long.MAX_VALUE));
         cluster.add().attach(new SimulatedClient());
@@ -141,42 +139,5 @@ class OriginAuthenticationScenarioTest
         cluster.discoverAll();
         cluster.run(SECOND_NS);
         return cluster;
-    }
-
-    /** Unconfirmed messages follow the start position but cannot be verified. They must not delay later messages. */
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void shouldSkipMessagesPublishedBeforeNodeBecameMember(final boolean isConfirmed)
-    {
-        final SimulatedCluster cluster = new SimulatedCluster(4).originAuthentication(2).journals()
-            .set(EngineOption.LOG_LENGTH, 1 << 17).start(2);
-        cluster.run(SECOND_NS);
-        offer(cluster, 2_000);
-        cluster.run(isConfirmed ? 10 * MS_NS : 0);
-
-        final WireTap tap = WireTap.on(cluster);
-        final SimulatedNode joiner = cluster.add().attach(new SimulatedClient().ordered(true)).node();
-        cluster.discoverAll();
-        cluster.run(100 * MS_NS);
-        offer(cluster, 100);
-        cluster.run(5 * SECOND_NS);
-
-        assertEquals(100, joiner.client().messages().size());
-        assertTrue(!isConfirmed || joiner.client().gaps().isEmpty(), joiner.client().gaps()::toString);
-        final long requests = tap.ofType(PacketFlyweight.PULL_REQUEST).stream()
-            .filter((request) -> request.containsOrigin(cluster.node(0).nodeId())).count();
-        assertTrue(requests < 20, "The node kept requesting messages that it cannot authenticate");
-        cluster.mark().run(3 * SECOND_NS);
-        assertEquals(0, joiner.since(CounterDescriptor.REQUESTS_SENT));
-        cluster.assertNoErrors();
-    }
-
-    private static void offer(final SimulatedCluster cluster, final int count)
-    {
-        for (int i = 0; i < count; i++)
-        {
-            cluster.node(0).client().offer("message " + i);
-            cluster.run(MS_NS / 10);
-        }
     }
 }

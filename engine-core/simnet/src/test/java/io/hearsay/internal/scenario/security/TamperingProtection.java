@@ -77,12 +77,6 @@ final class TamperingProtection implements PacketProtection
     }
 
     @Override
-    public void senderCheck(final SenderCheck check)
-    {
-        protection.senderCheck(check);
-    }
-
-    @Override
     public int algorithm()
     {
         return protection.algorithm();

@@ -28,7 +28,6 @@ public final class ClearProtection implements PacketProtection
     private final int keyId;
     private final long maxClockSkewUs;
     private final Long2ObjectHashMap<ReplayWindow> windows = new Long2ObjectHashMap<>();
-    private SenderCheck senderCheck = (packet, offset, bodyLength) -> true;
     private long nowUs;
     private boolean isClosed;
 
@@ -62,14 +61,7 @@ public final class ClearProtection implements PacketProtection
     /** Returns the length of header and body, which excludes the checksum and any trailing sender MACs. */
     private static int clearLength(final byte[] packet)
     {
-        final int macsLength = PacketFlyweight.macsLength(new UnsafeBuffer(packet), 0, packet.length);
-        return packet.length - macsLength - CHECKSUM_LENGTH;
-    }
-
-    @Override
-    public void senderCheck(final SenderCheck check)
-    {
-        senderCheck = check;
+        return packet.length - CHECKSUM_LENGTH;
     }
 
     @Override
@@ -139,8 +131,7 @@ public final class ClearProtection implements PacketProtection
         }
 
         final int clearLength = length - CHECKSUM_LENGTH;
-        if (packet.getLong(offset + clearLength) != checksum(packet, offset, clearLength) ||
-            !senderCheck.isFromSender(packet, offset, bodyLength))
+        if (packet.getLong(offset + clearLength) != checksum(packet, offset, clearLength))
         {
             return NOT_AUTHENTIC;
         }
@@ -181,7 +172,7 @@ public final class ClearProtection implements PacketProtection
     private static long checksum(final DirectBuffer buffer, final int offset, final int length)
     {
         long hash = (long)buffer.getShort(offset) << Integer.SIZE | length;
-        // The checksum skips the length field, which changes when MACs are appended.
+        // The checksum includes the actual length instead of the length field.
         int at = offset + PacketFlyweight.VERSION_OFFSET;
         final int end = offset + length;
         for (; end - at >= Long.BYTES; at += Long.BYTES)

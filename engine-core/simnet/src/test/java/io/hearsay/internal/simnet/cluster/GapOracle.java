@@ -171,7 +171,7 @@ final class GapOracle
         }
         // A publisher's message is also unavailable if its MAC predates the node's admission.
         if (atNs - missingNs >= gapTimeoutNs || precedesStart(origin, sequence) ||
-            node.counter(CounterDescriptor.REJECTED_ORIGIN_MAC) > 0)
+            node.counter(CounterDescriptor.REJECTED_SIGNATURE) > 0)
         {
             return null;
         }

@@ -24,7 +24,8 @@ final class NodeInvariants
         CounterDescriptor.REJECTED_ORIGINS_FULL,
         CounterDescriptor.REJECTED_NOT_STARTED,
         CounterDescriptor.REJECTED_LOCAL_ORIGIN,
-        CounterDescriptor.REJECTED_ORIGIN_MAC,
+        CounterDescriptor.REJECTED_SIGNATURE,
+        CounterDescriptor.REJECTED_UNVERIFIED,
     };
 
     private final SimulatedNode node;

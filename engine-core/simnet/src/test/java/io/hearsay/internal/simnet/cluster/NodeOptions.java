@@ -1,17 +1,16 @@
 package io.hearsay.internal.simnet.cluster;
 
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.spi.PacketProtection;
+import io.hearsay.internal.simnet.SimulatedTransport;
+import org.agrona.concurrent.UnsafeBuffer;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
-
-import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.config.Settings;
-import io.hearsay.internal.core.spi.OriginAuthenticator;
-import io.hearsay.internal.core.spi.PacketProtection;
-import io.hearsay.internal.simnet.SimulatedTransport;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The configuration that a {@link SimulatedCluster} applies to each node that it starts.
@@ -34,8 +33,7 @@ final class NodeOptions
     IntFunction<UnsafeBuffer> logMemory = (length) -> null;
     /** Returns the journal for a node index, or null if the node has no journal. */
     IntFunction<SimulatedJournal> journals = (index) -> null;
-    /** Returns the origin authenticator for a node index, or null if origin authentication is disabled. */
-    IntFunction<OriginAuthenticator> authenticators = (index) -> null;
+    boolean signsBroadcasts;
 
     /** Creates a node's settings with reduced memory limits, then applies the test's overrides. */
     Settings newSettings()

@@ -1,19 +1,10 @@
 package io.hearsay.internal.simnet.cluster;
 
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.List;
-import java.util.SplittableRandom;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.IntFunction;
-
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.spi.OriginAuthenticator;
 import io.hearsay.internal.core.spi.PacketProtection;
+import io.hearsay.internal.core.wire.AuthenticatorDescriptor;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.simnet.NetworkEvent;
 import io.hearsay.internal.simnet.SimulatedLink;
@@ -22,6 +13,15 @@ import io.hearsay.internal.simnet.SimulatedTrace;
 import io.hearsay.internal.simnet.SimulatedTransport;
 import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntFunction;
 
 /**
  * A deterministic cluster that runs in virtual time on one thread. The nodes run the real gossip agent with a simulated
@@ -182,28 +182,11 @@ public final class SimulatedCluster
         return this;
     }
 
-    /**
-     * Enables simulated origin authentication for nodes that start after this call.
-     *
-     * @param members the number of initially trusted nodes. Any further node becomes trusted when it first starts.
-     */
-    public SimulatedCluster originAuthentication(final int members)
+    /** Makes the nodes that start after this call sign their broadcasts. Without certificates, this is simulated. */
+    public SimulatedCluster signedBroadcasts()
     {
-        final SimulatedAuthenticator.Members all = new SimulatedAuthenticator.Members(members);
-        return originAuthentication(members, (index) -> new SimulatedAuthenticator(index, all));
-    }
-
-    /**
-     * Enables origin authentication with custom authenticators for nodes that start after this call.
-     *
-     * @param members the number of members for which each authenticator contains a MAC.
-     * @param factory creates the authenticator for a node index, just after the node's packet protection is created.
-     */
-    public SimulatedCluster originAuthentication(final int members, final IntFunction<OriginAuthenticator> factory)
-    {
-        options.authenticators = factory;
-        ledger.maxPayloadLength(
-            BatchFlyweight.MAX_PAYLOAD_LENGTH - BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH - members * Long.BYTES);
+        options.signsBroadcasts = true;
+        ledger.maxPayloadLength(BatchFlyweight.MAX_PAYLOAD_LENGTH - AuthenticatorDescriptor.OVERHEAD);
         return this;
     }
 

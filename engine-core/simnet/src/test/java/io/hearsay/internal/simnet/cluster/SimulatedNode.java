@@ -1,15 +1,5 @@
 package io.hearsay.internal.simnet.cluster;
 
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collections;
-import java.util.List;
-import java.util.Map;
-import java.util.SplittableRandom;
-import java.util.function.Function;
-import java.util.stream.Collectors;
-
 import io.hearsay.internal.core.agent.GossipAgent;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
@@ -22,12 +12,23 @@ import io.hearsay.internal.core.node.GossipContext;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.spi.OriginAuthenticator;
 import io.hearsay.internal.core.spi.PacketProtection;
+import io.hearsay.internal.core.spi.PairwiseProtection;
 import io.hearsay.internal.core.testing.TestMembers;
 import io.hearsay.internal.simnet.SimulatedClock;
 import io.hearsay.internal.simnet.SimulatedNetwork;
 import io.hearsay.internal.simnet.SimulatedTrace;
 import io.hearsay.internal.simnet.SimulatedTransport;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * One incarnation of a node: a real {@link GossipAgent} with a simulated socket and clocks. The duty cycle runs when a
@@ -109,10 +110,11 @@ public final class SimulatedNode
         journal = options.journals.apply(index);
         restored = journal == null ? List.of() : journal.open();
         restoredTableCount = journal == null ? 0 : journal.tableCount();
-        final OriginAuthenticator authenticator = options.authenticators.apply(index);
+        final OriginAuthenticator authenticator = protection instanceof PairwiseProtection pairwise ?
+            pairwise.credentials() : options.signsBroadcasts ? new SimulatedAuthenticator() : null;
         final long id = random.nextLong();
         agent = new GossipAgent(new GossipContext(
-            authenticator == null ? id : SimulatedAuthenticator.nodeId(id, index), transport, protection, clock, clock,
+            id, transport, protection, clock, clock,
             random.split(), settings, counters, errors::add,
             options.logMemory.apply((int)settings.get(EngineOption.LOG_LENGTH)), null,
             journal, authenticator), TestMembers.entry("node-" + index, address)

@@ -1,5 +1,21 @@
 package io.hearsay.internal.sim.swarm;
 
+import io.hearsay.Endpoint;
+import io.hearsay.Hearsay;
+import io.hearsay.Member;
+import io.hearsay.MemberUnreachableException;
+import io.hearsay.Table;
+import io.hearsay.internal.core.config.EngineProperty;
+import io.hearsay.internal.host.Host;
+import io.hearsay.internal.sim.SimulatedHost;
+import io.hearsay.internal.sim.check.History;
+import io.hearsay.internal.sim.check.Interval;
+import io.hearsay.internal.sim.check.NodeHistory;
+import io.hearsay.internal.sim.check.Operation;
+import io.hearsay.internal.sim.check.Responder;
+import io.hearsay.internal.sim.check.Subscriber;
+import org.agrona.LangUtil;
+
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.EnumMap;
@@ -16,21 +32,6 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-
-import io.hearsay.Endpoint;
-import io.hearsay.Hearsay;
-import io.hearsay.Member;
-import io.hearsay.MemberUnreachableException;
-import io.hearsay.Table;
-import io.hearsay.internal.host.Host;
-import io.hearsay.internal.sim.SimulatedHost;
-import io.hearsay.internal.sim.check.History;
-import io.hearsay.internal.sim.check.Interval;
-import io.hearsay.internal.sim.check.NodeHistory;
-import io.hearsay.internal.sim.check.Operation;
-import io.hearsay.internal.sim.check.Responder;
-import io.hearsay.internal.sim.check.Subscriber;
-import org.agrona.LangUtil;
 
 /** The service on each simulated node. It uses only the public API and records everything that it observes. */
 final class Application
@@ -93,7 +94,7 @@ final class Application
             if (!host.isDead())
             {
                 subscriber.add(new Subscriber.Delivery(
-                    nowNs(), history.find(message.value()), message.sender().nodeId(), message.sender() != null));
+                    nowNs(), history.find(message.value()), message.sender().nodeId(), isKnown(message.sender())));
                 enter(Callback.LISTENER);
             }
         });
@@ -156,6 +157,13 @@ final class Application
     private static boolean isAddressKnown(final Member member)
     {
         return !member.address().isEmpty() || member.lastSeenAt().isPresent();
+    }
+
+    /** With certificates, each message must come with the identity of its sender. */
+    private boolean isKnown(final Member sender)
+    {
+        return sender != null &&
+            (host.property(EngineProperty.CERTIFICATES.key()) == null || !sender.identity().isEmpty());
     }
 
     boolean isIdle()

@@ -61,7 +61,7 @@ final class Cluster implements AutoCloseable
     private final BitSet journals = new BitSet();
     private final List<String> log = new ArrayList<>();
     private final LogCapture logCapture = new LogCapture(this::onLogged);
-    private Identities identities;
+    private Certificates certificates;
     private long faultsEndNs;
     private int zoneCount;
 
@@ -92,11 +92,12 @@ final class Cluster implements AutoCloseable
         return this;
     }
 
-    Identities useIdentities(final int count)
+    /** Gives each node a certificate. Call this before {@link #start}. */
+    Certificates useCertificates()
     {
-        log("nodes have identities");
-        identities = new Identities(simulation, count);
-        return identities;
+        log("nodes have certificates");
+        certificates = new Certificates(simulation.directory());
+        return certificates;
     }
 
     Cluster useJournal(final int slot)
@@ -354,9 +355,9 @@ final class Cluster implements AutoCloseable
     {
         final Map<String, String> properties = new TreeMap<>(options);
         properties.put(EngineProperty.ZONE.key(), zoneCount == 0 ? "" : "zone-" + slot % zoneCount);
-        if (identities != null)
+        if (certificates != null)
         {
-            properties.putAll(identities.optionsOf(slot));
+            properties.putAll(certificates.issue(slot));
         }
         if (journals.get(slot))
         {

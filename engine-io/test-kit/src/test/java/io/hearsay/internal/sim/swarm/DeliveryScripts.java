@@ -89,15 +89,6 @@ final class DeliveryScripts
         assertTrue(cluster.runUntil(() -> cluster.network().count(NetworkEvent.QUEUE_FULL) > 0));
     }
 
-    static void identitiesWithTables(final Cluster cluster)
-    {
-        final Identities identities = cluster.useIdentities(4);
-        unreachableMember(cluster, 4);
-        cluster.kill(2);
-        identities.revokeSpare();
-        cluster.replace(2).put("key", 100);
-    }
-
     static void lateJoiner(final Cluster cluster)
     {
         cluster.start(3).kill(2);

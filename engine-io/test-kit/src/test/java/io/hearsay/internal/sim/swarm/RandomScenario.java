@@ -22,14 +22,15 @@ import static java.time.Duration.ofMinutes;
 /** A cluster, a workload and a sequence of faults that all follow from one seed. */
 final class RandomScenario
 {
-    private static final int MAX_IDENTITIES = 8;
+    /** Makes every seed use certificates. */
+    private static final boolean FORCES_CERTIFICATES = Boolean.getBoolean("swarm.certificates");
     private static final int KEYS = 30;
 
     private final Cluster cluster;
     private final SplittableRandom random;
     private final List<PollingSubscriber> subscribers = new ArrayList<>();
     private final long seed;
-    private Identities identities;
+    private Certificates certificates;
 
     RandomScenario(final Cluster cluster, final long seed)
     {
@@ -83,9 +84,9 @@ final class RandomScenario
         {
             cluster.zones(2 + (int)(seed % 2));
         }
-        if (size <= MAX_IDENTITIES && chance(0.15))
+        if ((size <= 8 ? chance(0.15) : seed % 7 == 0) || FORCES_CERTIFICATES)
         {
-            identities = cluster.useIdentities(size);
+            certificates = cluster.useCertificates();
         }
         if (chance(0.1))
         {
@@ -178,9 +179,10 @@ final class RandomScenario
 
     private void relaunch(final int slot)
     {
-        if (identities != null && chance(0.3))
+        if (certificates != null && chance(0.3))
         {
-            identities.revokeSpare();
+            certificates.revokeSpare(slot);
+            certificates.renew((slot + 1) % cluster.size());
         }
         (chance(0.5) ? cluster.restart(slot) : cluster.replace(slot)).publish(random.nextInt(3), 100);
     }

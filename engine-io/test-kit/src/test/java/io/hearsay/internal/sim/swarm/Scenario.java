@@ -25,7 +25,10 @@ enum Scenario
     CLOCK_STEP_AFTER_ORIGIN_EXPIRES(DeliveryScripts::clockStepAfterOriginExpires),
     PUBLISH_AFTER_MTU_RECOVERS(DeliveryScripts::publishAfterMtuRecovers),
     SLOW_HOST(DeliveryScripts::slowHost),
-    IDENTITIES_WITH_TABLES(DeliveryScripts::identitiesWithTables),
+    CERTIFICATES_OF_4(cluster -> CertificateScripts.renewalAndCrl(cluster, 4)),
+    CERTIFICATES_OF_100(cluster -> CertificateScripts.renewalAndCrl(cluster, 100)),
+    CERTIFICATES_WITH_THOUSAND_REPLACEMENTS(CertificateScripts::thousandReplacements),
+    CERTIFICATES_WITH_JOURNAL(CertificateScripts::restartWithJournal),
     LATE_JOINER(DeliveryScripts::lateJoiner),
     PUBLISHER_STARTS_DURING_PARTITION(DeliveryScripts::publisherStartsDuringPartition),
     INDIRECT_MEMBER_PAUSES(DeliveryScripts::indirectMemberPauses),
@@ -87,7 +90,8 @@ enum Scenario
 
     private static final Set<Scenario> LONG = EnumSet.of(
         HUNDREDS_OF_REPLACEMENTS, PARTITION_FOR_DAYS, SIXTEEN_PUBLISHERS_OF_65, UNREACHABLE_MEMBER_AFTER_REPLACEMENTS,
-        UNREACHABLE_MEMBER_OF_64, UNREACHABLE_MEMBER_OF_65, UNREACHABLE_MEMBER_OF_130);
+        UNREACHABLE_MEMBER_OF_64, UNREACHABLE_MEMBER_OF_65, UNREACHABLE_MEMBER_OF_130, CERTIFICATES_OF_100,
+        CERTIFICATES_WITH_THOUSAND_REPLACEMENTS);
 
     private final Consumer<Cluster> script;
 

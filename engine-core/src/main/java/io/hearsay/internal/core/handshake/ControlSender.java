@@ -1,0 +1,45 @@
+package io.hearsay.internal.core.handshake;
+
+import io.hearsay.internal.core.ids.Sha256Digest;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.PacketSender;
+import io.hearsay.internal.core.wire.ControlFlyweight;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+
+import java.nio.ByteBuffer;
+import java.util.random.RandomGenerator;
+
+/** Sends control messages in fragments. The caller retransmits whole messages. */
+final class ControlSender
+{
+    private final CycleClock clock;
+    private final PacketSender sender;
+    private final RandomGenerator random;
+
+    ControlSender(final CycleClock clock, final PacketSender sender, final RandomGenerator random)
+    {
+        this.clock = clock;
+        this.sender = sender;
+        this.random = random;
+    }
+
+    static long idOf(final byte[] message)
+    {
+        return ByteBuffer.wrap(Sha256Digest.create().digest(message)).getLong();
+    }
+
+    void send(final int address, final int kind, final byte[] message)
+    {
+        final long id = idOf(message);
+        final int count = ControlFlyweight.fragmentCount(message.length);
+        // A full queue on the path drops the end of a burst, so each transmission starts with a different fragment.
+        final int first = random.nextInt(count);
+        for (int i = 0; i < count && sender.isReady(clock.nowNs()); i++)
+        {
+            final int length = ControlFlyweight.put(
+                sender.packet(), PacketFlyweight.BODY_OFFSET, kind, id, message, (first + i) % count);
+            sender.seal(ControlFlyweight.packetType(kind), length, clock.nowUs());
+            sender.sendTo(address, clock.nowNs());
+        }
+    }
+}

@@ -1,0 +1,218 @@
+package io.hearsay.internal.core.handshake;
+
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.ids.SecretHash;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.PacketSender;
+import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.spi.Credentials;
+import io.hearsay.internal.core.wire.ControlFlyweight;
+import org.agrona.DirectBuffer;
+import org.agrona.collections.Long2LongHashMap;
+import org.agrona.collections.LongHashSet;
+
+import java.nio.ByteBuffer;
+import java.util.random.RandomGenerator;
+
+/**
+ * Exchanges CRLs and the credentials of third nodes with peers. The exchange uses neither the message log nor the
+ * tables, so a member that fills them cannot delay its own revocation.
+ * <p>
+ * CRLs spread by push-pull gossip. A node sends its CRL status to random peers. A peer that has a newer CRL responds
+ * with its CRLs, and a peer that has an older one responds with its status.
+ */
+public final class CredentialExchange
+{
+    private static final long REQUEST_INTERVAL_NS = 250 * CycleClock.MS_NS;
+    private static final long FAST_GOSSIP_NS = 100 * CycleClock.MS_NS;
+    private static final long SLOW_GOSSIP_NS = 1_000 * CycleClock.MS_NS;
+    private static final int FAST_ROUNDS = 10;
+    private static final int FAST_FANOUT = 3;
+    private static final int MAX_RECENT = 4_096;
+
+    private final CycleClock clock;
+    private final PeerTable peers;
+    private final Credentials credentials;
+    private final RandomGenerator random;
+    private final EngineCounters counters;
+    private final ControlSender sender;
+    private final ControlAssembler assembler;
+
+    /** The times at which messages were last sent, by a hash of their destination and subject. */
+    private final Long2LongHashMap recent = new Long2LongHashMap(0);
+
+    /** The peers whose CRLs are being verified. */
+    private final LongHashSet verifying = new LongHashSet();
+    private long gossipNs;
+    private int fastRounds = FAST_ROUNDS;
+    private int livePeerCount;
+
+    public CredentialExchange(
+        final CycleClock clock,
+        final PeerTable peers,
+        final PacketSender packetSender,
+        final Credentials credentials,
+        final RandomGenerator random,
+        final EngineCounters counters)
+    {
+        this.clock = clock;
+        this.peers = peers;
+        this.credentials = credentials;
+        this.random = random;
+        this.counters = counters;
+        sender = new ControlSender(clock, packetSender, random);
+        assembler = new ControlAssembler(() -> onResult(false));
+    }
+
+    /** Requests a node's credential from a peer, unless it has just been requested there. */
+    public void requestCredential(final Peer peer, final long nodeId)
+    {
+        if (isDue(peer, nodeId, REQUEST_INTERVAL_NS))
+        {
+            sender.send(
+                peer.address(), ControlFlyweight.CREDENTIAL_REQUEST,
+                ByteBuffer.allocate(Long.BYTES).putLong(nodeId).array());
+        }
+    }
+
+    /** Handles the well-formed body of a Credentials packet. The peer is null if its address is unverified. */
+    public void onPacket(final Peer peer, final DirectBuffer buffer, final int body)
+    {
+        if (peer == null)
+        {
+            onResult(false);
+            return;
+        }
+
+        final byte[] message = assembler.add(peer.id(), buffer, body);
+        if (message != null)
+        {
+            onResult(onMessage(peer, ControlFlyweight.kind(buffer, body), message));
+        }
+    }
+
+    /** Starts spreading a new CRL. The node on which it was installed notifies all of its peers. */
+    public void onCrlChanged(final boolean isFromFile)
+    {
+        fastRounds = FAST_ROUNDS;
+        gossipNs = clock.nowNs();
+        recent.clear();
+        for (int i = 0; isFromFile && i < peers.candidateCount(); i++)
+        {
+            sendStatus(peers.candidatePeer(i));
+        }
+    }
+
+    public int onCycle()
+    {
+        if (clock.nowNs() < deadlineNs())
+        {
+            return 0;
+        }
+
+        for (int i = fastRounds > 0 ? FAST_FANOUT : 1; i > 0 && peers.candidateCount() > 0; i--)
+        {
+            sendStatus(peers.candidatePeer(random.nextInt(peers.candidateCount())));
+        }
+        fastRounds = Math.max(0, fastRounds - 1);
+        gossipNs = clock.nowNs() + (fastRounds > 0 ? FAST_GOSSIP_NS : SLOW_GOSSIP_NS);
+        livePeerCount = peers.livePeerCount();
+
+        return 1;
+    }
+
+    /** Gossip is periodic while this node has a CRL or has just joined, and is brought forward by a new peer. */
+    public long deadlineNs()
+    {
+        if (peers.livePeerCount() == 0 || fastRounds == 0 && credentials.crlStatus().length == 0)
+        {
+            return CycleClock.NEVER;
+        }
+
+        return peers.livePeerCount() > livePeerCount && fastRounds == 0 ?
+            gossipNs - SLOW_GOSSIP_NS + FAST_GOSSIP_NS : gossipNs;
+    }
+
+    private boolean onMessage(final Peer peer, final int kind, final byte[] message)
+    {
+        final boolean hasCapacity = credentials.pendingCount() < KeyExchange.MAX_PENDING / 2;
+        if (kind == ControlFlyweight.CRL_STATUS)
+        {
+            onStatus(peer, message);
+        }
+        else if (kind == ControlFlyweight.CRLS && verifying.size() < KeyExchange.MAX_PENDING &&
+            verifying.add(peer.id()))
+        {
+            credentials.addCrls(message, isValid ->
+            {
+                verifying.remove(peer.id());
+                onResult(isValid);
+            });
+        }
+        else if (kind == ControlFlyweight.CREDENTIAL && hasCapacity)
+        {
+            credentials.addCredential(message, this::onResult);
+        }
+        else if (kind == ControlFlyweight.CREDENTIAL_REQUEST && hasCapacity && message.length == Long.BYTES)
+        {
+            credentials.findCredential(
+                ByteBuffer.wrap(message).getLong(), credential -> send(peer, ControlFlyweight.CREDENTIAL, credential));
+        }
+        else
+        {
+            return false;
+        }
+
+        return true;
+    }
+
+    private void onStatus(final Peer peer, final byte[] status)
+    {
+        if (credentials.hasNewerCrl(credentials.crlStatus(), status) &&
+            isDue(peer, ControlFlyweight.CRLS, FAST_GOSSIP_NS))
+        {
+            send(peer, ControlFlyweight.CRLS, credentials.crls());
+        }
+        if (credentials.hasNewerCrl(status, credentials.crlStatus()) &&
+            isDue(peer, ControlFlyweight.CRL_STATUS, FAST_GOSSIP_NS))
+        {
+            sendStatus(peer);
+        }
+    }
+
+    private void sendStatus(final Peer peer)
+    {
+        send(peer, ControlFlyweight.CRL_STATUS, credentials.crlStatus());
+    }
+
+    private void send(final Peer peer, final int kind, final byte[] message)
+    {
+        if (peer != null && peers.isLive(peer) && message.length <= ControlFlyweight.MAX_CRLS_LENGTH)
+        {
+            sender.send(peer.address(), kind, message);
+        }
+    }
+
+    private boolean isDue(final Peer peer, final long subject, final long intervalNs)
+    {
+        final long key = SecretHash.mix(SecretHash.mix(peer.id()) + subject);
+        if (clock.nowNs() - recent.get(key) < intervalNs)
+        {
+            return false;
+        }
+
+        if (recent.size() == MAX_RECENT)
+        {
+            recent.clear();
+        }
+        recent.put(key, clock.nowNs());
+        return true;
+    }
+
+    private void onResult(final boolean isAccepted)
+    {
+        counters.add(CounterDescriptor.REJECTED_CREDENTIALS, isAccepted ? 0 : 1);
+    }
+}

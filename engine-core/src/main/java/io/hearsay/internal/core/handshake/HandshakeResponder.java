@@ -1,0 +1,134 @@
+package io.hearsay.internal.core.handshake;
+
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.spi.Credentials;
+import io.hearsay.internal.core.spi.PacketTransport;
+import io.hearsay.internal.core.wire.ControlFlyweight;
+import org.agrona.collections.IntHashSet;
+
+import java.nio.ByteBuffer;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Responds to handshake requests that are signed by an admitted node. A request is processed only once. Its
+ * retransmissions receive the stored response, and replays from other addresses receive nothing.
+ */
+final class HandshakeResponder
+{
+    private static final int MAX_RESPONSES = 4_096;
+    private static final int MAX_TRANSMISSIONS = 16;
+
+    private final CycleClock clock;
+    private final PeerTable peers;
+    private final Credentials credentials;
+    private final ControlSender sender;
+    private final HandshakeFailures failures;
+    private final PacketTransport transport;
+    private final EngineCounters counters;
+
+    /** The time for which the timestamp of a request can remain valid. */
+    private final long retentionNs;
+
+    /** The responses by request ID, oldest first. */
+    private final Map<Long, Response> responses = new LinkedHashMap<>();
+    private final IntHashSet busyAddresses = new IntHashSet();
+
+    private static final class Response
+    {
+        private String address;
+        private long createdNs;
+        private byte[] message;
+        private int transmissions;
+    }
+
+    HandshakeResponder(
+        final CycleClock clock,
+        final PeerTable peers,
+        final Credentials credentials,
+        final ControlSender sender,
+        final HandshakeFailures failures,
+        final PacketTransport transport,
+        final long maxClockSkewNs,
+        final EngineCounters counters)
+    {
+        this.clock = clock;
+        this.peers = peers;
+        this.credentials = credentials;
+        this.sender = sender;
+        this.failures = failures;
+        this.transport = transport;
+        this.counters = counters;
+        retentionNs = 2 * maxClockSkewNs;
+    }
+
+    void onRequest(final int address, final long id, final byte[] request)
+    {
+        final Response known = responses.get(id);
+        if (known != null)
+        {
+            transmit(known, address);
+        }
+        else if (credentials.pendingCount() >= KeyExchange.MAX_PENDING / (peers.contains(address) ? 1 : 2) ||
+            !busyAddresses.add(address))
+        {
+            failures.count();
+        }
+        else
+        {
+            final Response response = new Response();
+            response.address = transport.describe(address);
+            response.createdNs = clock.nowNs();
+            responses.put(id, response);
+            peers.pin(address);
+            credentials.respond(request, outcome -> onOutcome(address, id, response, outcome));
+        }
+    }
+
+    private void onOutcome(final int address, final long id, final Response response, final Credentials.Outcome outcome)
+    {
+        busyAddresses.remove(address);
+        if (outcome.peerId() == 0)
+        {
+            responses.remove(id);
+            failures.onRejected(address, outcome.rejection());
+        }
+        else
+        {
+            response.message =
+                ByteBuffer.allocate(Long.BYTES + outcome.response().length).putLong(id).put(outcome.response()).array();
+            transmit(response, address);
+            evictOldest();
+            counters.increment(CounterDescriptor.HANDSHAKES_COMPLETED);
+        }
+        peers.unpin(address);
+    }
+
+    private void transmit(final Response response, final int address)
+    {
+        if (response.message != null && response.transmissions < MAX_TRANSMISSIONS &&
+            response.address.equals(transport.describe(address)))
+        {
+            response.transmissions++;
+            sender.send(address, ControlFlyweight.HANDSHAKE_RESPONSE, response.message);
+        }
+        else
+        {
+            failures.count();
+        }
+    }
+
+    private void evictOldest()
+    {
+        final Iterator<Response> oldestFirst = responses.values().iterator();
+        while (oldestFirst.hasNext() &&
+            (clock.nowNs() - oldestFirst.next().createdNs > retentionNs || responses.size() > MAX_RESPONSES))
+        {
+            oldestFirst.remove();
+        }
+    }
+}

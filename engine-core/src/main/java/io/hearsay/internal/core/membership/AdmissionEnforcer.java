@@ -1,0 +1,67 @@
+package io.hearsay.internal.core.membership;
+
+import io.hearsay.internal.core.handshake.CredentialExchange;
+import io.hearsay.internal.core.handshake.KeyExchange;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.spi.Credentials;
+
+/** Applies changes of certificates and CRLs to the peers, the member list and this node's keys. */
+public final class AdmissionEnforcer implements Credentials.Listener
+{
+    private final CycleClock clock;
+    private final PeerTable peers;
+    private final Credentials credentials;
+    private final KeyExchange keyExchange;
+    private final CredentialExchange credentialExchange;
+    private final Members members;
+
+    public AdmissionEnforcer(
+        final CycleClock clock,
+        final PeerTable peers,
+        final Credentials credentials,
+        final KeyExchange keyExchange,
+        final CredentialExchange credentialExchange,
+        final Members members)
+    {
+        this.clock = clock;
+        this.peers = peers;
+        this.credentials = credentials;
+        this.keyExchange = keyExchange;
+        this.credentialExchange = credentialExchange;
+        this.members = members;
+    }
+
+    public int onCycle()
+    {
+        return credentials.poll(this, clock.nowMs());
+    }
+
+    @Override
+    public void onAdmissionChanged()
+    {
+        final int peerCount = peers.peerCount();
+        peers.removeIf(id -> !credentials.isAdmitted(id));
+        members.addresses().onChange();
+        members.checkAll();
+        if (peers.peerCount() < peerCount)
+        {
+            keyExchange.rotateSenderKey();
+        }
+    }
+
+    @Override
+    public void onCrlChanged(final boolean isFromFile)
+    {
+        keyExchange.rotateSenderKey();
+        credentialExchange.onCrlChanged(isFromFile);
+        members.announceAgain();
+    }
+
+    @Override
+    public void onCertificateChanged()
+    {
+        keyExchange.reconnectAll();
+        members.announceAgain();
+    }
+}

@@ -1,0 +1,177 @@
+package io.hearsay.internal.core.receive;
+
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.origin.OriginTable;
+import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.signing.BurstVerifier;
+import io.hearsay.internal.core.spi.OriginAuthenticator;
+import io.hearsay.internal.core.spi.PacketTransport;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+import org.agrona.ExpandableRingBuffer;
+import org.agrona.MutableDirectBuffer;
+
+import java.util.function.ObjLongConsumer;
+
+/**
+ * Authenticates the batches of a packet before the {@link Acceptor} stores them. The packet's encryption authenticates
+ * the batches that its sender has published. Any other batch needs its publisher's signature.
+ * <p>
+ * Signatures are verified in the background. Meanwhile, packets wait in a bounded queue that preserves their order.
+ */
+public final class OriginGate
+{
+    private static final int QUEUE_CAPACITY = 4 * 1024 * 1024;
+
+    private final CycleClock clock;
+    private final LocalNode localNode;
+    private final OriginTable origins;
+    private final PeerTable peers;
+    private final EngineCounters counters;
+    private final BurstVerifier verifier;
+    private final Acceptor acceptor;
+    private final ObjLongConsumer<Peer> credentialRequester;
+    private final ExpandableRingBuffer queue = new ExpandableRingBuffer(0, QUEUE_CAPACITY, true);
+    private final ExpandableRingBuffer.MessageConsumer onQueued = this::onQueued;
+    private final Packet queued = new Packet();
+
+    /** Identifies the verification that the first packet in the queue is waiting for. */
+    private int token;
+
+    /**
+     * Creates a gate.
+     *
+     * @param credentialRequester requests the credential of a node ID from a peer.
+     */
+    public OriginGate(
+        final CycleClock clock,
+        final LocalNode localNode,
+        final OriginTable origins,
+        final PeerTable peers,
+        final EngineCounters counters,
+        final OriginAuthenticator authenticator,
+        final Acceptor acceptor,
+        final ObjLongConsumer<Peer> credentialRequester)
+    {
+        this.clock = clock;
+        this.localNode = localNode;
+        this.origins = origins;
+        this.peers = peers;
+        this.counters = counters;
+        this.acceptor = acceptor;
+        this.credentialRequester = credentialRequester;
+        verifier = new BurstVerifier(authenticator);
+    }
+
+    void accept(final Packet packet)
+    {
+        final boolean isFirst = queue.isEmpty();
+        if (authenticate(packet) && (isFirst || !needsOrder(packet)))
+        {
+            acceptor.accept(packet);
+        }
+        else if (!queue.append(
+            packet.buffer, packet.body - PacketFlyweight.BODY_OFFSET, PacketFlyweight.BODY_OFFSET + packet.bodyLength))
+        {
+            drop(packet);
+        }
+        else if (isFirst)
+        {
+            token = verifier.awaitedToken();
+        }
+    }
+
+    /** Passes on the queued packets whose signatures have been verified. */
+    public int onCycle()
+    {
+        return queue.isEmpty() || verifier.isBusy(token) || queue.consume(onQueued, 256) == 0 ? 0 : 1;
+    }
+
+    public long deadlineNs()
+    {
+        return queue.isEmpty() ? CycleClock.NEVER : verifier.isBusy(token) ? clock.retryNs() : clock.nowNs();
+    }
+
+    /** Returns true if overtaking the queue could make the queued messages of a stream appear to be lost. */
+    private static boolean needsOrder(final Packet packet)
+    {
+        return packet.isRouted() || packet.publisher() != packet.sender;
+    }
+
+    private boolean onQueued(final MutableDirectBuffer buffer, final int offset, final int length, final int headOffset)
+    {
+        final Peer peer = peers.find(PacketFlyweight.sender(buffer, offset));
+        queued.wrap(
+            peer == null ? PacketTransport.NULL_ADDRESS : peer.address(), buffer, offset,
+            length - PacketFlyweight.BODY_OFFSET + PacketFlyweight.padding(buffer, offset));
+        queued.peer = peer;
+        queued.check();
+        if (peer == null)
+        {
+            drop(queued);
+        }
+        else if (authenticate(queued))
+        {
+            acceptor.accept(queued);
+        }
+        else
+        {
+            token = verifier.awaitedToken();
+            return false;
+        }
+
+        return true;
+    }
+
+    private void drop(final Packet packet)
+    {
+        counters.add(CounterDescriptor.PAYLOAD_COPIES, packet.messageCount);
+        counters.add(CounterDescriptor.REJECTED_UNVERIFIED, packet.messageCount);
+    }
+
+    /** Marks the batches that must be rejected, and returns false if a result is still pending. */
+    private boolean authenticate(final Packet packet)
+    {
+        boolean isComplete = true;
+        for (int i = 0, batch = packet.firstBatch(); i < packet.batchCount; batch = packet.batchEnd(i++))
+        {
+            final BurstVerifier.Verdict verdict = needsSignature(packet, batch) ?
+                verifier.check(packet.buffer, batch, packet.batchEnd(i)) : BurstVerifier.Verdict.VALID;
+            isComplete &= verdict != BurstVerifier.Verdict.PENDING;
+            if (verdict == BurstVerifier.Verdict.INVALID)
+            {
+                packet.reject(i, CounterDescriptor.REJECTED_SIGNATURE);
+            }
+            else if (verdict == BurstVerifier.Verdict.UNKNOWN_ORIGIN)
+            {
+                packet.reject(i, CounterDescriptor.REJECTED_UNVERIFIED);
+                if (packet.peer != null)
+                {
+                    credentialRequester.accept(packet.peer, BatchFlyweight.origin(packet.buffer, batch));
+                }
+            }
+        }
+
+        return isComplete;
+    }
+
+    /** Batches that the acceptor discards in any case, such as duplicates, pass without the cost of verification. */
+    private boolean needsSignature(final Packet packet, final int batch)
+    {
+        final long id = BatchFlyweight.origin(packet.buffer, batch);
+        if (id == packet.sender || id == localNode.id() || BatchFlyweight.isPointToPoint(packet.buffer, batch))
+        {
+            return false;
+        }
+
+        final Origin origin = origins.find(id);
+        final long first = BatchFlyweight.firstSequence(packet.buffer, batch);
+        return origin == null || !origin.window.isStarted() ||
+            origin.window.nextMissing(first) < first + BatchFlyweight.count(packet.buffer, batch);
+    }
+}

@@ -1,0 +1,242 @@
+package io.hearsay.internal.core.signing;
+
+import io.hearsay.internal.core.log.RecordDescriptor;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.MessageStore;
+import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.origin.RetainedIndex;
+import io.hearsay.internal.core.spi.OriginAuthenticator;
+import io.hearsay.internal.core.wire.AuthenticatorDescriptor;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import org.agrona.BitUtil;
+import org.agrona.collections.LongArrayQueue;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import java.util.ArrayDeque;
+import java.util.Arrays;
+
+import static io.hearsay.internal.core.wire.AuthenticatorDescriptor.HASH_LENGTH;
+import static io.hearsay.internal.core.wire.AuthenticatorDescriptor.MAX_BATCHES;
+
+/**
+ * Signs this node's broadcasts in the message log. The agent groups the batches into bursts and hashes them, and a
+ * background thread signs each burst. Until then, a batch has the flag {@link RecordDescriptor#UNSIGNED} and does not
+ * leave the node. Any node that has received a batch can therefore pass it on, even if the publisher has died.
+ * <p>
+ * A burst is cut when it is full or the background thread is idle, so bursts grow with the load.
+ */
+public final class BurstSigner
+{
+    private static final int MAX_BURSTS = 8;
+
+    /** The minimum interval between partial bursts that are relayed, each of which every member has to verify. */
+    private static final long RELAYED_INTERVAL_NS = CycleClock.MS_NS;
+
+    private final CycleClock clock;
+    private final MessageStore store;
+    private final OriginAuthenticator authenticator;
+    private final MerkleHash hash = new MerkleHash();
+
+    /** The hashes of a tree in heap order: the root has index 1, and the children of i are 2i and 2i + 1. */
+    private final byte[] tree = new byte[2 * MAX_BATCHES * HASH_LENGTH];
+
+    /** The origin and first sequence number of each batch that is not yet part of a burst. */
+    private final LongArrayQueue waitingOrigins = new LongArrayQueue(0L);
+    private final LongArrayQueue waitingSequences = new LongArrayQueue(0L);
+    private final ArrayDeque<Burst> free = new ArrayDeque<>(MAX_BURSTS);
+    private final ArrayDeque<Burst> signing = new ArrayDeque<>(MAX_BURSTS);
+    private long startedNs;
+
+    public BurstSigner(final CycleClock clock, final MessageStore store, final OriginAuthenticator authenticator)
+    {
+        this.clock = clock;
+        this.store = store;
+        this.authenticator = authenticator;
+        for (int i = 0; i < MAX_BURSTS; i++)
+        {
+            free.add(new Burst());
+        }
+    }
+
+    /** Queues a batch that has been appended to the log with an empty authenticator. */
+    public void onBatch(final long origin, final long firstSequence)
+    {
+        waitingOrigins.addLong(origin);
+        waitingSequences.addLong(firstSequence);
+    }
+
+    /** Starts the bursts that are due, copies finished signatures to the log, and returns the work count. */
+    public int onCycle(final boolean isRelaying)
+    {
+        int work = 0;
+        while (!free.isEmpty() && (waitingOrigins.size() >= MAX_BATCHES || isPartialBurstDue(isRelaying)))
+        {
+            authenticator.execute(cut());
+            work++;
+        }
+        while (!signing.isEmpty() && signing.peek().isSigned)
+        {
+            final Burst burst = signing.poll();
+            putSignature(burst, burst.signature);
+            free.add(burst);
+            work++;
+        }
+
+        return work;
+    }
+
+    public long deadlineNs(final boolean isRelaying)
+    {
+        if (!signing.isEmpty())
+        {
+            return signing.peek().isSigned ? clock.nowNs() : clock.retryNs();
+        }
+
+        return waitingOrigins.isEmpty() ? CycleClock.NEVER : startedNs + (isRelaying ? RELAYED_INTERVAL_NS : 0);
+    }
+
+    /** Signs all remaining batches on the calling thread, so that a closing node can journal them. */
+    public void close()
+    {
+        final byte[] signature = new byte[OriginAuthenticator.SIGNATURE_LENGTH];
+        while (!signing.isEmpty() || !waitingOrigins.isEmpty())
+        {
+            if (signing.isEmpty())
+            {
+                free.addFirst(new Burst()); // The background thread may still be using the other bursts.
+                cut();
+            }
+            final Burst burst = signing.poll();
+            burst.sign(signature);
+            putSignature(burst, signature);
+        }
+    }
+
+    private boolean isPartialBurstDue(final boolean isRelaying)
+    {
+        return signing.isEmpty() && clock.nowNs() >= deadlineNs(isRelaying);
+    }
+
+    /** Forms a burst from the waiting batches of one origin, and writes each batch's path to the log. */
+    private Burst cut()
+    {
+        final Burst burst = free.poll();
+        burst.origin = waitingOrigins.peekLong();
+        burst.count = 0;
+        while (burst.count < MAX_BATCHES && waitingOrigins.peekLong() == burst.origin)
+        {
+            waitingOrigins.pollLong();
+            burst.sequences[burst.count++] = waitingSequences.pollLong();
+        }
+
+        final int width = BitUtil.findNextPositivePowerOfTwo(burst.count);
+        buildTree(burst, width);
+        for (int i = 0; i < burst.count; i++)
+        {
+            putPath(find(burst, i), width, i);
+        }
+        MerkleHash.putSigned(burst.signed, burst.origin, tree, HASH_LENGTH);
+        burst.signer = authenticator.signer(burst.origin);
+        burst.isSigned = false;
+        signing.add(burst);
+        startedNs = clock.nowNs();
+
+        return burst;
+    }
+
+    private void buildTree(final Burst burst, final int width)
+    {
+        Arrays.fill(tree, width * HASH_LENGTH, 2 * width * HASH_LENGTH, (byte)0);
+        for (int i = 0; i < burst.count; i++)
+        {
+            final int record = find(burst, i);
+            if (record >= 0)
+            {
+                final int batch = record + RecordDescriptor.BODY_OFFSET;
+                final int length = authenticatorOf(record) - BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH - batch;
+                hash.leaf(store.log().buffer(), batch, length, tree, (width + i) * HASH_LENGTH);
+            }
+        }
+        for (int node = width - 1; node > 0; node--)
+        {
+            hash.parent(burst.origin, tree, 2 * node * HASH_LENGTH, tree, node * HASH_LENGTH);
+        }
+    }
+
+    private void putPath(final int record, final int width, final int index)
+    {
+        if (record >= 0)
+        {
+            final UnsafeBuffer buffer = store.log().buffer();
+            final int offset = authenticatorOf(record);
+            buffer.putByte(offset + AuthenticatorDescriptor.DEPTH_OFFSET, (byte)Integer.numberOfTrailingZeros(width));
+            buffer.putByte(offset + AuthenticatorDescriptor.INDEX_OFFSET, (byte)index);
+            int at = offset + AuthenticatorDescriptor.PATH_OFFSET;
+            for (int node = width + index; node > 1; node >>= 1, at += HASH_LENGTH)
+            {
+                buffer.putBytes(at, tree, (node ^ 1) * HASH_LENGTH, HASH_LENGTH);
+            }
+        }
+    }
+
+    private void putSignature(final Burst burst, final byte[] signature)
+    {
+        final UnsafeBuffer buffer = store.log().buffer();
+        for (int i = 0; i < burst.count; i++)
+        {
+            final int record = find(burst, i);
+            if (record >= 0)
+            {
+                buffer.putBytes(authenticatorOf(record) + AuthenticatorDescriptor.SIGNATURE_OFFSET, signature);
+                RecordDescriptor.flags(
+                    buffer, record, RecordDescriptor.flags(buffer, record) & ~RecordDescriptor.UNSIGNED);
+            }
+        }
+    }
+
+    /** Returns the log offset of a batch, which can move, or a negative value if the batch has been evicted. */
+    private int find(final Burst burst, final int index)
+    {
+        final Origin origin = store.origins().find(burst.origin);
+        return origin == null ? RetainedIndex.NOT_RETAINED : store.index().get(origin.index(), burst.sequences[index]);
+    }
+
+    private int authenticatorOf(final int record)
+    {
+        return record + RecordDescriptor.length(store.log().buffer(), record) - AuthenticatorDescriptor.LENGTH;
+    }
+
+    /** The background thread owns {@code signature} from the start of the task until it sets {@code isSigned}. */
+    private static final class Burst implements Runnable
+    {
+        private final long[] sequences = new long[MAX_BATCHES];
+        private final UnsafeBuffer signed = new UnsafeBuffer(new byte[MerkleHash.SIGNED_LENGTH]);
+        private final byte[] signature = new byte[OriginAuthenticator.SIGNATURE_LENGTH];
+        private OriginAuthenticator.Signer signer;
+        private long origin;
+        private int count;
+        private volatile boolean isSigned;
+
+        @Override
+        public void run()
+        {
+            try
+            {
+                sign(signature);
+            }
+            finally
+            {
+                isSigned = true;
+            }
+        }
+
+        private void sign(final byte[] target)
+        {
+            // Without a key, the batches are valid only when they come directly from this node.
+            if (signer != null)
+            {
+                signer.sign(signed.byteArray(), target);
+            }
+        }
+    }
+}

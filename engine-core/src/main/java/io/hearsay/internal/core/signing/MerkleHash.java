@@ -1,0 +1,68 @@
+package io.hearsay.internal.core.signing;
+
+import io.hearsay.internal.core.ids.Sha256Digest;
+import io.hearsay.internal.core.spi.OriginAuthenticator;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import java.security.DigestException;
+import java.security.MessageDigest;
+
+import static io.hearsay.internal.core.wire.AuthenticatorDescriptor.HASH_LENGTH;
+import static java.nio.ByteOrder.BIG_ENDIAN;
+
+/** Computes the hashes of a burst's Merkle tree without allocating. Leaves and inner nodes have different prefixes. */
+final class MerkleHash
+{
+    /** The length of the data that a burst's signature covers: the context, the origin and the root. */
+    static final int SIGNED_LENGTH = Byte.BYTES + Long.BYTES + HASH_LENGTH;
+
+    private static final byte LEAF = 0;
+    private static final byte INNER = 1;
+
+    private final MessageDigest sha256 = Sha256Digest.create();
+    private final UnsafeBuffer input = new UnsafeBuffer(new byte[PacketFlyweight.MAX_PACKET_LENGTH]);
+    private final byte[] output = new byte[sha256.getDigestLength()];
+
+    /** Hashes the header and messages of a batch, except for the hop count, which relays change. */
+    void leaf(final DirectBuffer buffer, final int batch, final int length, final byte[] target, final int offset)
+    {
+        input.putByte(0, LEAF);
+        input.putBytes(Byte.BYTES, buffer, batch, length);
+        BatchFlyweight.hops(input, Byte.BYTES, 0);
+        digest(Byte.BYTES + length, target, offset);
+    }
+
+    /** Hashes two adjacent hashes. */
+    void parent(final long origin, final byte[] children, final int left, final byte[] target, final int offset)
+    {
+        input.putByte(0, INNER);
+        input.putLong(Byte.BYTES, origin, BIG_ENDIAN);
+        input.putBytes(Byte.BYTES + Long.BYTES, children, left, 2 * HASH_LENGTH);
+        digest(Byte.BYTES + Long.BYTES + 2 * HASH_LENGTH, target, offset);
+    }
+
+    static void putSigned(final MutableDirectBuffer signed, final long origin, final byte[] root, final int offset)
+    {
+        signed.putByte(0, OriginAuthenticator.BURST_CONTEXT);
+        signed.putLong(Byte.BYTES, origin, BIG_ENDIAN);
+        signed.putBytes(Byte.BYTES + Long.BYTES, root, offset, HASH_LENGTH);
+    }
+
+    private void digest(final int length, final byte[] target, final int offset)
+    {
+        sha256.update(input.byteArray(), 0, length);
+        try
+        {
+            sha256.digest(output, 0, output.length);
+        }
+        catch (final DigestException ex)
+        {
+            throw new IllegalStateException("Failed to compute a SHA-256 digest.", ex);
+        }
+        System.arraycopy(output, 0, target, offset, HASH_LENGTH);
+    }
+}

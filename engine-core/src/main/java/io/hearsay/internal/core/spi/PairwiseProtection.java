@@ -1,0 +1,31 @@
+package io.hearsay.internal.core.spi;
+
+import org.agrona.MutableDirectBuffer;
+import org.agrona.collections.LongArrayList;
+
+/**
+ * The packet protection of a cluster with certificates, in which each pair of nodes shares a session key. The method
+ * {@link #seal} is used only for handshake packets.
+ */
+public interface PairwiseProtection extends PacketProtection
+{
+    /** The result of {@link #sealFor} if there is no session with the receiver. */
+    int NO_SESSION = -1;
+
+    Credentials credentials();
+
+    /**
+     * Seals the packet at offset 0 so that only one node can open it. A packet number may be sealed for several
+     * receivers, and again for the same receiver, but always with the same content.
+     *
+     * @return the packet length, or {@link #NO_SESSION}.
+     */
+    int sealFor(long receiver, MutableDirectBuffer packet, int bodyLength);
+
+    /**
+     * Seals the packet at offset 0 with this node's sender key, and appends one pairwise MAC for each receiver.
+     *
+     * @return the packet length, including {@link io.hearsay.internal.core.wire.PacketFlyweight#macsLength} bytes.
+     */
+    int sealForGroup(LongArrayList receivers, MutableDirectBuffer packet, int bodyLength);
+}

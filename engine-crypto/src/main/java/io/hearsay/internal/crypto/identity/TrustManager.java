@@ -1,0 +1,269 @@
+package io.hearsay.internal.crypto.identity;
+
+import io.hearsay.internal.core.wire.ControlFlyweight;
+import io.hearsay.internal.crypto.certificate.AllowedIdentities;
+import io.hearsay.internal.crypto.certificate.CertificateFiles;
+import io.hearsay.internal.crypto.certificate.Crl;
+import io.hearsay.internal.crypto.certificate.Revocations;
+import io.hearsay.internal.crypto.certificate.TrustPolicy;
+import io.hearsay.internal.crypto.certificate.ValidatedChain;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509CRL;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Owns this node's certificate, the trusted CAs and the CRLs, and validates everything against them. After its
+ * construction, only the handshake thread uses it.
+ */
+public final class TrustManager
+{
+    private static final long MAX_WARNING_MS = TimeUnit.DAYS.toMillis(14);
+
+    /** The warning starts in the last sixth of a lifetime. By default, cert-manager renews before the last third. */
+    private static final int WARNING_DIVISOR = 6;
+
+    private final CertificateContext context;
+    private final CredentialArchive archive;
+    private final AllowedIdentities allowed;
+    private final byte[] clusterHash;
+    private CertificateFiles.Contents files;
+    private LocalCredential local;
+    private TrustPolicy policy;
+
+    /** The problems that have been reported and still exist. */
+    private Set<String> warnings = Set.of();
+
+    /**
+     * Reads the files, and creates this node's keys and credential.
+     *
+     * @throws IOException if a file is unusable. The message names the file and the remedy.
+     */
+    public TrustManager(final CertificateContext context) throws IOException
+    {
+        this.context = context;
+        archive = new CredentialArchive(context);
+        clusterHash = context.clusterHash();
+        files = context.files().read();
+        policy = new TrustPolicy(files.bundle(), Revocations.NONE);
+        try
+        {
+            allowed = AllowedIdentities.of(context.allowedIdentities(), files.chain().get(0));
+            final byte[] archived = archive.findCrls();
+            addCrls(archived == null ? new byte[0] : archived);
+            addFileCrls();
+            local = certifyNewKeys(allowed.select(files.chain().get(0)).get(0));
+            requireTrusted(local.credential(), policy);
+        }
+        catch (final GeneralSecurityException ex)
+        {
+            throw CertificateFiles.invalid(context.files().chainFile(), ex.getMessage(), ex);
+        }
+    }
+
+    /** Writes this node's credential and the CRLs to the archive, whose directory this node must have locked. */
+    void archiveAll()
+    {
+        archive.save(local.credential());
+        archive.saveCrls(policy.revocations().encoded());
+    }
+
+    CertificateContext context()
+    {
+        return context;
+    }
+
+    CredentialArchive archive()
+    {
+        return archive;
+    }
+
+    LocalCredential local()
+    {
+        return local;
+    }
+
+    TrustPolicy policy()
+    {
+        return policy;
+    }
+
+    Credential validate(final byte[] encoded) throws CertificateException
+    {
+        return Credential.validate(encoded, policy.bundle(), allowed, clusterHash, context.latestStartMs());
+    }
+
+    void renewKeys() throws GeneralSecurityException
+    {
+        final LocalCredential previous = local;
+        local = certifyNewKeys(previous.credential().identity());
+        previous.handshakeKey().close();
+    }
+
+    /** Reads the certificate, the key and the CAs again. Nothing changes unless they are valid together. */
+    void reloadCertificates() throws IOException
+    {
+        final CertificateFiles.Contents read = context.files().read();
+        final TrustPolicy next = new TrustPolicy(read.bundle(), policy.revocations());
+        final Credential current = local.credential();
+        try
+        {
+            if (!allowed.select(read.chain().get(0)).contains(current.identity()))
+            {
+                throw new CertificateException(
+                    "the certificate is not for " + current.identity() + ". Restart the node to change its identity.");
+            }
+
+            final boolean isSame = read.chain().equals(files.chain()) && next.trustedUntilMs(current.chain()) > 0;
+            final LocalCredential certified = isSame ? local :
+                certify(local.signingKey(), local.handshakeKey(), current.generation() + 1, current.identity(), read);
+            requireTrusted(certified.credential(), next);
+            files = read;
+            local = certified;
+            policy = next;
+        }
+        catch (final GeneralSecurityException ex)
+        {
+            throw CertificateFiles.invalid(context.files().chainFile(), ex.getMessage(), ex);
+        }
+    }
+
+    /** Adopts the valid, newer CRLs in the file, and then throws if any other one was invalid. */
+    void addFileCrls() throws IOException
+    {
+        final CertificateFiles.Crls read = context.files().readCrls();
+        final List<X509Certificate> issuers = new ArrayList<>(read.issuers());
+        issuers.addAll(files.chain().subList(1, files.chain().size()));
+        CertificateException failure = null;
+        for (final X509CRL unverified : read.crls())
+        {
+            try
+            {
+                final Crl crl = Crl.verify(unverified, issuers, policy.bundle(), context.latestStartMs());
+                adopt(crl);
+                reportIfIgnored(crl);
+            }
+            catch (final CertificateException ex)
+            {
+                failure = ex;
+            }
+        }
+        if (failure != null)
+        {
+            throw CertificateFiles.invalid(context.files().crlFile(), failure.getMessage(), failure);
+        }
+    }
+
+    /** Adopts the valid, newer CRLs from a peer, and returns false if any other one was invalid. */
+    boolean addCrls(final byte[] encoded)
+    {
+        final ByteBuffer source = ByteBuffer.wrap(encoded);
+        int failuresLeft = Revocations.MAX_INTERMEDIATES;
+        while (source.hasRemaining() && failuresLeft > 0)
+        {
+            try
+            {
+                adopt(Crl.verify(Crl.Unverified.read(source), policy.bundle(), context.latestStartMs()));
+            }
+            catch (final CertificateException ignore)
+            {
+                failuresLeft--; // The peer may trust a CA that this node does not trust yet.
+            }
+        }
+
+        return failuresLeft == Revocations.MAX_INTERMEDIATES;
+    }
+
+    /** Drops obsolete CRLs, and reports each problem that needs an operator once. */
+    void checkExpiry()
+    {
+        final long nowMs = context.clock().time();
+        final Revocations revocations = policy.revocations().retain(policy.bundle(), nowMs);
+        policy = revocations == policy.revocations() ? policy : new TrustPolicy(policy.bundle(), revocations);
+
+        final Set<String> current = new LinkedHashSet<>();
+        final ValidatedChain chain = local.credential().chain();
+        final String rejection = policy.rejection(chain, nowMs);
+        final long expiryMs = policy.bundle().expiryMs(chain);
+        final long lifetimeMs = chain.expiryMs() - files.chain().get(0).getNotBefore().getTime();
+        if (rejection != null)
+        {
+            current.add("Other nodes no longer accept " + context.files().chainFile() + ": " + rejection);
+        }
+        else if (expiryMs - nowMs < Math.min(MAX_WARNING_MS, lifetimeMs / WARNING_DIVISOR))
+        {
+            current.add("The certificate in " +
+                (expiryMs < chain.expiryMs() ? context.files().bundleFile() : context.files().chainFile()) +
+                " expires at " + Instant.ofEpochMilli(expiryMs) + ". Renew it, or this node will be disconnected.");
+        }
+        for (final Crl crl : revocations.all())
+        {
+            if (crl.nextUpdateMs() < nowMs)
+            {
+                current.add(crl + " was due to be replaced at " + Instant.ofEpochMilli(crl.nextUpdateMs()) +
+                    ". It remains in use. Install a newer CRL as " + context.files().crlFile() + ".");
+            }
+            if (!revocations.isShared(crl))
+            {
+                current.add(crl + " cannot be sent to other nodes, because the CRLs exceed " +
+                    ControlFlyweight.MAX_CRLS_LENGTH / 1024 + " KiB. Install it on every node.");
+            }
+        }
+        current.stream().filter(warning -> !warnings.contains(warning)).forEach(context::report);
+        warnings = current;
+    }
+
+    private void adopt(final Crl crl) throws CertificateException
+    {
+        final Revocations revocations = policy.revocations().with(crl);
+        policy = revocations == policy.revocations() ? policy : new TrustPolicy(policy.bundle(), revocations);
+    }
+
+    /** An older file is normal after a restart, unless it revokes a certificate that the current CRL does not. */
+    private void reportIfIgnored(final Crl crl)
+    {
+        final Crl current = policy.revocations().sameIssuer(crl);
+        if (!policy.revocations().covers(crl))
+        {
+            context.report(crl + " in " + context.files().crlFile() + " is ignored, because CRL " + current.number() +
+                " is in use, which does not list all of its certificates. Unless these have expired, " +
+                "issue a CRL with a higher number.");
+        }
+    }
+
+    private LocalCredential certifyNewKeys(final String identity) throws GeneralSecurityException
+    {
+        final KeyGenerator keys = context.keys();
+        return certify(new SigningKey(keys.next()), new DhKeyPair(keys.next()), 0, identity, files);
+    }
+
+    private LocalCredential certify(
+        final SigningKey signingKey,
+        final DhKeyPair handshakeKey,
+        final int generation,
+        final String identity,
+        final CertificateFiles.Contents contents) throws GeneralSecurityException
+    {
+        final byte[] encoded = Credential.encode(signingKey, handshakeKey, generation, identity, contents, clusterHash);
+        return new LocalCredential(signingKey, handshakeKey,
+            Credential.validate(encoded, contents.bundle(), allowed, clusterHash, context.latestStartMs()));
+    }
+
+    private void requireTrusted(final Credential credential, final TrustPolicy trust) throws CertificateException
+    {
+        final String rejection = trust.rejection(credential.chain(), context.clock().time());
+        if (rejection != null)
+        {
+            throw new CertificateException(rejection);
+        }
+    }
+}

@@ -1,0 +1,174 @@
+package io.hearsay.internal.crypto.protection;
+
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The sessions with one peer, and the peer's sender keys. Several sessions exist while a newer one replaces an older
+ * one, and after both nodes have started a handshake at the same time.
+ * <p>
+ * Packets are sent in the newest confirmed session. As in WireGuard, the initiator's session is confirmed by the
+ * handshake response, and the responder's session by the first packet that arrives in it.
+ */
+final class PeerSessions implements AutoCloseable
+{
+    static final int MAX_SESSIONS = 4;
+
+    /** The time for which a session that is not in use can still receive delayed packets. */
+    static final long RETIREMENT_NS = TimeUnit.SECONDS.toNanos(15);
+
+    /** The lifetime of a session. Nodes replace their sessions after one hour. */
+    static final long MAX_AGE_NS = TimeUnit.MINUTES.toNanos(70);
+
+    /** The sessions, oldest first. */
+    private final List<Session> sessions = new ArrayList<>(MAX_SESSIONS);
+    private Session sending;
+    private Session lastReceived;
+    private long receivedNs;
+    private SessionKey senderKey;
+    private SessionKey previousSenderKey;
+    private long senderKeyNs;
+
+    PeerSessions(final long nowNs)
+    {
+        receivedNs = nowNs;
+    }
+
+    /** Returns the session for outgoing packets, or null if none has been confirmed. */
+    Session sending()
+    {
+        return sending;
+    }
+
+    long receivedNs()
+    {
+        return receivedNs;
+    }
+
+    void add(final Session session, final boolean isConfirmed)
+    {
+        if (sessions.size() == MAX_SESSIONS)
+        {
+            remove(sessions.stream().filter(each -> !isInUse(each)).findFirst().orElseThrow());
+        }
+        sessions.add(session);
+        sending = isConfirmed ? session : sending;
+    }
+
+    /** Adopts a sender key. A key that is already known keeps its replay window. */
+    void addSenderKey(final SessionKey key, final long nowNs)
+    {
+        senderKeyNs = nowNs;
+        if (findSenderKey(key.id()) != null)
+        {
+            key.close();
+            return;
+        }
+
+        CloseHelper.close(previousSenderKey);
+        previousSenderKey = senderKey;
+        senderKey = key;
+    }
+
+    Session find(final int keyId)
+    {
+        for (int i = sessions.size() - 1; i >= 0; i--)
+        {
+            if (sessions.get(i).receiving.id() == keyId)
+            {
+                return sessions.get(i);
+            }
+        }
+
+        return null;
+    }
+
+    SessionKey findSenderKey(final int keyId)
+    {
+        return senderKey != null && senderKey.id() == keyId ? senderKey :
+            previousSenderKey != null && previousSenderKey.id() == keyId ? previousSenderKey : null;
+    }
+
+    /** Returns the session that has produced one of the MACs in a multicast packet's trailer, or null. */
+    Session findByMac(final byte[] hash, final DirectBuffer packet, final int macsOffset, final int count)
+    {
+        for (int i = sessions.size() - 1; i >= 0; i--)
+        {
+            final long expected = sessions.get(i).receivingMac(hash);
+            for (int at = macsOffset; at < macsOffset + count * Long.BYTES; at += Long.BYTES)
+            {
+                if (packet.getLong(at, ByteOrder.BIG_ENDIAN) == expected)
+                {
+                    return sessions.get(i);
+                }
+            }
+        }
+
+        return null;
+    }
+
+    void onReceived(final Session session, final long nowNs)
+    {
+        receivedNs = nowNs;
+        session.onUsed(nowNs);
+        lastReceived = session;
+        if (session != sending && sessions.indexOf(session) > sessions.indexOf(sending))
+        {
+            sending = session;
+        }
+    }
+
+    /** Erases the keys that are no longer needed, and returns false if no session remains. */
+    boolean expire(final long nowNs)
+    {
+        for (int i = sessions.size() - 1; i >= 0; i--)
+        {
+            final Session session = sessions.get(i);
+            if (isInUse(session))
+            {
+                session.onUsed(nowNs);
+            }
+            if (nowNs - session.usedNs() > RETIREMENT_NS || nowNs - session.createdNs > MAX_AGE_NS)
+            {
+                remove(session);
+            }
+        }
+        if (nowNs - senderKeyNs > RETIREMENT_NS)
+        {
+            CloseHelper.close(previousSenderKey);
+            previousSenderKey = null;
+        }
+        if (nowNs - senderKeyNs > MAX_AGE_NS)
+        {
+            CloseHelper.close(senderKey);
+            senderKey = null;
+        }
+
+        return !sessions.isEmpty();
+    }
+
+    @Override
+    public void close()
+    {
+        sessions.forEach(Session::close);
+        CloseHelper.closeAll(senderKey, previousSenderKey);
+    }
+
+    private boolean isInUse(final Session session)
+    {
+        return session == sending || session == lastReceived;
+    }
+
+    private void remove(final Session session)
+    {
+        sessions.remove(session);
+        session.close();
+        sending = sending == session ? null : sending;
+        lastReceived = lastReceived == session ? null : lastReceived;
+    }
+}

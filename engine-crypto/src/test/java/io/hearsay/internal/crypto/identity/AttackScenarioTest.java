@@ -1,0 +1,339 @@
+package io.hearsay.internal.crypto.identity;
+
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.membership.Members;
+import io.hearsay.internal.core.replication.InternalPublisher;
+import io.hearsay.internal.core.spi.PacketProtection;
+import io.hearsay.internal.core.table.EntryFlyweight;
+import io.hearsay.internal.core.table.MemberEntry;
+import io.hearsay.internal.core.testing.TestCa;
+import io.hearsay.internal.core.testing.TestMembers;
+import io.hearsay.internal.core.wire.AuthenticatorDescriptor;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.ControlFlyweight;
+import io.hearsay.internal.core.wire.MemberRecordFlyweight;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.crypto.cipher.Sha256;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import org.agrona.collections.MutableLong;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.lang.reflect.AccessibleObject;
+import java.lang.reflect.Field;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** The attacks of the security review. Nodes 0 and 1 are honest, and node 2 is a compromised member. */
+class AttackScenarioTest
+{
+    private static final int M = 2;
+
+    @TempDir
+    Path directory;
+
+    private final Random random = new Random(1);
+    private CertificateCluster cluster;
+    private long forgedSequence;
+
+    @BeforeEach
+    void start()
+    {
+        cluster = new CertificateCluster(1, directory).start(3);
+        cluster.nodes.mark();
+        forgedSequence = cluster.node(M).agent().state().localNode.origin().window.highest() + 1;
+    }
+
+    @AfterEach
+    void close()
+    {
+        cluster.close();
+    }
+
+    /** Finding 1: table entries, member records and junk could keep a revocation from spreading. */
+    @Test
+    void shouldRevokeDespiteFutureRecordsAndJunk()
+    {
+        final long nextYearUs = (cluster.nowMs() + TimeUnit.DAYS.toMillis(365)) * 1_000;
+        sendAsOwn(BatchFlyweight.MEMBER_TOPIC, record(id(0), nextYearUs, MemberRecordFlyweight.LEFT, new byte[0]));
+        sendAsOwn(BatchFlyweight.TABLE_TOPIC, tableEntry("trust", nextYearUs));
+        cluster.nodes.run(MS_NS);
+        cluster.members.get(0).installCrl(cluster.ca.crl(1, cluster.certificates.get(M)));
+        cluster.node(0).wake();
+        for (int i = 0; i < 1_000 && cluster.livePeers(1) == 2; i++)
+        {
+            final byte[] junk = randomBytes(500);
+            final UnsafeBuffer body = new UnsafeBuffer(new byte[ControlFlyweight.HEADER_LENGTH + junk.length]);
+            ControlFlyweight.put(
+                body, 0, ControlFlyweight.CRLS, ByteBuffer.wrap(Sha256.digest("", junk)).getLong(), junk, 0);
+            cluster.forge(M, id(M), 1, PacketFlyweight.CREDENTIALS, 0, body.byteArray());
+            cluster.nodes.run(MS_NS);
+        }
+
+        assertEquals(1, cluster.livePeers(1));
+        assertTrue(cluster.node(1).since(CounterDescriptor.REJECTED_CREDENTIALS) > 0);
+        cluster.node(M).client().offer("revoked");
+        assertHonestNodesWork();
+        assertEquals(List.of(), cluster.node(M).client().texts());
+    }
+
+    /** Finding 1 (ii): the node with the CRL has started with a wrong clock. */
+    @Test
+    void shouldRevokeFromNodeWhoseClockWasAheadAtStart()
+    {
+        final MutableLong skewMs = new MutableLong(TimeUnit.HOURS.toMillis(2));
+        final SimulatedNode node =
+            cluster.add(cluster.ca.issue("ahead"), 5, () -> cluster.nowMs() + skewMs.get(), cluster.ca);
+        node.clock().skewUs(skewMs.get() * 1_000);
+        cluster.nodes.run(SECOND_NS);
+        node.clock().skewUs(0);
+        skewMs.set(0);
+        cluster.nodes.runUntil(() -> cluster.livePeers(3) == 3, 20 * SECOND_NS);
+
+        cluster.members.get(3).installCrl(cluster.ca.crl(1, cluster.certificates.get(M)));
+        node.wake();
+        cluster.nodes.runUntil(() -> cluster.members.get(1).credentials.isRevoked(id(M)), SECOND_NS);
+    }
+
+    /** Findings 3 and 7: a member rewrites another member's record, claims its identity, and invents members. */
+    @Test
+    void shouldRejectRecordsThatTheirMemberHasNotSigned()
+    {
+        final Set<String> names = names(0);
+        final long version = cluster.nowMs() * 1_000;
+        final byte[] genuine = description("id-1");
+        final byte[] moved = new String(genuine, ISO_8859_1).replace("10.0.0.1:", "10.0.0.2:").getBytes(ISO_8859_1);
+        final byte[] relabeled = (new String(description("id-2"), ISO_8859_1))
+            .replaceFirst("\nname=", "\nidentity=id-1\nname=").getBytes(ISO_8859_1);
+        final List<byte[]> records = new ArrayList<>(List.of(
+            record(id(1), version, 0, moved), record(id(1), version, 0, genuine), record(id(M), version, 0, genuine),
+            record(id(M), version, 0, relabeled)));
+        random.longs(200).forEach(id -> records.add(record(id, version, 0, description("id-2"))));
+
+        final UnsafeBuffer addressed = new UnsafeBuffer(0, 0);
+        for (final byte[] record : records)
+        {
+            addressed.wrap(record);
+            final InternalPublisher publisher = publisherOf(cluster.node(M));
+            assertTrue(publisher.sendTo(id(0), BatchFlyweight.MEMBER_TOPIC, addressed, record.length));
+            cluster.node(M).wake();
+            cluster.nodes.run(MS_NS);
+        }
+        cluster.nodes.runIdle(40 * SECOND_NS);
+
+        assertEquals(records.size(), cluster.node(0).since(CounterDescriptor.MEMBER_RECORDS_REJECTED));
+        assertEquals(names, names(0));
+    }
+
+    /** Finding 3: a member gives itself another member's name. */
+    @Test
+    void shouldQualifyNameWithIdentity()
+    {
+        cluster.node(M).agent().describe(TestMembers.entry("node-1@id-1", cluster.node(M).address()));
+        cluster.node(M).wake();
+        cluster.nodes.run(SECOND_NS);
+
+        assertEquals(Set.of("node-0@id-0", "node-1@id-1", "node-1@id-1@id-2"), names(0));
+    }
+
+    /** Finding 8: a member forges the messages of another origin, also with the receiver's own keys. */
+    @Test
+    void shouldRejectBatchThatOriginHasNotSigned()
+    {
+        final long next = cluster.node(1).agent().state().localNode.origin().window.highest() + 1;
+        final byte[] unsigned = batch(id(1), next, 0, "limit = 999999".getBytes(ISO_8859_1));
+        final UnsafeBuffer signed = new UnsafeBuffer(Arrays.copyOf(
+            unsigned, unsigned.length + AuthenticatorDescriptor.OVERHEAD));
+        BatchFlyweight.hasAuthenticator(signed, 0, true);
+        BatchFlyweight.authenticatorLength(signed, unsigned.length, AuthenticatorDescriptor.LENGTH);
+        final byte[] root = Sha256.digest("", unsigned);
+        for (final int key : new int[]{0, M})
+        {
+            signed.putBytes(signed.capacity() - 64, cluster.members.get(key).trust.local().signingKey().sign(root));
+            cluster.forge(M, id(M), 0, PacketFlyweight.PULL_RESPONSE, 0, signed.byteArray());
+        }
+        cluster.forge(M, id(M), 0, PacketFlyweight.PULL_RESPONSE, 0, unsigned);
+        cluster.forge(M, id(1), 0, PacketFlyweight.PUSH_MESSAGE, 0, unsigned);
+        cluster.forge(M, id(1), 0, PacketFlyweight.PUSH_MESSAGE, PacketFlyweight.LEAVING, new byte[0]);
+        cluster.nodes.run(10 * MS_NS);
+
+        assertEquals(3, cluster.node(0).since(CounterDescriptor.REJECTED_SIGNATURE));
+        assertEquals(2, cluster.node(0).since(CounterDescriptor.REJECTED_UNKNOWN_KEY));
+        assertEquals(2, cluster.livePeers(0));
+        assertHonestNodesWork();
+    }
+
+    /** A third member could open a recorded point-to-point message. */
+    @Test
+    void shouldHidePointToPointMessageFromOtherMembers()
+    {
+        final List<byte[]> packets = cluster.capture((from, to, packet) ->
+            from.equals(cluster.node(0).address()) && to.equals(cluster.node(1).address()));
+        cluster.node(0).client().offerTo(cluster.node(1), "secret");
+        cluster.nodes.runUntil(() -> cluster.node(1).client().texts().contains("secret"), SECOND_NS);
+
+        assertFalse(packets.isEmpty());
+        for (final byte[] packet : packets)
+        {
+            assertEquals(
+                PacketProtection.UNKNOWN_KEY,
+                cluster.members.get(M).protection.open(new UnsafeBuffer(packet), 0, packet.length, true));
+        }
+    }
+
+    /** Finding 9: a recorded request, replayed from 200 ports, caused new handshakes and responses. */
+    @Test
+    void shouldIgnoreRequestThatIsReplayedFromOtherAddresses()
+    {
+        final List<byte[]> requests = cluster.capture((from, to, packet) ->
+            to.equals(cluster.node(0).address()) && packet[0] == PacketFlyweight.KEY_EXCHANGE);
+        cluster.start(1).nodes.mark();
+        final List<byte[]> responses = cluster.capture((from, to, packet) -> to.startsWith("10.9."));
+        for (int port = 1_000; port < 1_200; port++)
+        {
+            final String from = "10.9.9.9:" + port;
+            cluster.nodes.network().open(from);
+            requests.forEach(packet -> cluster.nodes.network().inject(from, cluster.node(0).address(), packet));
+            cluster.nodes.run(MS_NS);
+        }
+
+        assertTrue(cluster.node(0).since(CounterDescriptor.HANDSHAKES_REJECTED) >= 200);
+        assertEquals(0, cluster.node(0).since(CounterDescriptor.HANDSHAKES_COMPLETED));
+        assertEquals(0, responses.size());
+    }
+
+    /** Finding 9: 9,000 requests per second paused delivery while the keys changed. */
+    @Test
+    void shouldRevokeAndAdmitDuringFloodWithoutResponding()
+    {
+        final List<byte[]> responses = cluster.capture((from, to, packet) -> to.startsWith("10.9."));
+        IntStream.range(1_000, 1_200).forEach(port -> cluster.nodes.network().open("10.9.9.9:" + port));
+        cluster.members.get(0).installCrl(cluster.ca.crl(1, cluster.certificates.get(M)));
+        cluster.add(cluster.ca.issue("joiner"), cluster.ca);
+        for (int i = 0; i < 5_000; i++)
+        {
+            final int kind = i % 10 == 0 ? ControlFlyweight.HANDSHAKE_RESPONSE : ControlFlyweight.HANDSHAKE_REQUEST;
+            cluster.sendHandshake("10.9.9.9:" + (1_000 + i % 199), i % 2, kind, randomBytes(300));
+            cluster.nodes.run(MS_NS / 10);
+            assertTrue(cluster.members.get(i % 2).credentials.pendingCount() <= 128);
+        }
+
+        assertTrue(cluster.members.get(1).credentials.isRevoked(id(M)));
+        assertEquals(2, cluster.livePeers(1));
+        assertHonestNodesWork();
+        assertEquals(0, responses.size());
+    }
+
+    @Test
+    void shouldIsolateAndReportNodeOfAnotherCa()
+    {
+        final TestCa rogue = new TestCa("rogue");
+        final SimulatedNode stranger = cluster.add(rogue.issue("id-1"), rogue, cluster.ca);
+        stranger.client().offer("forged");
+        cluster.nodes.runIdle(5 * SECOND_NS);
+
+        assertHonestNodesWork();
+        assertEquals(0, cluster.livePeers(3));
+        assertEquals(List.of(), stranger.client().texts());
+        assertEquals(
+            List.of("Rejected the node at " + stranger.address() + ": the certificate's issuer, CN=rogue"),
+            cluster.node(0).errors().stream().map(error -> error.getMessage().split(", is not")[0]).toList());
+    }
+
+    private void assertHonestNodesWork()
+    {
+        cluster.node(1).client().offer("genuine");
+        cluster.nodes.run(100 * MS_NS);
+        assertEquals(List.of("genuine"), cluster.node(0).client().texts());
+    }
+
+    private long id(final int node)
+    {
+        return cluster.members.get(node).id();
+    }
+
+    private Set<String> names(final int node)
+    {
+        return cluster.node(node).agent().members().entries().stream().map(MemberEntry::name)
+            .collect(Collectors.toSet());
+    }
+
+    private byte[] description(final String identity)
+    {
+        return cluster.node(M).agent().members().entries().stream()
+            .filter(entry -> entry.get(MemberEntry.IDENTITY).equals(identity)).findAny().orElseThrow().value();
+    }
+
+    private void sendAsOwn(final int topic, final byte[] payload)
+    {
+        final byte[] batch = batch(id(M), forgedSequence++, topic, payload);
+        cluster.forge(M, id(M), 0, PacketFlyweight.PUSH_MESSAGE, 0, batch);
+        cluster.forge(M, id(M), 1, PacketFlyweight.PUSH_MESSAGE, 0, batch);
+    }
+
+    private static InternalPublisher publisherOf(final SimulatedNode node)
+    {
+        try
+        {
+            final Field announcer = Members.class.getDeclaredField("announcer");
+            final Field publisher = announcer.getType().getDeclaredField("publisher");
+            AccessibleObject.setAccessible(new Field[]{announcer, publisher}, true);
+            return (InternalPublisher)publisher.get(announcer.get(node.agent().members()));
+        }
+        catch (final ReflectiveOperationException ex)
+        {
+            throw new AssertionError(ex);
+        }
+    }
+
+    private byte[] batch(final long origin, final long sequence, final int topic, final byte[] payload)
+    {
+        final int payloadOffset = BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH;
+        final UnsafeBuffer batch = new UnsafeBuffer(new byte[payloadOffset + payload.length]);
+        BatchFlyweight.putHeader(batch, 0, origin, sequence, topic, 1, 1);
+        BatchFlyweight.publishedMs(batch, 0, cluster.nowMs());
+        BatchFlyweight.entryLength(batch, BatchFlyweight.HEADER_LENGTH, payload.length);
+        batch.putBytes(payloadOffset, payload);
+        return batch.byteArray();
+    }
+
+    private static byte[] record(final long id, final long version, final int flags, final byte[] description)
+    {
+        final byte[] record = new byte[MemberRecordFlyweight.HEADER_LENGTH + description.length];
+        MemberRecordFlyweight.put(new UnsafeBuffer(record), id, version, 0, flags, description);
+        return record;
+    }
+
+    private byte[] tableEntry(final String key, final long version)
+    {
+        final UnsafeBuffer entry = new UnsafeBuffer(new byte[EntryFlyweight.HEADER_LENGTH + key.length()]);
+        EntryFlyweight.put(entry, 0, 0, new byte[0], new UnsafeBuffer(key.getBytes(ISO_8859_1)), 0, key.length());
+        EntryFlyweight.stamp(entry, 0, version, id(M), 1);
+        return entry.byteArray();
+    }
+
+    private byte[] randomBytes(final int length)
+    {
+        final byte[] bytes = new byte[length];
+        random.nextBytes(bytes);
+        return bytes;
+    }
+}

@@ -1,0 +1,266 @@
+package io.hearsay.internal.crypto.identity;
+
+import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.spi.Credentials;
+import io.hearsay.internal.core.testing.TestCa;
+import io.hearsay.internal.crypto.certificate.CertificateFiles;
+import org.agrona.collections.MutableLong;
+import org.bouncycastle.asn1.ASN1Object;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.sec.ECPrivateKey;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+class CertificateValidationTest
+{
+    private static final Instant NOW = Instant.ofEpochMilli(TestNode.NOW_MS);
+
+    @TempDir
+    Path directory;
+
+    private final TestCa ca = new TestCa("root");
+    private final MutableLong nowMs = new MutableLong(TestNode.NOW_MS);
+    private int nodeCount;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Ed25519", "EC", "RSA"})
+    void shouldAuthenticateWithKeyTypeAndIntermediateCa(final String algorithm)
+    {
+        final TestCa intermediate = new TestCa("intermediate", ca, TestCa.END);
+        final TestNode a = node(intermediate.issue(algorithm, TestCa.START, TestCa.END, "a.example", "spiffe://x/a"));
+        final TestNode b = node(ca.issue("B.example"));
+
+        assertEquals(b.id(), a.connectTo(b).peerId());
+        assertEquals(a.id(), b.connectTo(a).peerId());
+        assertEquals("spiffe://x/a", b.credentials.identity(a.id()));
+        assertEquals("b.example", a.credentials.identity(b.id()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"RSA, RSA PRIVATE KEY", "EC, EC PRIVATE KEY"})
+    void shouldReadTraditionalKeyFormats(final String algorithm, final String type) throws IOException
+    {
+        final TestCa.Issued issued = ca.issue(algorithm, TestCa.START, TestCa.END, "a");
+        final PrivateKeyInfo info = PrivateKeyInfo.getInstance(issued.keys().getPrivate().getEncoded());
+        final ASN1Object key = algorithm.equals("RSA") ? info.parsePrivateKey().toASN1Primitive() : new ECPrivateKey(
+            256, ECPrivateKey.getInstance(info.parsePrivateKey()).getKey(),
+            info.getPrivateKeyAlgorithm().getParameters());
+        TestCa.write(issued.writeTo(directory, ca).resolve("tls.key"), TestCa.pem(type, key.getEncoded()));
+
+        assertNotEquals(0, TestNode.of(directory).connectTo(node(ca.issue("b"))).peerId());
+    }
+
+    @Test
+    void shouldNameFileThatPreventsStart()
+    {
+        assertRefused(ca.issue("a").writeTo(directory, new TestCa("other")),
+            "tls.crt", "CN=root, is not a CA in ca.crt");
+        assertRefused(expiring(-1).writeTo(directory, ca), "tls.crt", "expired at " + NOW.minusSeconds(1));
+        assertRefused(
+            ca.issue("Ed25519", NOW.plusSeconds(60), TestCa.END, "a").writeTo(directory, ca),
+            "tls.crt", "not valid before");
+        assertRefused(ca.issue().writeTo(directory, ca), "tls.crt", "no URI or DNS name");
+        assertRefused(ca.certificate().writeTo(directory, ca), "tls.crt", "digitalSignature");
+
+        final TestCa expiredCa = new TestCa("expired", null, NOW.minusSeconds(1));
+        assertRefused(expiredCa.issue("a").writeTo(directory, expiredCa), "tls.crt", "the CA in ca.crt expired");
+
+        TestCa.write(ca.issue("a").writeTo(directory, ca).resolve("tls.crt"), ca.issue("a").chainPem());
+        assertRefused(directory, "tls.key", "not the private key of the first certificate");
+        TestCa.write(directory.resolve("tls.key"), TestCa.pem("ENCRYPTED PRIVATE KEY", new byte[9]));
+        assertRefused(directory, "tls.key", "no unencrypted private key");
+        TestCa.write(directory.resolve("ca.crt"), ca.pem().substring(0, 100));
+        assertRefused(directory, "ca.crt", "truncated or malformed");
+        assertRefused(directory.resolve("missing"), "tls.crt", "does not exist");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "spiffe://org/ns/prod/sa/*, spiffe://org/ns/prod/sa/web, true",
+        "spiffe://org/ns/prod/sa/*, spiffe://org/ns/prod/sa/web/x, false",
+        "spiffe://org/ns/prod/sa/*, spiffe://org/ns/dev/sa/web, false",
+        "spiffe://org/**, spiffe://org/ns/dev/sa/web, true",
+        "spiffe://org/**, spiffe://org.evil/web, false",
+        "*.Example.org, web.example.org, true",
+        "*.example.org, a.web.example.org, false",
+        "*.example.org, webxexample.org, false",
+        "*.example.org, spiffe://a.example.org, false"})
+    void shouldAdmitOnlyMatchingIdentities(final String pattern, final String identity, final boolean isAdmitted)
+    {
+        final TestNode strict = node(ca.issue("self"), List.of("self", pattern), ca);
+        final TestNode other = node(ca.issue(identity));
+
+        for (final Credentials.Outcome outcome : List.of(other.connectTo(strict), strict.connectTo(other)))
+        {
+            assertEquals(isAdmitted, outcome.peerId() != 0);
+            assertTrue(isAdmitted || outcome.rejection().contains(identity + ", but only self," + pattern));
+        }
+    }
+
+    @Test
+    void shouldAdmitOnlyReplicasByDefault()
+    {
+        final TestCa.Issued shared = ca.issue("*.example.org");
+        final TestNode first = node(shared, List.of(), ca);
+
+        assertEquals(first.id(), node(shared, List.of(), ca).connectTo(first).peerId());
+        assertEquals(0, node(ca.issue("web.example.org")).connectTo(first).peerId());
+    }
+
+    @Test
+    void shouldExplainWhyPeerIsRejected()
+    {
+        final TestNode honest = node(ca.issue("a"));
+        final TestCa other = new TestCa("other");
+        final TestNode stranger = node(other.issue("a"), TestNode.ANY, other, ca);
+        assertTrue(stranger.connectTo(honest).rejection().contains("is not a CA in ca.crt"));
+
+        final TestNode expired = node(expiring(10));
+        nowMs.addAndGet(11_000);
+        assertTrue(expired.connectTo(honest).rejection().contains("expired at"));
+
+        final TestNode otherCluster = new TestNode(
+            honest.directory, TestNode.ANY, "other", null, nowMs::get, new SecureRandom(), new Settings());
+        assertTrue(otherCluster.connectTo(honest).rejection().contains("hearsay.cluster"));
+    }
+
+    @Test
+    void shouldRejectModifiedOrOldRequest()
+    {
+        final TestNode responder = node(ca.issue("b"));
+        final byte[] request = node(ca.issue("a")).initiate().request();
+        for (int i = 0; i < request.length; i += 3)
+        {
+            final byte[] modified = request.clone();
+            modified[i] ^= 1;
+            assertNull(responder.respond(modified).response(), "byte " + i);
+        }
+        assertNotNull(responder.respond(request).response());
+
+        nowMs.addAndGet(30_001);
+        assertNull(responder.respond(request).response());
+    }
+
+    @Test
+    void shouldKeepCertificateWhenReloadFails()
+    {
+        final TestNode a = node(ca.issue("a"));
+        final TestCa other = new TestCa("other");
+
+        assertThrows(UncheckedIOException.class, () -> a.installCertificate(ca.issue("a"), other));
+        assertThrows(UncheckedIOException.class, () -> a.installCertificate(expiring(-1), ca));
+        assertTrue(assertThrows(UncheckedIOException.class, () -> a.installCertificate(ca.issue("b"), ca))
+            .getMessage().contains("Restart the node to change its identity"));
+        assertNotEquals(0, a.connectTo(node(ca.issue("b"))).peerId());
+    }
+
+    @Test
+    void shouldWarnOnceBeforeAndOnceAfterExpiry()
+    {
+        final TestNode a = node(ca.issue("Ed25519", NOW, NOW.plusSeconds(600), "a"));
+        for (int second = 0; second <= 700; second += 10)
+        {
+            nowMs.set(TestNode.NOW_MS + second * 1_000L);
+            a.credentials.checkExpiry();
+            assertEquals(second <= 500 ? 0 : second <= 600 ? 1 : 2, a.errors.size(), "second " + second);
+        }
+
+        assertTrue(a.errors.get(0).contains("tls.crt expires at " + NOW.plusSeconds(600)), a.errors::toString);
+        assertTrue(a.errors.get(1).contains("no longer accept"), a.errors::toString);
+    }
+
+    @Test
+    void shouldVerifyOnlyDataFromBeforeExpiry()
+    {
+        final byte[] credential = node(expiring(10)).trust.local().credential().encoded();
+        final long id = SigningKey.nodeId(Arrays.copyOf(credential, SigningKey.KEY_LENGTH));
+        nowMs.addAndGet(3_600_000);
+        final TestNode late = node(ca.issue("b"));
+
+        assertTrue(late.<Boolean>await(callback -> late.credentials.addCredential(credential, callback)));
+        assertFalse(late.credentials.isAdmitted(id));
+        assertNotNull(late.credentials.verifier(id, TestNode.NOW_MS + 10_000));
+        assertNull(late.credentials.verifier(id, TestNode.NOW_MS + 10_001));
+    }
+
+    @Test
+    void shouldNotLetAnotherCertificateClaimNodeId() throws GeneralSecurityException, IOException
+    {
+        final TestNode honest = node(ca.issue("a"));
+        final TestNode twoFaced = node(ca.issue("m"));
+        final LocalCredential keys = twoFaced.trust.local();
+        final byte[] renamed = Credential.encode(
+            keys.signingKey(), keys.handshakeKey(), 1, "n",
+            new CertificateFiles(node(ca.issue("n")).directory).read(), honest.trust.context().clusterHash());
+        twoFaced.connectTo(honest);
+
+        assertFalse(honest.<Boolean>await(callback -> honest.credentials.addCredential(renamed, callback)));
+        assertEquals("m", honest.credentials.identity(twoFaced.id()));
+    }
+
+    @Test
+    void shouldEvictFromIdentityWithMostCredentials()
+    {
+        final TestNode local = node(ca.issue("local"));
+        final Credential victim = node(ca.issue("victim")).trust.local().credential();
+        final CredentialStore store = new CredentialStore(local.sessions, local.trust.policy(), 16 * 1024);
+        store.addLocal(local.trust.local().credential(), nowMs.get());
+        store.add(victim, nowMs.get());
+
+        final TestCa.Issued flooding = ca.issue("flood");
+        final List<Long> ids = new ArrayList<>();
+        for (int i = 0; i < 20; i++)
+        {
+            final Credential credential = node(flooding).trust.local().credential();
+            ids.add(credential.nodeId());
+            store.add(credential, nowMs.get());
+        }
+
+        assertTrue(store.isAdmitted(victim.nodeId()) && store.isAdmitted(local.id()) && store.isAdmitted(ids.get(19)));
+        assertNull(store.get(ids.get(0)));
+    }
+
+    private TestCa.Issued expiring(final int seconds)
+    {
+        return ca.issue("Ed25519", TestCa.START, NOW.plusSeconds(seconds), "a");
+    }
+
+    private TestNode node(final TestCa.Issued issued)
+    {
+        return node(issued, TestNode.ANY, ca);
+    }
+
+    private TestNode node(final TestCa.Issued issued, final List<String> patterns, final TestCa... trusted)
+    {
+        return new TestNode(
+            issued.writeTo(directory.resolve("node-" + nodeCount++), trusted), patterns, nowMs::get,
+            new SecureRandom());
+    }
+
+    private static void assertRefused(final Path files, final String file, final String reason)
+    {
+        final String message = assertThrows(UncheckedIOException.class, () -> TestNode.of(files)).getMessage();
+        assertTrue(message.startsWith("Cannot use " + files.resolve(file)) && message.contains(reason), message);
+    }
+}

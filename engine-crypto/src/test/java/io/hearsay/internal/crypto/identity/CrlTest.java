@@ -1,0 +1,216 @@
+package io.hearsay.internal.crypto.identity;
+
+import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.spi.Credentials;
+import io.hearsay.internal.core.testing.TestCa;
+import io.hearsay.internal.crypto.certificate.X509;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.ByteArrayInputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+class CrlTest
+{
+    @TempDir
+    Path directory;
+
+    private final TestCa ca = new TestCa("root");
+    private final TestCa.Issued revoked = ca.issue("m");
+    private TestNode a;
+    private TestNode b;
+    private TestNode m;
+
+    @BeforeEach
+    void start()
+    {
+        a = node("a", ca.issue("a"), ca);
+        b = node("b", ca.issue("b"), ca);
+        m = node("m", revoked, ca);
+        m.connectTo(a);
+        a.connectTo(m);
+    }
+
+    @Test
+    void shouldOrderCrlsByUnsignedNumber()
+    {
+        install(a, ca.crl(0x80, revoked));
+        install(b, ca.crl(0x7F));
+
+        assertTrue(a.credentials.hasNewerCrl(a.credentials.crlStatus(), b.credentials.crlStatus()));
+        assertFalse(a.credentials.hasNewerCrl(b.credentials.crlStatus(), a.credentials.crlStatus()));
+        assertTrue(send(b, a) && send(a, b));
+        assertEquals("128", a.credentials.crlNumbers());
+        assertEquals("128", b.credentials.crlNumbers());
+        assertFalse(a.credentials.hasSession(m.id()));
+        assertNull(a.credentials.verifier(m.id(), 0));
+        assertTrue(m.connectTo(b).rejection().contains("is revoked"));
+    }
+
+    /** This is finding 6 of the security review. */
+    @Test
+    void shouldNotReadmitCertificateThatNewerCrlOmits()
+    {
+        install(a, ca.crl(1, revoked));
+        install(a, ca.crl(2));
+
+        assertEquals(0, node("m2", revoked, ca).connectTo(a).peerId());
+        assertEquals(1, a.errors.size());
+        assertTrue(a.errors.get(0).contains("omits revoked certificates of [m]"), a.errors::toString);
+    }
+
+    @Test
+    void shouldReportOlderCrlOnlyIfItsRevocationsAreLost()
+    {
+        install(a, ca.crl(5));
+        install(a, ca.crl(4));
+        assertEquals(List.of(), a.errors);
+
+        install(a, ca.crl(5, revoked));
+        assertTrue(a.errors.get(0).contains("issue a CRL with a higher number"), a.errors::toString);
+    }
+
+    @Test
+    void shouldRejectCrlThatMemberHasSigned() throws GeneralSecurityException
+    {
+        final String forged = TestCa.crl("root", revoked.keys(), 99, TestCa.END, 2, 3, 4);
+        final byte[] der = Base64.getMimeDecoder().decode(forged.replaceAll("-----.*-----", ""));
+        final CertificateFactory factory = CertificateFactory.getInstance("X.509");
+        for (final TestCa.Issued signer : List.of(revoked, ca.certificate()))
+        {
+            final byte[] chain = X509.encodeChain(
+                List.of((X509Certificate)factory.generateCertificate(new ByteArrayInputStream(signer.chain().get(0)))));
+            final byte[] message =
+                ByteBuffer.allocate(4 + der.length + chain.length).putInt(der.length).put(der).put(chain).array();
+            assertFalse(a.<Boolean>await(callback -> a.credentials.addCrls(message, callback)));
+        }
+
+        assertRefused(forged, "is not signed by a known CA");
+        assertRefused(ca.crl(-1, revoked), "has no valid CRL number");
+        assertRefused("garbage", "a CRL is malformed");
+        assertEquals("", a.credentials.crlNumbers());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldRevokeAllCertificatesOfIntermediateCa(final boolean isInBundle)
+    {
+        final TestCa intermediate = new TestCa("intermediate", ca, TestCa.END);
+        final TestNode leaf = node("leaf", intermediate.issue("leaf"), ca);
+        a.installCertificate(ca.issue("a"), isInBundle ? new TestCa[]{intermediate, ca} : new TestCa[]{ca});
+        assertNotEquals(0, leaf.connectTo(a).peerId());
+
+        install(a, ca.crl(1, intermediate.certificate()));
+
+        assertTrue(a.credentials.isRevoked(leaf.id()));
+        assertTrue(a.credentials.isAdmitted(m.id()));
+    }
+
+    @Test
+    void shouldPassOnCrlOfIntermediateCaWithoutAffectingOtherIssuers()
+    {
+        final TestCa intermediate = new TestCa("intermediate", ca, TestCa.END);
+        intermediate.issue("unused");
+        final TestCa.Issued sameSerial = intermediate.issue("leaf");
+        assertEquals(revoked.serial(), sameSerial.serial());
+
+        install(b, intermediate.crl(7, sameSerial) + intermediate.pem());
+
+        assertTrue(send(b, a));
+        assertEquals(0, node("leaf", sameSerial, ca).connectTo(a).peerId());
+        assertTrue(a.credentials.isAdmitted(m.id()));
+    }
+
+    @Test
+    void shouldApplyAndReportCrlThatIsStaleAndTooLongToSend()
+    {
+        install(a, TestCa.crl(
+            "root", ca.certificate().keys(), 1, TestCa.START.plusSeconds(1),
+            LongStream.concat(LongStream.of(revoked.serial()), LongStream.range(100, 15_000)).toArray()));
+        a.credentials.checkExpiry();
+        a.credentials.checkExpiry();
+
+        assertTrue(a.credentials.isRevoked(m.id()));
+        assertEquals(0, a.credentials.crlStatus().length);
+        assertEquals(2, a.errors.size(), a.errors::toString);
+        assertTrue(a.errors.get(0).contains("was due to be replaced") && a.errors.get(1).contains("on every node"));
+    }
+
+    @Test
+    void shouldRejectHandshakeThatStartedBeforeRevocation()
+    {
+        final byte[] request = m.initiate().request();
+        final List<Credentials.Outcome> outcomes = new ArrayList<>();
+        b.installCrl(ca.crl(1, revoked));
+        b.credentials.respond(request, outcomes::add);
+        b.poll();
+
+        assertNull(outcomes.get(0).response());
+    }
+
+    @Test
+    void shouldRestoreCredentialsAndCrlsFromArchive()
+    {
+        final Supplier<TestNode> start = () -> new TestNode(
+            b.directory, TestNode.ANY, "", directory.resolve("archive"), () -> TestNode.NOW_MS, new SecureRandom(),
+            new Settings());
+        final TestNode before = start.get();
+        a.connectTo(before);
+        install(a, ca.crl(3, revoked));
+        send(a, before);
+
+        final TestNode after = start.get();
+
+        assertEquals("3", after.credentials.crlNumbers());
+        for (final TestNode gone : List.of(a, before))
+        {
+            assertArrayEquals(
+                gone.trust.local().credential().encoded(),
+                after.<byte[]>await(callback -> after.credentials.findCredential(gone.id(), callback)));
+        }
+    }
+
+    private void assertRefused(final String crl, final String reason)
+    {
+        final String message = assertThrows(UncheckedIOException.class, () -> a.installCrl(crl)).getMessage();
+        assertTrue(message.contains("ca.crl") && message.contains(reason), message);
+    }
+
+    private static void install(final TestNode node, final String crl)
+    {
+        node.installCrl(crl);
+        node.poll();
+    }
+
+    private static boolean send(final TestNode from, final TestNode to)
+    {
+        return to.<Boolean>await(callback -> to.credentials.addCrls(from.credentials.crls(), callback));
+    }
+
+    private TestNode node(final String name, final TestCa.Issued issued, final TestCa... trusted)
+    {
+        return TestNode.of(issued.writeTo(directory.resolve(name), trusted));
+    }
+}

@@ -1,0 +1,47 @@
+package io.hearsay.internal.sim.swarm;
+
+import io.hearsay.internal.core.config.EngineProperty;
+import io.hearsay.internal.core.testing.TestCa;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** The CA of a simulated cluster, and the certificate directory of each slot. */
+final class Certificates
+{
+    private static final String PREFIX = "spiffe://swarm/slot-";
+
+    private final TestCa ca = new TestCa("swarm");
+    private final List<TestCa.Issued> revoked = new ArrayList<>();
+    private final Path directory;
+
+    Certificates(final Path directory)
+    {
+        this.directory = directory;
+    }
+
+    /** Issues a new certificate, and returns the options for a process that starts in the slot. */
+    Map<String, String> issue(final int slot)
+    {
+        return Map.of(
+            EngineProperty.CERTIFICATES.key(), renew(slot).toString(),
+            EngineProperty.ALLOWED_IDENTITIES.key(), PREFIX + "*");
+    }
+
+    /** Replaces a slot's certificate, which a running process reloads. */
+    Path renew(final int slot)
+    {
+        return ca.issue(PREFIX + slot).writeTo(directory.resolve("tls-" + slot), ca);
+    }
+
+    /** Installs a newer CRL in one slot. It revokes an unused certificate, which makes all nodes replace their keys. */
+    void revokeSpare(final int slot)
+    {
+        revoked.add(ca.issue(PREFIX + "spare"));
+        TestCa.write(
+            directory.resolve("tls-" + slot).resolve("ca.crl"),
+            ca.crl(revoked.size(), revoked.toArray(TestCa.Issued[]::new)));
+    }
+}
