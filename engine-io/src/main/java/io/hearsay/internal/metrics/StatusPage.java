@@ -128,6 +128,8 @@ public final class StatusPage implements HttpHandler
         {
             lines.add("No engine is running in " + directory);
         }
+        // The lines contain the names of remote members, and may be printed to a terminal.
+        lines.replaceAll(line -> line.replaceAll("[\\p{Cc}\\p{Cf}]", "?"));
         return new Status(String.join("\n", lines) + "\n", isLive, isReady);
     }
 }

@@ -1,5 +1,13 @@
 package io.hearsay.internal.metrics;
 
+import io.hearsay.engine.GossipEngine;
+import io.hearsay.engine.TestEngines;
+import org.agrona.concurrent.SystemEpochClock;
+import org.agrona.concurrent.errors.DistinctErrorLog;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -11,13 +19,6 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-
-import io.hearsay.engine.GossipEngine;
-import io.hearsay.engine.TestEngines;
-import org.agrona.concurrent.SystemEpochClock;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -55,6 +56,19 @@ class StatusPageTest
 
             assertTrue(page.contains("class=\"good\">2 of 2 members alive; no messages lost</h1>"), page);
             assertEquals(2, Pattern.compile("class=\"good\">alive</td>").matcher(page).results().count());
+        }
+    }
+
+    @Test
+    void shouldReplaceTerminalEscapesInStatus() throws IOException
+    {
+        try (EngineFileFixture engine = new EngineFileFixture(directory, 1))
+        {
+            new DistinctErrorLog(engine.file.errorLog(), () -> EngineFileFixture.START_MS)
+                .record(new IllegalStateException("Member \u001b[2Jb has failed."));
+
+            final String text = new StatusPage(directory, () -> EngineFileFixture.START_MS).status().text();
+            assertTrue(text.contains("Member ?[2Jb has failed."), text);
         }
     }
 

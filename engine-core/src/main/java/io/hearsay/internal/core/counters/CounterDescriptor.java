@@ -56,7 +56,7 @@ public enum CounterDescriptor
         "Authenticated datagrams dropped because they have a mandatory flag that this release does not support."),
     REJECTED_CREDENTIALS(27, "rejected-credentials", "messages",
         "Credentials, CRLs and requests for them that were dropped because they were invalid or exceeded a limit."),
-    HANDSHAKES_COMPLETED(182, "handshakes-completed", "handshakes", "Handshakes that authenticated a peer."),
+    HANDSHAKES_COMPLETED(191, "handshakes-completed", "handshakes", "Handshakes that authenticated a peer."),
     HANDSHAKES_REJECTED(28, "handshakes-rejected", "handshakes",
         "Handshakes rejected because authentication failed or too many arrived concurrently."),
     REFLECTED(22, "reflected", "datagrams", "Datagrams dropped because this node sent them."),

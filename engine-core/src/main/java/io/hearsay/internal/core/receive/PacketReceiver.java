@@ -158,10 +158,15 @@ public final class PacketReceiver implements PacketHandler
     private CounterDescriptor checkHeader(final DirectBuffer buffer, final int offset, final int length)
     {
         final CounterDescriptor violation = PacketValidator.checkHeader(buffer, offset, length);
-        final boolean isUnused =
-            keyExchange == null && violation == null &&
-                PacketFlyweight.type(buffer, offset) >= PacketFlyweight.KEY_EXCHANGE;
-        return isUnused ? CounterDescriptor.MALFORMED_TYPE : violation;
+        if (violation != null || keyExchange != null)
+        {
+            return violation;
+        }
+
+        // Handshakes and MACs exist only in clusters with certificates.
+        return PacketFlyweight.type(buffer, offset) >= PacketFlyweight.KEY_EXCHANGE ? CounterDescriptor.MALFORMED_TYPE :
+            (PacketFlyweight.flags(buffer, offset) & PacketFlyweight.HAS_MACS) != 0 ?
+            CounterDescriptor.MALFORMED_BODY : null;
     }
 
     /**
