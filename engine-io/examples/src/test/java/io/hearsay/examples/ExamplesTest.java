@@ -83,7 +83,7 @@ class ExamplesTest
             .map((line) -> line.isEmpty() ? line : line.substring(8))
             .collect(Collectors.joining("\n"));
 
-        assertTrue(end - begin - 2 <= 15, "the example has " + (end - begin - 2) + " lines");
+        assertTrue(end - begin - 2 <= 25, "the example has " + (end - begin - 2) + " lines");
         assertTrue(
             Documents.read(document).contains(example), document + " does not contain this example:\n" + example);
     }

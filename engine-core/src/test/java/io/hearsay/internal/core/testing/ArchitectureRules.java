@@ -66,7 +66,8 @@ public final class ArchitectureRules
     {
         checkModule(classes, CORE, "java..", AGRONA, CORE);
         checkModule(
-            classes, CRYPTO, "java..", "javax.crypto..", AGRONA, CORE, CRYPTO, USER_ID, "org.bouncycastle..");
+            classes, CRYPTO, "java..", "javax.crypto..", "javax.security.auth.x500..", AGRONA, CORE, CRYPTO, USER_ID,
+            "org.bouncycastle..");
         checkModule(
             classes.that(resideOutsideOfPackages(CORE, CRYPTO, CLI, PERF + "..")),
             IO, "java..", AGRONA, CORE, CRYPTO, IO, "io.aeron..", "net.openhft.chronicle..", PROMETHEUS,

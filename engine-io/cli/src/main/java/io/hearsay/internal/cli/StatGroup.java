@@ -40,7 +40,7 @@ enum StatGroup
             case DELIVERY_PROBLEMS, DELIVERY_GAPS, REQUEST_HANDLERS, MESSAGES_POINT_TO_POINT, MESSAGES_UNDELIVERABLE,
                 REJECTED_SIGNATURE, REJECTED_UNVERIFIED -> MESSAGES;
             case RETRANSMITS -> PUSH;
-            case DISCOVERY_FAILURES, PEERS_CONTESTED, PROBES_SENT, REJECTED_PEERS_FULL -> PEERS;
+            case DISCOVERY_FAILURES, HANDSHAKES_COMPLETED, PEERS_CONTESTED, PROBES_SENT, REJECTED_PEERS_FULL -> PEERS;
             default -> Arrays.stream(values())
                 .filter(group -> descriptor.id() >= group.from && descriptor.id() <= group.to)
                 .findFirst().orElseThrow();
