@@ -61,7 +61,6 @@ public final class PacketSender
         final long nodeId,
         final PacketTransport transport,
         final PacketProtection protection,
-        
         final PeerTable peers,
         final EngineCounters counters,
         final int maxDatagramLength)
@@ -366,7 +365,6 @@ public final class PacketSender
      */
     public boolean sendTo(final int address, final long nowNs)
     {
-        
         if (address == PacketTransport.MULTICAST)
         {
             if (isPairwise && packetLength + macsLength() > sharedPathMtu)

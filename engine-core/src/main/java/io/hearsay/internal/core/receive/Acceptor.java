@@ -36,7 +36,6 @@ public final class Acceptor
     private final EntryReceiver entryReceiver;
     private final TableSync tableSync;
     private final MemberSync memberSync;
-    
     private final EngineCounters counters;
     private final OriginLifecycle lifecycle;
     private final StartPositions startPositions;
@@ -55,7 +54,6 @@ public final class Acceptor
         final EntryReceiver entryReceiver,
         final TableSync tableSync,
         final MemberSync memberSync,
-        
         final EngineCounters counters,
         final OriginLifecycle lifecycle,
         final StartPositions startPositions,
@@ -68,7 +66,6 @@ public final class Acceptor
         this.entryReceiver = entryReceiver;
         this.tableSync = tableSync;
         this.memberSync = memberSync;
-        
         this.counters = counters;
         this.lifecycle = lifecycle;
         this.startPositions = startPositions;

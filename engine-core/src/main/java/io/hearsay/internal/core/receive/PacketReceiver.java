@@ -29,7 +29,6 @@ public final class PacketReceiver implements PacketHandler
     private final LocalNode localNode;
     private final OriginTable origins;
     private final PeerTable peers;
-    
     private final EngineCounters counters;
     private final PacketProtection protection;
     private final Rejections rejections;
@@ -46,8 +45,6 @@ public final class PacketReceiver implements PacketHandler
         final LocalNode localNode,
         final OriginTable origins,
         final PeerTable peers,
-        
-        
         final EngineCounters counters,
         final PacketProtection protection,
         final Rejections rejections,
@@ -61,8 +58,6 @@ public final class PacketReceiver implements PacketHandler
         this.localNode = localNode;
         this.origins = origins;
         this.peers = peers;
-        
-        
         this.counters = counters;
         this.protection = protection;
         this.rejections = rejections;

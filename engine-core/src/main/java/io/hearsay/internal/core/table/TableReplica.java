@@ -301,7 +301,6 @@ public final class TableReplica
         {
             vector.add(loser, counter);
         }
-        
         return true;
     }
 

@@ -51,7 +51,6 @@ class SecretsInOutputTest
         assertRejected(
             "node", "--bind", "127.0.0.1:0", "--key-file", write("key", HEX + "\n", "rw-r--r--").toString());
         assertRejected("keygen", write("key", HEX + "\n", "rw-------").toString());
-        
     }
 
     @Test

@@ -27,12 +27,12 @@ final class CertificateScripts
         cluster.replace(2).put("key", 100);
     }
 
-    /** The trust list that certificates have replaced allowed 32 identities in the life of a cluster. */
-    static void thousandReplacements(final Cluster cluster)
+    /** Replaces 100 nodes. With <code>-Dswarm.replacements=1000</code>, the scenario takes about 20 minutes. */
+    static void replacements(final Cluster cluster)
     {
         cluster.useCertificates();
         cluster.start(4);
-        for (int i = 0; i < 1_000; i++)
+        for (int i = 0; i < Integer.getInteger("swarm.replacements", 100); i++)
         {
             final int slot = 2 + i % 2;
             cluster.kill(slot);

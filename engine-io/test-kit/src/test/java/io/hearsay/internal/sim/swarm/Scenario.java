@@ -27,7 +27,7 @@ enum Scenario
     SLOW_HOST(DeliveryScripts::slowHost),
     CERTIFICATES_OF_4(cluster -> CertificateScripts.renewalAndCrl(cluster, 4)),
     CERTIFICATES_OF_100(cluster -> CertificateScripts.renewalAndCrl(cluster, 100)),
-    CERTIFICATES_WITH_THOUSAND_REPLACEMENTS(CertificateScripts::thousandReplacements),
+    CERTIFICATES_WITH_REPLACEMENTS(CertificateScripts::replacements),
     CERTIFICATES_WITH_JOURNAL(CertificateScripts::restartWithJournal),
     LATE_JOINER(DeliveryScripts::lateJoiner),
     PUBLISHER_STARTS_DURING_PARTITION(DeliveryScripts::publisherStartsDuringPartition),
@@ -91,7 +91,7 @@ enum Scenario
     private static final Set<Scenario> LONG = EnumSet.of(
         HUNDREDS_OF_REPLACEMENTS, PARTITION_FOR_DAYS, SIXTEEN_PUBLISHERS_OF_65, UNREACHABLE_MEMBER_AFTER_REPLACEMENTS,
         UNREACHABLE_MEMBER_OF_64, UNREACHABLE_MEMBER_OF_65, UNREACHABLE_MEMBER_OF_130, CERTIFICATES_OF_100,
-        CERTIFICATES_WITH_THOUSAND_REPLACEMENTS);
+        CERTIFICATES_WITH_REPLACEMENTS);
 
     private final Consumer<Cluster> script;
 
