@@ -512,6 +512,8 @@
                             <excludes>
                                 <!-- Await implements waiting for all other tests. -->
                                 <exclude>io/hearsay/internal/core/testing/Await.class</exclude>
+                                <!-- TestCa seeds the SecureRandom that the JDK's key generators require. -->
+                                <exclude>io/hearsay/internal/core/testing/TestCa.class</exclude>
                                 <!-- Swarm is a program with a time budget, not a test. -->
                                 <exclude>io/hearsay/internal/sim/swarm/Swarm.class</exclude>
                             </excludes>

@@ -18,11 +18,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -68,7 +68,7 @@ class CertificateValidationTest
             info.getPrivateKeyAlgorithm().getParameters());
         TestCa.write(issued.writeTo(directory, ca).resolve("tls.key"), TestCa.pem(type, key.getEncoded()));
 
-        assertNotEquals(0, TestNode.of(directory).connectTo(node(ca.issue("b"))).peerId());
+        assertNotEquals(0, TestNode.of(directory, new Random(-1)).connectTo(node(ca.issue("b"))).peerId());
     }
 
     @Test
@@ -141,7 +141,7 @@ class CertificateValidationTest
         assertTrue(expired.connectTo(honest).rejection().contains("expired at"));
 
         final TestNode otherCluster = new TestNode(
-            honest.directory, TestNode.ANY, "other", null, nowMs::get, new SecureRandom(), new Settings());
+            honest.directory, TestNode.ANY, "other", null, nowMs::get, new Random(nodeCount++), new Settings());
         assertTrue(otherCluster.connectTo(honest).rejection().contains("hearsay.cluster"));
     }
 
@@ -255,12 +255,13 @@ class CertificateValidationTest
     {
         return new TestNode(
             issued.writeTo(directory.resolve("node-" + nodeCount++), trusted), patterns, nowMs::get,
-            new SecureRandom());
+            new Random(nodeCount++));
     }
 
     private static void assertRefused(final Path files, final String file, final String reason)
     {
-        final String message = assertThrows(UncheckedIOException.class, () -> TestNode.of(files)).getMessage();
+        final String message =
+            assertThrows(UncheckedIOException.class, () -> TestNode.of(files, new Random(1))).getMessage();
         assertTrue(message.startsWith("Cannot use " + files.resolve(file)) && message.contains(reason), message);
     }
 }

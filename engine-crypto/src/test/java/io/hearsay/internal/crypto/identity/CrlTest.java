@@ -15,12 +15,12 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.SecureRandom;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Random;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
@@ -39,6 +39,7 @@ class CrlTest
 
     private final TestCa ca = new TestCa("root");
     private final TestCa.Issued revoked = ca.issue("m");
+    private final Random random = new Random(1);
     private TestNode a;
     private TestNode b;
     private TestNode m;
@@ -174,7 +175,7 @@ class CrlTest
     void shouldRestoreCredentialsAndCrlsFromArchive()
     {
         final Supplier<TestNode> start = () -> new TestNode(
-            b.directory, TestNode.ANY, "", directory.resolve("archive"), () -> TestNode.NOW_MS, new SecureRandom(),
+            b.directory, TestNode.ANY, "", directory.resolve("archive"), () -> TestNode.NOW_MS, random,
             new Settings());
         final TestNode before = start.get();
         a.connectTo(before);
@@ -211,6 +212,6 @@ class CrlTest
 
     private TestNode node(final String name, final TestCa.Issued issued, final TestCa... trusted)
     {
-        return TestNode.of(issued.writeTo(directory.resolve(name), trusted));
+        return TestNode.of(issued.writeTo(directory.resolve(name), trusted), random);
     }
 }

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.Stream;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
@@ -44,9 +45,9 @@ class SessionsTest
     void connect()
     {
         final Path files = new TestCa("root").issue("replica").writeTo(directory, new TestCa("root"));
-        a = TestNode.of(files);
-        b = TestNode.of(files);
-        m = TestNode.of(files);
+        a = TestNode.of(files, new Random(1));
+        b = TestNode.of(files, new Random(2));
+        m = TestNode.of(files, new Random(3));
         for (final TestNode initiator : List.of(a, b, m))
         {
             everyone.addLong(initiator.id());

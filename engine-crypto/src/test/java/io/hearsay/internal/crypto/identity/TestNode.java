@@ -13,7 +13,6 @@ import org.agrona.concurrent.EpochClock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -72,9 +71,9 @@ final class TestNode implements CertificateCredentials.Workers, Credentials.List
     }
 
     /** Creates a node that allows any identity and whose clock stands still. */
-    static TestNode of(final Path directory)
+    static TestNode of(final Path directory, final RandomGenerator random)
     {
-        return new TestNode(directory, ANY, () -> NOW_MS, new SecureRandom());
+        return new TestNode(directory, ANY, () -> NOW_MS, random);
     }
 
     long id()
