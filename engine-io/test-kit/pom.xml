@@ -76,6 +76,8 @@
                 <swarm.seed>0</swarm.seed>
                 <!-- The number of seeds to run. 0 runs for swarm.minutes instead. -->
                 <swarm.count>0</swarm.count>
+                <!-- If true, every scenario uses certificates instead of only some. -->
+                <swarm.certificates>false</swarm.certificates>
                 <swarm.main>-classpath %classpath io.hearsay.internal.sim.swarm.Swarm</swarm.main>
             </properties>
             <build>
@@ -96,6 +98,7 @@
                                     <classpathScope>test</classpathScope>
                                     <commandlineArgs>
                                         ${hearsay.jvm.flags} ${hearsay.journal.flags} -XX:+UseSerialGC -ea
+                                        -Dswarm.certificates=${swarm.certificates}
                                         ${swarm.main} ${swarm.minutes} ${swarm.seed} ${swarm.count}
                                     </commandlineArgs>
                                 </configuration>

@@ -436,7 +436,8 @@ public final class GossipClient implements AutoCloseable
 
     /**
      * Sends a reliable point-to-point message to the clients of one node. Messages between two nodes are delivered once
-     * and in order, and are not relayed. Any party with the cluster key can still decrypt a captured packet.
+     * and in order, and are not relayed. Without certificates, any party with the cluster key can still decrypt a
+     * captured packet.
      * <p>
      * Delivery failures are reported to this client's gap handler as {@link GapCause#UNDELIVERABLE}. The report is
      * immediate if the destination has left or is unknown. If the destination has failed or is unresponsive, the report

@@ -117,7 +117,8 @@ public record MemberSnapshot(
     {
         return find(text, members).orElseThrow(() -> new IllegalArgumentException(
             "No member matches " + text + ". Candidates: " + members.stream().filter(Member::isPresent)
-                .map(member -> member.name() + ", " + Amounts.nodeId(member.nodeId()) + ", at " + member.address())
+                .map(member -> member.name() + ", " + Amounts.nodeId(member.nodeId()) + ", " +
+                (member.identity().isEmpty() ? "at " + member.address() : member.identity()))
                 .collect(Collectors.joining("; "))));
     }
 

@@ -48,6 +48,11 @@ public final class CaBundle
         final List<X509Certificate> path = new ArrayList<>(chain.subList(0, pathLength(chain)));
         final long startMs = path.stream().mapToLong(each -> each.getNotBefore().getTime()).max().orElseThrow();
         final long expiryMs = path.stream().mapToLong(each -> each.getNotAfter().getTime()).min().orElseThrow();
+        if (expiryMs < startMs)
+        {
+            throw new CertificateException("the certificate or one of its CAs expired at " +
+                Instant.ofEpochMilli(expiryMs) + ", before the chain became valid. Renew it.");
+        }
         final X509Certificate anchor = findAnchor(path, Math.max(startMs, Math.min(latestStartMs, expiryMs)));
         if (startMs > latestStartMs)
         {

@@ -84,6 +84,10 @@ public record CertificateFiles(Path directory)
     public Crls readCrls() throws IOException
     {
         final byte[] bytes = Files.exists(crlFile()) ? readPublic(crlFile()) : new byte[0];
+        if (bytes.length == 0 && Files.exists(crlFile()))
+        {
+            throw invalid(crlFile(), "it is empty. Install a CRL, or delete the file.", null);
+        }
         final List<PemObject> blocks = blocks(crlFile(), bytes);
         try
         {

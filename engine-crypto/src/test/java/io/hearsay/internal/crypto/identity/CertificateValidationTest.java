@@ -80,6 +80,8 @@ class CertificateValidationTest
         assertRefused(
             ca.issue("Ed25519", NOW.plusSeconds(60), TestCa.END, "a").writeTo(directory, ca),
             "tls.crt", "not valid before");
+        assertRefused(
+            ca.issue("Ed25519", NOW, NOW.minusSeconds(9), "a").writeTo(directory, ca), "tls.crt", "expired at");
         assertRefused(ca.issue().writeTo(directory, ca), "tls.crt", "no URI or DNS name");
         assertRefused(ca.certificate().writeTo(directory, ca), "tls.crt", "digitalSignature");
 
@@ -92,6 +94,8 @@ class CertificateValidationTest
         assertRefused(directory, "tls.key", "no unencrypted private key");
         TestCa.write(directory.resolve("ca.crt"), ca.pem().substring(0, 100));
         assertRefused(directory, "ca.crt", "truncated or malformed");
+        TestCa.write(ca.issue("a").writeTo(directory, ca).resolve("ca.crl"), "");
+        assertRefused(directory, "ca.crl", "it is empty");
         assertRefused(directory.resolve("missing"), "tls.crt", "does not exist");
     }
 

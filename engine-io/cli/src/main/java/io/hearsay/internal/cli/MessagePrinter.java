@@ -1,9 +1,5 @@
 package io.hearsay.internal.cli;
 
-import java.io.PrintStream;
-import java.io.PrintWriter;
-import java.util.Locale;
-
 import io.hearsay.GapCause;
 import io.hearsay.Member;
 import io.hearsay.MemberHandler;
@@ -14,6 +10,12 @@ import io.hearsay.engine.TopicName;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.status.Amounts;
 import org.agrona.DirectBuffer;
+
+import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -75,18 +77,16 @@ final class MessagePrinter implements MessageHandler, GapHandler, MemberHandler
         payload.getBytes(offset, bytes, 0, length);
         if (isJson)
         {
-            final String node = Amounts.nodeId(header.nodeId());
-            final String text = new String(bytes, 0, length, UTF_8);
-            if (header.isPointToPoint())
+            final List<Object> fields = new ArrayList<>(List.of("origin", Amounts.nodeId(header.nodeId())));
+            final Member sender = header.sender();
+            if (sender != null && !sender.identity().isEmpty())
             {
-                printJson(
-                    "origin", node, "pointToPointSequence", displaySequence(header.sequence()), "topic", topic,
-                    "text", text);
+                fields.addAll(List.of("identity", sender.identity()));
             }
-            else
-            {
-                printJson("origin", node, "sequence", header.sequence(), "topic", topic, "text", text);
-            }
+            fields.addAll(List.of(
+                header.isPointToPoint() ? "pointToPointSequence" : "sequence", displaySequence(header.sequence()),
+                "topic", topic, "text", new String(bytes, 0, length, UTF_8)));
+            printJson(fields.toArray());
             return;
         }
         if (isTerminal)
@@ -125,7 +125,8 @@ final class MessagePrinter implements MessageHandler, GapHandler, MemberHandler
     {
         final String change = switch (event)
         {
-            case JOINED -> " joined" + (member.name().equals(member.address()) ? "" : " at " + member.address());
+            case JOINED -> member.address().isEmpty() || member.name().equals(member.address()) ?
+                " joined" : " joined at " + member.address();
             case LEFT -> " left";
             case FAILED -> " failed (unreachable)";
             case UPDATED -> null;

@@ -20,8 +20,8 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
         "Send each line of standard input to one node.",
-        "The lines are sent through a running engine and delivered only on the destination node. Any holder " +
-            "of the cluster key can still decrypt captured packets.",
+        "The lines are sent through a running engine and delivered only on the destination node. Without " +
+            "certificates, any holder of the cluster key can still decrypt captured packets.",
         "Exits when the engine has accepted all lines. The exit code is 1 if a line is too long, a line is " +
             "reported as undeliverable, or the engine stops.",
         "Example: echo reload | hearsay send --to pricing-3"})
@@ -41,7 +41,8 @@ final class SendCommand implements Callable<Integer>
 
     @Option(
         names = "--to", paramLabel = "NODE", required = true,
-        description = "Name, address or ID of the destination node. See 'hearsay members'.")
+        description = "Name or ID of the destination node, or its identity (with certificates) or address " +
+            "(without). See 'hearsay members'.")
     private String destination;
 
     @Option(

@@ -1,14 +1,17 @@
 package io.hearsay.internal.cli;
 
+import io.hearsay.GapCause;
+import io.hearsay.Member;
+import io.hearsay.engine.MessageHeader;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.member.MemberSnapshot;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
-
-import io.hearsay.GapCause;
-import io.hearsay.engine.MessageHeader;
-import io.hearsay.internal.core.wire.BatchFlyweight;
-import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.Test;
+import java.io.StringWriter;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
@@ -67,6 +70,15 @@ class MessagePrinterTest
         printer.onMessage(new UnsafeBuffer(new byte[]{'x'}), 0, 1, new MessageHeader(0xAB, 8, 0));
 
         assertArrayEquals(new byte[]{0, 27, '\r', 'x'}, out.toByteArray());
+    }
+
+    @Test
+    void shouldOmitUnknownAddressOfJoiningMember()
+    {
+        final StringWriter err = new StringWriter();
+        new MessagePrinter(new PrintStream(out), new PrintWriter(err), false, false)
+            .onMember(Member.Event.JOINED, MemberSnapshot.unknown(0xAB, Member.State.ALIVE));
+        assertEquals("hearsay: 00000000000000ab joined", err.toString().strip());
     }
 
     @Test
