@@ -516,6 +516,8 @@
                                 <exclude>io/hearsay/internal/core/testing/TestCa.class</exclude>
                                 <!-- Swarm is a program with a time budget, not a test. -->
                                 <exclude>io/hearsay/internal/sim/swarm/Swarm.class</exclude>
+                                <!-- The fault tests run in real time, and record when each event occurs. -->
+                                <exclude>io/hearsay/perf/faults/RealTime.class</exclude>
                             </excludes>
                         </configuration>
                     </execution>
@@ -699,6 +701,17 @@
                         </configuration>
                     </plugin>
                 </plugins>
+            </build>
+        </profile>
+        <!-- Skips tests and checks. The perf module's profile of the same name runs the fault tests. -->
+        <profile>
+            <id>faults</id>
+            <properties>
+                <skipTests>true</skipTests>
+                <hearsay.checks.skip>true</hearsay.checks.skip>
+            </properties>
+            <build>
+                <defaultGoal>verify</defaultGoal>
             </build>
         </profile>
         <!-- Skips tests and checks. The perf module's profile of the same name runs the stress tests. -->

@@ -84,6 +84,14 @@
             <artifactId>hearsay-cli</artifactId>
             <scope>test</scope>
         </dependency>
+        <!-- The fault tests use the simulator's checkers. -->
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-test</artifactId>
+            <version>${project.version}</version>
+            <type>${hearsay.fixtures.type}</type>
+            <scope>test</scope>
+        </dependency>
         <!-- The scale benchmarks run on the simulator and use test fixtures. -->
         <dependency>
             <groupId>io.hearsay</groupId>
@@ -276,6 +284,45 @@
                                     <commandlineArgs>
                                         ${hearsay.jvm.flags} ${stress.main} ${stress.mode} "${stress.test}" stress
                                         -jvmArgsPrepend "${hearsay.jvm.flags}" ${stress.options}
+                                    </commandlineArgs>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+        <profile>
+            <!-- mvn -q -Pfaults injects faults into five real processes. It needs root on Linux. -->
+            <id>faults</id>
+            <properties>
+                <!-- 0 injects each fault once. -->
+                <faults.minutes>0</faults.minutes>
+                <!-- 0 derives the seed from the clock. -->
+                <faults.seed>0</faults.seed>
+                <!-- If true, the nodes have certificates and journals instead of a shared key. -->
+                <faults.certificates>false</faults.certificates>
+                <faults.main>-classpath %classpath io.hearsay.perf.faults.FaultRun</faults.main>
+            </properties>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.codehaus.mojo</groupId>
+                        <artifactId>exec-maven-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>faults</id>
+                                <phase>verify</phase>
+                                <goals>
+                                    <goal>exec</goal>
+                                </goals>
+                                <configuration>
+                                    <executable>${java.home}/bin/java</executable>
+                                    <workingDirectory>${project.build.directory}</workingDirectory>
+                                    <classpathScope>test</classpathScope>
+                                    <commandlineArgs>
+                                        ${hearsay.jvm.flags} ${hearsay.journal.flags} ${faults.main}
+                                        ${faults.minutes} ${faults.seed} ${faults.certificates}
                                     </commandlineArgs>
                                 </configuration>
                             </execution>

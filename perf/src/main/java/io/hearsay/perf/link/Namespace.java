@@ -9,10 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * An unnamed Linux network namespace. It is kept alive by a process that exits when its standard input closes, so the
+ * An unnamed Linux network and mount namespace. It is kept alive by a process that exits when its standard input closes, so the
  * kernel removes the namespace even if this JVM is killed.
  */
-final class Namespace implements AutoCloseable
+public final class Namespace implements AutoCloseable
 {
     static final int MTU = 1500;
 
@@ -29,7 +29,7 @@ final class Namespace implements AutoCloseable
      */
     Namespace(final String... ownerCommand) throws IOException
     {
-        final List<String> command = new ArrayList<>(List.of("unshare", "--net"));
+        final List<String> command = new ArrayList<>(List.of("unshare", "--net", "--mount"));
         command.addAll(List.of(ownerCommand));
         owner = new ProcessBuilder(command).start();
         if (owner.getInputStream().read() < 0)
@@ -63,11 +63,11 @@ final class Namespace implements AutoCloseable
     }
 
     /** Limits the rate at which a device sends, with a drop-tail queue. */
-    void limitRate(final String device, final int mbps, final int queueKb) throws IOException
+    public void limitRate(final String device, final int mbps, final int queueKb) throws IOException
     {
         // The bucket holds 1 ms of traffic, so that a late timer does not reduce the rate.
         final int burstLength = Math.max(2 * MTU, mbps * BYTES_PER_MS_AT_1_MBPS);
-        run("tc qdisc add dev " + device + " root tbf rate " + mbps + "mbit burst " + burstLength +
+        run("tc qdisc replace dev " + device + " root tbf rate " + mbps + "mbit burst " + burstLength +
             " limit " + queueKb * 1_000);
     }
 
@@ -78,9 +78,9 @@ final class Namespace implements AutoCloseable
     }
 
     /** Returns the prefix that runs a command in this namespace. */
-    List<String> launcher()
+    public List<String> launcher()
     {
-        return List.of("nsenter", "--net", "--target", Long.toString(pid()));
+        return List.of("nsenter", "--net", "--mount", "--wd", "--target", Long.toString(pid()));
     }
 
     /** Runs <code>ip</code> commands, one per argument. */
@@ -90,7 +90,7 @@ final class Namespace implements AutoCloseable
     }
 
     /** Runs a shell command and returns its output. */
-    String run(final String command) throws IOException
+    public String run(final String command) throws IOException
     {
         return run(command, "");
     }

@@ -16,7 +16,7 @@ import org.agrona.CloseHelper;
  * </pre>
  * Without a zone link, all hosts are connected to router 0.
  */
-final class SwitchedNetwork implements AutoCloseable
+public final class SwitchedNetwork implements AutoCloseable
 {
     /** The default transmit queue of a Linux interface holds 1,000 packets. */
     private static final int UPLINK_QUEUE_KB = 1_500;
@@ -57,17 +57,36 @@ final class SwitchedNetwork implements AutoCloseable
         }
     }
 
+    /** Creates a network with a single zone. */
+    public SwitchedNetwork(final int hostCount, final int hostMbps) throws IOException
+    {
+        this(hostCount, hostMbps, null);
+    }
+
     int hostCount()
     {
         return hosts.size();
     }
 
-    Namespace host(final int index)
+    public Namespace host(final int index)
     {
         return hosts.get(index);
     }
 
-    String address(final int index)
+    /** Returns the router that a host is connected to. */
+    public Namespace router(final int index)
+    {
+        return routers.get(index % routers.size());
+    }
+
+    /** Limits the rate of a host's uplink and downlink. */
+    public void limitRate(final int index, final int mbps) throws IOException
+    {
+        host(index).limitRate("eth0", mbps, UPLINK_QUEUE_KB);
+        router(index).limitRate("host" + index, mbps, DOWNLINK_QUEUE_KB);
+    }
+
+    public String address(final int index)
     {
         return subnet(index) + ".2";
     }
@@ -82,7 +101,7 @@ final class SwitchedNetwork implements AutoCloseable
      * Returns the bytes, including headers, that have crossed the link that all broadcasts of host 0 must take. This is
      * the zone link if there is one, and otherwise the host's uplink.
      */
-    long bottleneckBytes() throws IOException
+    public long bottleneckBytes() throws IOException
     {
         final String output = routers.size() == 1 ?
             hosts.get(0).run("tc -s qdisc show dev eth0") : routers.get(0).run("tc -s qdisc show dev near");
@@ -124,7 +143,7 @@ final class SwitchedNetwork implements AutoCloseable
     {
         final Namespace host = Namespace.create();
         hosts.add(host);
-        final Namespace router = routers.get(index % routers.size());
+        final Namespace router = router(index);
         final String port = "host" + index;
         router.ip(
             "link add name " + port + " type veth peer name eth0 netns " + host.pid(),
@@ -135,7 +154,6 @@ final class SwitchedNetwork implements AutoCloseable
             "address add " + address(index) + "/24 dev eth0",
             "link set eth0 gso_max_segs 1 up",
             "route add default via " + subnet(index) + ".1");
-        host.limitRate("eth0", mbps, UPLINK_QUEUE_KB);
-        router.limitRate(port, mbps, DOWNLINK_QUEUE_KB);
+        limitRate(index, mbps);
     }
 }

@@ -41,8 +41,8 @@ record CompletionChecker(History history, Consumer<Violation> report)
         final NodeHistory node = operation.node();
         final long timeoutNs =
             operation.type() == Operation.Type.REQUEST ? History.REQUEST_TIMEOUT.toNanos() : RECEIPT_TIMEOUT_NS;
-        final long deadlineNs =
-            Math.min(node.closedNs(), node.afterRunning(operation.startNs(), timeoutNs + TOLERANCE_NS));
+        final long limitNs = timeoutNs + TOLERANCE_NS + history.schedulingDelayNs();
+        final long deadlineNs = Math.min(node.closedNs(), node.afterRunning(operation.startNs(), limitNs));
         if (Math.min(operation.endNs(), Math.min(node.killedNs(), history.endNs())) > deadlineNs)
         {
             report(Rule.LATE_COMPLETION, operation, "was due at " + History.format(deadlineNs));

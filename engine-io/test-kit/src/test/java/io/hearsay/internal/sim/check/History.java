@@ -9,7 +9,7 @@ import java.util.Set;
 import static java.time.Duration.ofSeconds;
 
 /**
- * The operations, observations and injected faults of one simulated cluster run.
+ * The operations, observations and injected faults of one cluster run.
  */
 public final class History
 {
@@ -37,10 +37,23 @@ public final class History
     /** The performance on a fault-free network, measured once before and once after the faults. */
     public final List<Performance> performance = new ArrayList<>();
 
+    private final List<Interval> disruptions = new ArrayList<>();
+    private final long schedulingDelayNs;
     private long disruptedNs = NEVER;
-    private long recoveredNs = NEVER;
     private long endNs;
     private boolean mayHavePurged;
+
+    /** Creates the history of a simulation, in which threads run without delay. */
+    public History()
+    {
+        this(Duration.ZERO);
+    }
+
+    /** Creates the history of real processes. The checkers extend their time limits by the scheduling delay. */
+    public History(final Duration schedulingDelay)
+    {
+        schedulingDelayNs = schedulingDelay.toNanos();
+    }
 
     public NodeHistory addNode(final String name, final long nowNs, final NodeHistory journalPredecessor)
     {
@@ -84,7 +97,8 @@ public final class History
     /** Records that all faults have ended and the cluster has had time to recover. */
     public void onRecovered(final long nowNs)
     {
-        recoveredNs = nowNs;
+        disruptions.add(new Interval(disruptedNs, nowNs - 1));
+        disruptedNs = NEVER;
     }
 
     /** Records that so many keys are removed that replicas may purge tombstones. */
@@ -131,7 +145,12 @@ public final class History
 
     boolean isDisrupted(final long fromNs, final long toNs)
     {
-        return disruptedNs <= toNs && fromNs < recoveredNs;
+        return disruptedNs <= toNs || disruptions.stream().anyMatch(period -> period.overlaps(fromNs, toNs));
+    }
+
+    long schedulingDelayNs()
+    {
+        return schedulingDelayNs;
     }
 
     long endNs()

@@ -62,9 +62,9 @@ record ReceiptChecker(History history, Consumer<Violation> report)
     }
 
     /** Returns the time by which a listener has received an event. Consecutive blocked callbacks each delay it. */
-    private static long latestEventNs(final NodeHistory node, final long occurredNs)
+    private long latestEventNs(final NodeHistory node, final long occurredNs)
     {
-        long delayNs = EVENT_DELAY_NS;
+        long delayNs = EVENT_DELAY_NS + history.schedulingDelayNs();
         final List<Interval> blocks = new ArrayList<>(node.blockedListeners);
         blocks.addAll(node.waitingListeners);
         blocks.sort(Comparator.comparingLong(Interval::startNs));

@@ -4,7 +4,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Checks that throughput and idle traffic, measured in virtual time, return to their previous levels after faults.
+ * Checks that throughput and idle traffic return to their previous levels after faults.
  */
 record RecoveryChecker(History history, Consumer<Violation> report)
 {
@@ -23,11 +23,12 @@ record RecoveryChecker(History history, Consumer<Violation> report)
         final History.Performance before = history.performance.get(0);
         final History.Performance after = history.performance.get(1);
         final NodeHistory node = history.survivors().get(0);
-        if (after.burstNs() == History.NEVER || (after.burstNs() - BURST_TOLERANCE_NS) / FACTOR > before.burstNs())
+        final long toleranceNs = BURST_TOLERANCE_NS + history.schedulingDelayNs();
+        if (after.burstNs() == History.NEVER || (after.burstNs() - toleranceNs) / FACTOR > before.burstNs())
         {
             report.accept(new Violation(Rule.THROUGHPUT_NOT_RECOVERED, node, null, before + " became " + after));
         }
-        else if (after.firstBurstNs() > RAMP_UP_NS)
+        else if (after.firstBurstNs() > RAMP_UP_NS + history.schedulingDelayNs())
         {
             report.accept(new Violation(Rule.SLOW_RAMP_UP, node, null, before + " became " + after));
         }

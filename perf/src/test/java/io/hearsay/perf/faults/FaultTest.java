@@ -1,0 +1,40 @@
+package io.hearsay.perf.faults;
+
+import io.hearsay.internal.sim.check.Operation;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+/** Injects each fault once into real processes. <code>mvn -q -Pfaults</code> runs the same test for a longer time. */
+@Tag("long")
+class FaultTest
+{
+    @ParameterizedTest(name = "certificates and journals: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldKeepGuaranteesUnderEachFault(final boolean hasCertificates, @TempDir final Path directory)
+        throws IOException
+    {
+        final Optional<String> unavailableReason = Deployment.unavailableReason();
+        assumeTrue(unavailableReason.isEmpty(), unavailableReason::get);
+
+        try (Deployment deployment = new Deployment(directory, hasCertificates, System.out))
+        {
+            final Map<String, Integer> summary = new FaultRun(deployment, hasCertificates ? 2 : 1).run(Duration.ZERO);
+
+            for (final Operation.Type type : Operation.Type.values())
+            {
+                assertTrue(summary.containsKey(type + " confirmed"), "No " + type + " was confirmed: " + summary);
+            }
+        }
+    }
+}
