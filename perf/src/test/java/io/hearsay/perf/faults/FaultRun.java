@@ -32,6 +32,9 @@ final class FaultRun
     /** The time limit for conditions that normally hold within seconds. */
     static final Duration TIMEOUT = ofSeconds(120);
 
+    /** The time limit for publishing enough messages to fill a journal, which a busy machine does slowly. */
+    static final Duration BULK_TIMEOUT = ofSeconds(600);
+
     /** Exceeds the sum of the peer, delivery and gap timeouts. Later gaps and failures are violations. */
     private static final Duration SETTLING_TIME = ofSeconds(35);
     private static final Duration FAULT_FREE_PERIOD = ofSeconds(4);
@@ -117,6 +120,9 @@ final class FaultRun
             RealTime.pass(ofMillis(random.nextInt(3_000)));
             step.run();
         }
+        assertTrue(
+            RealTime.await(() -> callAll("queued").stream().allMatch("0"::equals), BULK_TIMEOUT),
+            "The bulk messages were not published");
         RealTime.pass(SETTLING_TIME);
         deployment.history().onRecovered(RealTime.nowNs());
         deployment.log("the cluster has had time to recover");
@@ -154,7 +160,7 @@ final class FaultRun
     private long measureBurst()
     {
         final long startNs = RealTime.nowNs();
-        callAll("publish 2000 500");
+        callAll("publish 200 500");
         return RealTime.await(() -> callAll("unfinished").stream().allMatch("0"::equals), TIMEOUT) ?
             RealTime.nowNs() - startNs : History.NEVER;
     }

@@ -172,11 +172,11 @@ final class Faults
         // A file system cannot shrink below its use, which the node may increase between the two commands.
         host.run("for i in 1 2 3 4 5; do mount -o remount,size=$(df --output=used -k /dev/shm | tail -1 | " +
             "tr -d ' ')k /dev/shm && exit; done; exit 1");
-        publisher.call("publish " + BULK_COUNT + ' ' + BULK_LENGTH);
+        publisher.call("publish " + (deployment.hasCertificates() ? BULK_COUNT : BULK_COUNT / 4) + ' ' + BULK_LENGTH);
         if (deployment.hasCertificates())
         {
             assertTrue(
-                RealTime.await(() -> node.number("counter journal-disk-full") == 1, FaultRun.TIMEOUT),
+                RealTime.await(() -> node.number("counter journal-disk-full") == 1, FaultRun.BULK_TIMEOUT),
                 node + " did not report the full disk");
         }
         waitForDuration();

@@ -45,8 +45,7 @@ final class NodeProcess
         final List<String> command = new ArrayList<>(host.launcher());
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(accessFlags());
-        // Five JVMs share the processors, and the optimizing compiler would take most of them after each restart.
-        command.addAll(List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+        command.add("-Xmx256m");
         command.addAll(properties);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), Workload.class.getName()));
         command.addAll(List.of(name, eventLog().toString(), seed));
