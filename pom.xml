@@ -6,7 +6,7 @@
     <parent>
         <groupId>io.hearsay</groupId>
         <artifactId>hearsay-bom</artifactId>
-        <version>0.1.0-SNAPSHOT</version>
+        <version>1.0.0-rc1</version>
         <relativePath>engine-io/bom/pom.xml</relativePath>
     </parent>
     <artifactId>hearsay-parent</artifactId>
@@ -614,7 +614,8 @@
                 <defaultGoal>verify</defaultGoal>
             </build>
         </profile>
-        <!-- mvn -Prelease -Dquick deploy publishes the libraries with their Javadoc and without test jars. -->
+        <!-- mvn -Prelease -Dquick deploy writes the libraries with their sources and Javadoc, and without test jars,
+             to the staging repository in target/staging. -->
         <profile>
             <id>release</id>
             <build>

@@ -5,7 +5,7 @@
     <parent>
         <groupId>io.hearsay</groupId>
         <artifactId>hearsay-parent</artifactId>
-        <version>0.1.0-SNAPSHOT</version>
+        <version>1.0.0-rc1</version>
         <relativePath>../../pom.xml</relativePath>
     </parent>
     <artifactId>hearsay-aeron</artifactId>

@@ -7,7 +7,7 @@
          versions. -->
     <groupId>io.hearsay</groupId>
     <artifactId>hearsay-bom</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1.0.0-rc1</version>
     <packaging>pom</packaging>
     <name>Hearsay BOM</name>
     <description>Versions of Hearsay's artifacts and of the libraries that some features need.</description>
@@ -102,4 +102,16 @@
             </dependency>
         </dependencies>
     </dependencyManagement>
+
+    <profiles>
+        <profile>
+            <id>release</id>
+            <distributionManagement>
+                <repository>
+                    <id>staging</id>
+                    <url>file://${maven.multiModuleProjectDirectory}/target/staging</url>
+                </repository>
+            </distributionManagement>
+        </profile>
+    </profiles>
 </project>
