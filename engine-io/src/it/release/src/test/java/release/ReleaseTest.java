@@ -14,9 +14,9 @@ import org.springframework.context.annotation.Configuration;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Uses each staged library in the way that its guide describes. */
@@ -61,10 +61,13 @@ class ReleaseTest
     }
 
     @Test
-    void shouldLinkAeronBridge()
+    void shouldReportMissingEngineFromAeronBridge()
     {
-        assertTrue(Arrays.stream(AeronBridge.Context.class.getMethods())
-            .anyMatch(method -> Arrays.asList(method.getParameterTypes()).contains(Aeron.class)));
+        final AeronBridge.Context context = new AeronBridge.Context()
+            .engine(directory).aeronContexts(Aeron.Context::new).republish(1, "aeron:ipc", 1);
+
+        final Exception failure = assertThrows(Exception.class, () -> AeronBridge.connect(context));
+        assertTrue(failure.getMessage().contains(directory.toString()), failure::toString);
     }
 
     @Configuration
