@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-import io.hearsay.engine.GossipEngine;
+import io.hearsay.Hearsay;
 
 /**
  * Combines static addresses, a file, DNS and a custom discovery source. Shown in DISCOVERY.md.
@@ -19,13 +19,13 @@ final class DiscoveryExample
     {
         // begin
         final Set<String> registry = ConcurrentHashMap.newKeySet(); // Represents your service registry.
-        try (GossipEngine engine = GossipEngine.launch(new GossipEngine.Context()
-            .bind("127.0.0.1:0").nodeName("pricing-3").passphrase(secret)
-            .discovery("127.0.0.1:7401", "localhost:7402", "file:" + file, "dns:localhost:7403")
-            .discovery(() -> registry))) // The engine polls this source every second.
+        try (Hearsay node = Hearsay.builder().bind("127.0.0.1:0").passphrase(secret)
+            .seeds("127.0.0.1:7401", "localhost:7402", "file:" + file, "dns:localhost:7403")
+            .discovery(() -> registry) // The node polls this source every second.
+            .build().start())
         {
             registry.add("127.0.0.1:7404");
-            engine.discover(); // Refreshes discovery immediately.
+            node.engine().discover(); // Refreshes discovery immediately.
             final boolean result = registry.remove("127.0.0.1:7404");
             return result;
         }

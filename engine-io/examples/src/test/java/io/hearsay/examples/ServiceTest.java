@@ -23,7 +23,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Runs the example services from API.md in two processes each.
+ * Runs the example services from GETTING-STARTED.md in two processes each.
  */
 @Timeout(120)
 class ServiceTest
@@ -39,7 +39,7 @@ class ServiceTest
     void shouldHaveTheSameLimitsInAllProcesses() throws IOException, InterruptedException
     {
         final Matcher source = Pattern.compile("(?s)```java\n(import[^`]*class RiskLimits.*?)```")
-            .matcher(Documents.read("engine-io/docs/API.md"));
+            .matcher(Documents.read("engine-io/docs/GETTING-STARTED.md"));
         assertTrue(source.find());
         assertTrue(source.group(1).lines().count() <= MAX_LINES);
         Files.writeString(directory.resolve("RiskLimits.java"), source.group(1));
@@ -69,7 +69,7 @@ class ServiceTest
     void shouldRunTheIntroductoryService() throws IOException, InterruptedException
     {
         final Matcher source = Pattern.compile("(?s)```java\n(import[^`]*class Pricing.*?)```")
-            .matcher(Documents.read("engine-io/docs/API.md"));
+            .matcher(Documents.read("engine-io/docs/GETTING-STARTED.md"));
         assertTrue(source.find());
         assertTrue(source.group(1).lines().count() <= 30);
         Files.writeString(directory.resolve("Pricing.java"), source.group(1));

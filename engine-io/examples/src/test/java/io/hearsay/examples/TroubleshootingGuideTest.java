@@ -14,7 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Checks that every message fragment quoted in MESSAGES.md occurs in a string literal in the main sources.
+ * Checks that every message fragment quoted in TROUBLESHOOTING.md occurs in a string literal in the main sources.
  */
 class TroubleshootingGuideTest
 {
@@ -26,7 +26,7 @@ class TroubleshootingGuideTest
     @Test
     void shouldQuoteCurrentMessages() throws IOException
     {
-        final List<String> fragments = Documents.read(Documents.ROOT.resolve("engine-io/docs/MESSAGES.md")).lines()
+        final List<String> fragments = Documents.read("engine-io/docs/TROUBLESHOOTING.md").lines()
             .filter(line -> line.startsWith("| `"))
             .flatMap(row -> QUOTATION.matcher(row.split("\\|")[1]).results())
             .flatMap(quotation -> PLACEHOLDER.splitAsStream(quotation.group(1))).toList();

@@ -28,7 +28,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 /**
  * The index file of a completed journal segment. Its first section lists the sequence numbers of the messages in that
  * segment, as ranges. Its second section lists the sequence numbers received so far across all segments, and is used to
- * detect duplicates. That section also holds the start position of each stream. JOURNAL.md specifies the format.
+ * detect duplicates. That section also holds the start position of each stream. See JOURNAL-FORMAT.md.
  * <p>
  * The file is written under a temporary name and renamed atomically. Only one block of the file is cached in memory.
  * Not thread-safe.

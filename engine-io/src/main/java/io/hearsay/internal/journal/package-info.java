@@ -1,6 +1,6 @@
 /**
- * The file-based implementation of {@link io.hearsay.internal.core.spi.MessageJournal}. JOURNAL.md specifies the file
- * formats.
+ * The file-based implementation of {@link io.hearsay.internal.core.spi.MessageJournal}. JOURNAL-FORMAT.md specifies
+ * the file formats.
  * <p>
  * The agent thread appends to a memory-mapped segment and makes no file system calls. The maintenance thread
  * preallocates, syncs, indexes and removes segments, and serves read requests. Readers in any process can access the

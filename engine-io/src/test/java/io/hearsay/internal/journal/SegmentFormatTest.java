@@ -24,7 +24,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
- * Checks the on-disk format against its specification in JOURNAL.md. Requires a little-endian machine.
+ * Checks the on-disk format against its specification in JOURNAL-FORMAT.md. Requires a little-endian machine.
  */
 class SegmentFormatTest
 {
