@@ -37,7 +37,8 @@ final class UdpChannels
     private UdpChannel[] byAddress = new UdpChannel[0];
     /**
      * The channels that receive multicast datagrams. Each channel is connected to one peer and is indexed by that
-     * peer's address handle.
+     * peer's address handle. The kernel therefore drops multicast from unknown senders, other clusters and this node,
+     * and no peer address is ever learned from a multicast datagram.
      */
     private UdpChannel[] multicastReceivers = new UdpChannel[0];
     private MulticastGroup group;

@@ -36,7 +36,8 @@ final class KnownAddresses
 
     /**
      * Maps the secondary addresses of multi-homed peers to those peers. A secondary address is still probed, in case a
-     * different node takes it over.
+     * different node takes it over. The probes also undo a false mapping, which an attacker can create by forwarding a
+     * probe for one node to another node.
      */
     final Int2ObjectHashMap<Peer> aliases = new Int2ObjectHashMap<>();
 

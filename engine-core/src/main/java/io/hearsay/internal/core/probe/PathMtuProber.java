@@ -17,6 +17,9 @@ import org.agrona.ErrorHandler;
 /**
  * Runs path MTU discovery for peers that appear to lose datagrams, and limits the length of outgoing datagrams
  * accordingly. A few peers are checked each millisecond in round-robin order. No probes are sent until a loss occurs.
+ * <p>
+ * A datagram for several peers must fit the smallest path MTU of any live peer. A path that is below the protocol's
+ * minimum does not count, so that one broken path does not shorten the pushes to all other peers.
  */
 public final class PathMtuProber
 {

@@ -16,6 +16,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * The messages from this node to one destination, which is the stream's only member. A client is notified of each of
  * its messages that is not confirmed. Instances are reused.
+ * <p>
+ * The engine buffers these messages while the destination is busy. If applications had to retry instead, two of them
+ * could deadlock, because each might stop receiving while it waits to send to the other.
  */
 final class PointToPointStream extends OutboundStream
 {
