@@ -24,34 +24,34 @@ public enum GapCause
 
     /**
      * The gap cause for messages that are missing from the journal because the disk was full. In
-     * {@link GapHandler#onGap}, <code>origin</code> is 0 and <code>last</code> is the number of missing messages.
+     * {@link GapHandler#onGap}, <code>nodeId</code> is 0 and <code>last</code> is the number of missing messages.
      */
     JOURNAL_FULL("messages were not journaled because the disk was full"),
 
     /**
      * The gap cause for messages that were deleted from the journal before the client read them. In
-     * {@link GapHandler#onGap}, <code>origin</code> is 0, and <code>first</code> and <code>last</code> are journal
+     * {@link GapHandler#onGap}, <code>nodeId</code> is 0, and <code>first</code> and <code>last</code> are journal
      * positions instead of sequence numbers.
      */
     JOURNAL_REMOVED("this part of the journal has been deleted"),
 
     /**
      * Indicates that messages could not be replayed because part of the journal is corrupt. In
-     * {@link GapHandler#onGap}, <code>origin</code> is 0, and <code>first</code> and <code>last</code> are the journal
+     * {@link GapHandler#onGap}, <code>nodeId</code> is 0, and <code>first</code> and <code>last</code> are the journal
      * positions of the corrupt part instead of sequence numbers.
      */
     JOURNAL_CORRUPT("this part of the journal is corrupt"),
 
     /**
      * Gap cause: an {@linkplain ClientContext#observer observer} client missed messages because it polled too slowly.
-     * For this cause, {@link GapHandler#onGap} receives 0 as <code>origin</code> and the total number of missed
+     * For this cause, {@link GapHandler#onGap} receives 0 as <code>nodeId</code> and the total number of missed
      * messages as <code>last</code>.
      */
     SLOW_CONSUMER("messages arrived faster than this observer read them"),
 
     /**
      * The cause reported when a destination node did not acknowledge point-to-point messages that this client sent. For
-     * this cause, two parameters of {@link GapHandler#onGap} have special meanings: <code>origin</code> is the ID of
+     * this cause, two parameters of {@link GapHandler#onGap} have special meanings: <code>nodeId</code> is the ID of
      * the destination node, and <code>last</code> is the number of unacknowledged messages.
      */
     UNDELIVERABLE("the destination node did not acknowledge the messages"),
@@ -65,7 +65,7 @@ public enum GapCause
 
     /**
      * The gap cause that is reported after the client has reattached to an engine. While disconnected, the client may
-     * have missed messages from any publisher. The <code>origin</code>, <code>first</code> and <code>last</code>
+     * have missed messages from any publisher. The <code>nodeId</code>, <code>first</code> and <code>last</code>
      * arguments of {@link GapHandler#onGap} are all 0.
      */
     DISCONNECTED("the client was disconnected from the engine"),

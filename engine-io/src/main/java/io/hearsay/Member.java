@@ -20,8 +20,9 @@ public interface Member
         ALIVE,
 
         /**
-         * The state of a member from which the local node has received no packet for half of
-         * <code>hearsay.peerTimeout</code>, or no packet at all. A suspect member still belongs to the cluster.
+         * The state of a member from which the local node has received no packet for 60% of
+         * <code>hearsay.peerTimeout</code>, and that does not respond to probes. A suspect member still belongs to the
+         * cluster.
          */
         SUSPECT,
 
