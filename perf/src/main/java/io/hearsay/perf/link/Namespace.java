@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * An unnamed Linux network and mount namespace. It is kept alive by a process that exits when its standard input closes, so the
- * kernel removes the namespace even if this JVM is killed.
+ * An unnamed Linux network and mount namespace. It is kept alive by a process that exits when its standard input
+ * closes, so the kernel removes the namespace even if this JVM is killed.
  */
 public final class Namespace implements AutoCloseable
 {
