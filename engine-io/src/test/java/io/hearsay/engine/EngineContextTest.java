@@ -98,7 +98,8 @@ class EngineContextTest
             IllegalArgumentException.class, () -> EngineProperty.requireKnown("hearsay.discvoery")).getMessage());
         final IllegalArgumentException unknown = assertThrows(
             IllegalArgumentException.class, () -> EngineProperty.requireKnown(List.of("hearsay.colour")));
-        assertTrue(unknown.getMessage().contains("hearsay.colour is not a known option. Run 'hearsay node --help'"));
+        assertTrue(unknown.getMessage().contains(
+            "hearsay.colour is not a known option. Run 'hearsay node --help-options'"));
     }
 
     @Test

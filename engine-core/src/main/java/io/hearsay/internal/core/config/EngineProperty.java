@@ -131,7 +131,7 @@ public enum EngineProperty
             throw new IllegalArgumentException(key + " is not a known option. " + known.stream()
                 .filter(other -> isSimilar(other, key) || isSimilar(other, EngineOption.PREFIX + key))
                 .findFirst().map(similar -> "Did you mean " + similar + "?")
-                .orElse("Run 'hearsay node --help' to list the options."));
+                .orElse("Run 'hearsay node --help-options' to list the options."));
         }
     }
 

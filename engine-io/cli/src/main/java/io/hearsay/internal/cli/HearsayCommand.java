@@ -57,8 +57,6 @@ public final class HearsayCommand implements Runnable
     static CommandLine commandLine()
     {
         final CommandLine commandLine = new CommandLine(new HearsayCommand());
-        commandLine.getSubcommands().get(NodeCommand.NAME).getHelpSectionMap()
-            .put(CommandLine.Model.UsageMessageSpec.SECTION_KEY_FOOTER, help -> OptionHelp.supported());
         HelpLayout.install(commandLine);
         // Picocli would replace an argument such as @cluster.key with the file's contents, which could publish a key.
         commandLine.setExpandAtFiles(false);

@@ -35,14 +35,13 @@ import picocli.CommandLine.Spec;
 @Command(
     name = NodeCommand.NAME,
     mixinStandardHelpOptions = true,
+    customSynopsis = "hearsay node [OPTIONS]",
+    sortOptions = false,
     description = {
         "Run a node that publishes input and prints received messages.",
-        "Each line of standard input is one message. On a terminal, received messages are prefixed with the " +
-            "publisher's name.",
-        "Membership changes, errors and gaps (lost messages) are reported on standard error.",
-        "With --json, gaps are printed to standard output instead.",
-        "If the output is read too slowly, messages are skipped and counted. Publishers are not delayed.",
-        "The node runs until SIGINT or SIGTERM, even after the end of the input."})
+        "Each input line is one message. Membership changes, errors and lost messages are reported on standard " +
+            "error. The node runs until SIGINT or SIGTERM."},
+    footer = "Example: hearsay node --key-file cluster.key --discovery 10.0.0.6:7400")
 final class NodeCommand implements Callable<Integer>
 {
     static final String NAME = "node";
@@ -56,38 +55,22 @@ final class NodeCommand implements Callable<Integer>
     @Option(names = "--zone", paramLabel = "NAME", description = "Availability zone or site of this node.")
     private String zone;
 
-    @Option(names = "--bind", paramLabel = "HOST:PORT", description = "Local UDP address. Port 0 selects a free port.")
+    @Option(names = "--bind", paramLabel = "HOST:PORT", description = "Local UDP address. Default: 0.0.0.0:7400.")
     private String bind;
 
-    @Option(
-        names = "--advertise", paramLabel = "HOST:PORT",
-        description = "Address at which other nodes reach this node, if NAT or port mapping is used.")
+    @Option(names = "--advertise", paramLabel = "HOST:PORT", description = "External address of a node that uses NAT.")
     private String advertised;
 
     @Option(
         names = "--discovery", paramLabel = "SOURCES",
-        description = "Comma-separated sources of peer addresses: HOST:PORT, file:PATH (one address per line), " +
-        "dns:NAME:PORT (A and AAAA records) or dns:SERVICE (SRV records).")
+        description = "Comma-separated peer sources: HOST:PORT, file:PATH, dns:NAME:PORT or dns:SERVICE (SRV).")
     private String discovery;
-
-    @ArgGroup
-    private Secret secret;
 
     @Option(names = "--cluster", paramLabel = "NAME", description = "Cluster name. Must be the same on all nodes.")
     private String cluster;
 
-    @Option(names = "--algorithm", paramLabel = "NAME", description = "Cipher suite. Default: AES-256-OCB.")
-    private Algorithm algorithm;
-
-    @Option(
-        names = "--accepted-algorithms", paramLabel = "NAME", split = ",",
-        description = "Additional cipher suites to accept, separated by commas.")
-    private Algorithm[] accepted;
-
-    @Option(
-        names = "--topic", paramLabel = "TOPIC", converter = TopicArgument.Converter.class,
-        description = "Topic name or number. Default: 0.")
-    private TopicArgument topic = TopicArgument.DEFAULT;
+    @ArgGroup
+    private Secret secret;
 
     @Option(
         names = "--certificates", paramLabel = "DIR",
@@ -99,33 +82,42 @@ final class NodeCommand implements Callable<Integer>
         description = "Comma-separated URI or DNS names that may join, with * as a wildcard. Default: this node's.")
     private String allowedIdentities;
 
+    @Option(names = "--algorithm", paramLabel = "NAME", description = "Cipher suite. Default: AES-256-OCB.")
+    private Algorithm algorithm;
+
+    @Option(
+        names = "--accepted-algorithms", paramLabel = "NAMES", split = ",", hideParamSyntax = true,
+        description = "Comma-separated cipher suites to accept as well.")
+    private Algorithm[] accepted;
+
+    @Option(
+        names = "--topic", paramLabel = "TOPIC", converter = TopicArgument.Converter.class,
+        description = "Topic name or number for the input. Default: 0.")
+    private TopicArgument topic = TopicArgument.DEFAULT;
+
+    @Option(names = "--json", description = "Print JSON lines, as 'hearsay tail --json' does.")
+    private boolean isJson;
+
     @Option(names = "--dir", paramLabel = "DIR", description = "Directory for the engine's shared-memory files.")
     private Path directory;
 
-    @Option(
-        names = "--journal", paramLabel = "DIR",
-        description = "Persist messages in this directory for replay and for peers that missed them.")
+    @Option(names = "--journal", paramLabel = "DIR", description = "Persist messages in this directory.")
     private Path journal;
 
-    @Option(
-        names = "--metrics", paramLabel = "HOST:PORT",
-        description = "Serve metrics, health probes and a status page over HTTP, like 'hearsay metrics'.")
+    @Option(names = "--metrics", paramLabel = "HOST:PORT", description = "Serve metrics, probes and a status page.")
     private String metrics;
 
-    @Option(
-        names = "--json",
-        description = "Print one JSON object per line. See 'hearsay tail --help' for the fields.")
-    private boolean isJson;
+    @Option(names = "--help-options", description = "List the supported system properties and exit.")
+    private boolean isOptionHelp;
 
-    @Option(names = "--help-diagnostic", description = "Show the diagnostic options and exit.")
+    @Option(names = "--help-diagnostic", description = "List the diagnostic system properties and exit.")
     private boolean isDiagnosticHelp;
 
     static final class Secret
     {
         @Option(
-            names = "--key-file", paramLabel = "FILE", split = ",",
-            description = "Cluster key file, created by keygen. If several are listed, all are accepted and the " +
-            "first is used for sending.")
+            names = "--key-file", paramLabel = "FILE", split = ",", hideParamSyntax = true,
+            description = "Cluster key, created by keygen. If several files are listed, the first is used for sending.")
         private Path[] keyFiles;
 
         @Option(
@@ -142,9 +134,9 @@ final class NodeCommand implements Callable<Integer>
     @Override
     public Integer call()
     {
-        if (isDiagnosticHelp)
+        if (isOptionHelp || isDiagnosticHelp)
         {
-            spec.commandLine().getOut().append(OptionHelp.diagnostic()).flush();
+            spec.commandLine().getOut().append(isOptionHelp ? OptionHelp.supported() : OptionHelp.diagnostic()).flush();
             return 0;
         }
 

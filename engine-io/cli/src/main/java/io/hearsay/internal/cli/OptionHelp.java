@@ -16,7 +16,7 @@ final class OptionHelp
 
     static String supported()
     {
-        return "\nSystem properties and their defaults (java -Dhearsay.logLength=64m -jar ...):\n" + options(true);
+        return "System properties and their defaults (java -Dhearsay.logLength=64m -jar ...):\n" + options(true);
     }
 
     static String diagnostic()

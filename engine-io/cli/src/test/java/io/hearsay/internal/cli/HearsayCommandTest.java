@@ -92,6 +92,7 @@ class HearsayCommandTest
         assertEquals(0, run("node", "--help"));
         assertEquals(0, run("keygen", "--help"));
         assertTrue(out.toString().contains("--passphrase-file"));
+        assertEquals(0, run("node", "--help-options"));
         assertTrue(out.toString().contains("hearsay.logLength=16m"));
         assertFalse(out.toString().contains("hearsay.fanout"));
         assertEquals(0, run("node", "--help-diagnostic"));
@@ -111,6 +112,16 @@ class HearsayCommandTest
         }
         assertEquals(0, run("--version"));
         assertEquals("", err.toString());
+    }
+
+    @Test
+    void shouldListAllNodeFlagsInFortyLines()
+    {
+        assertEquals(0, run("node", "--help"));
+
+        assertTrue(out.toString().lines().count() <= 40, out.toString());
+        HearsayCommand.commandLine().getSubcommands().get("node").getCommandSpec().options()
+            .forEach(option -> assertTrue(out.toString().contains(option.longestName()), option.longestName()));
     }
 
     @Test
