@@ -48,6 +48,7 @@ final class MembersCommand implements Callable<Integer>
         final ReportTable<MemberStatus> table = new ReportTable<MemberStatus>()
             .text("name", member -> SafeText.line(name(member)))
             .text("state", MembersCommand::state)
+            .text("zone", member -> attribute(member, MemberEntry.ZONE))
             .text("address", member -> attribute(member, MemberEntry.ADDRESS))
             .number("seen", member -> member.lastSeenMs() == 0 ?
                 "never" : Amounts.duration(Math.max(0, nowMs - member.lastSeenMs())));

@@ -429,11 +429,11 @@ class StatusReportsTest
         final String name = "n".repeat(70);
         final String address = "[2001:db8:1:2:3:4:5:6]:23403";
         final List<MemberStatus> members = List.of(new MemberStatus(row(1, ""), MemberEntry.UNKNOWN
-            .with(MemberEntry.NAME, name).with(MemberEntry.ADDRESS, address)
+            .with(MemberEntry.NAME, name).with(MemberEntry.ADDRESS, address).with(MemberEntry.ZONE, "eu\u001b[2J")
             .with(MemberEntry.UNREACHABLE, "london-1,london-2").with("m".repeat(100))));
 
         assertEquals(
-            List.of(name, "suspect", address, "never", "london-1 london-2", "mmmmmmm..mmmmmmm"),
+            List.of(name, "suspect", "eu\\u001b[2J", address, "never", "london-1 london-2", "mmmmmmm..mmmmmmm"),
             List.of(MembersCommand.lines(members, NOW_MS, false).get(2).split("  +")));
         final String json = MembersCommand.lines(members, NOW_MS, true).get(0);
         assertTrue(json.contains("\"unreachable\":[\"london-1\",\"london-2\"]"), json);
