@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32;
 
 import io.hearsay.Topic;
+import io.hearsay.internal.core.wire.TopicPrefix;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -24,9 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class TopicName
 {
     /** The maximum length of a name in UTF-8, in bytes. */
-    public static final int MAX_LENGTH = 200;
-
-    private static final int FIRST_NUMBER = 1 << 30;
+    public static final int MAX_LENGTH = TopicPrefix.MAX_NAME_LENGTH;
 
     private final String name;
     private final byte[] prefix;
@@ -38,9 +37,7 @@ public final class TopicName
         prefix = new byte[1 + bytes.length];
         prefix[0] = (byte)bytes.length;
         System.arraycopy(bytes, 0, prefix, 1, bytes.length);
-        final CRC32 crc = new CRC32();
-        crc.update(bytes);
-        number = FIRST_NUMBER | (int)crc.getValue() & FIRST_NUMBER - 1;
+        number = TopicPrefix.number(new CRC32(), bytes, bytes.length);
     }
 
     /**
@@ -77,14 +74,14 @@ public final class TopicName
     public static @Nullable TopicName read(
         final int topic, final DirectBuffer buffer, final int offset, final int length)
     {
-        final int nameLength = topic < FIRST_NUMBER || length == 0 ? 0 : buffer.getByte(offset) & 0xFF;
-        if (nameLength == 0 || nameLength > MAX_LENGTH || nameLength >= length)
+        final int nameLength = TopicPrefix.nameLength(topic, buffer, offset, length);
+        if (nameLength == 0)
         {
             return null;
         }
 
         final byte[] bytes = new byte[nameLength];
-        buffer.getBytes(offset + 1, bytes);
+        buffer.getBytes(offset + TopicPrefix.NAME_OFFSET, bytes);
         final TopicName result = new TopicName(new String(bytes, StandardCharsets.UTF_8), bytes);
         return result.number == topic ? result : null;
     }

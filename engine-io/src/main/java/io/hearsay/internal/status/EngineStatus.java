@@ -3,6 +3,7 @@ package io.hearsay.internal.status;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
@@ -16,6 +17,7 @@ import io.hearsay.internal.core.counters.LatencyDescriptor;
 import io.hearsay.internal.core.counters.LatencyHistogramDescriptor;
 import io.hearsay.internal.core.counters.MemberDescriptions;
 import io.hearsay.internal.core.counters.StatusDescriptor;
+import io.hearsay.internal.core.counters.TopicTable;
 import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.shm.EngineFile;
 import io.hearsay.internal.shm.EngineFileDescriptor;
@@ -41,6 +43,7 @@ public final class EngineStatus implements AutoCloseable
     private final Map<CounterScope, StatusTableReader> tables = new EnumMap<>(CounterScope.class);
     private final int histogramsOffset;
     private final MemberDescriptions descriptions;
+    private final TopicTable topics;
 
     /** The entries from the last call that listed all members, in case the engine is paused while it updates one. */
     private Map<Long, MemberEntry> lastEntries = Map.of();
@@ -61,10 +64,12 @@ public final class EngineStatus implements AutoCloseable
             offset += table.length();
         }
         histogramsOffset = offset;
-        descriptions = new MemberDescriptions(
+        final int descriptionsOffset = offset + StatusDescriptor.histogramOffset(LatencyDescriptor.values().length);
+        descriptions = new MemberDescriptions(file.status(), descriptionsOffset, info.statusRows());
+        topics = new TopicTable(
             file.status(),
-            offset + StatusDescriptor.histogramOffset(LatencyDescriptor.values().length),
-            info.statusRows());
+            (long)descriptionsOffset + MemberDescriptions.length(descriptions.slotCount()),
+            descriptions.slotCount());
     }
 
     /** Maps the status file in an engine directory. The engine does not have to be running. */
@@ -181,6 +186,12 @@ public final class EngineStatus implements AutoCloseable
 
         return rows.stream().filter(row -> entries.get(row.key()) != null)
             .map(row -> new MemberStatus(row, entries.get(row.key()))).toList();
+    }
+
+    /** Returns the recently active topics, sorted by name. */
+    public List<TopicTable.Row> topics()
+    {
+        return topics.read().stream().sorted(Comparator.comparing(TopicTable.Row::label)).toList();
     }
 
     public LatencySnapshot latency(final LatencyDescriptor descriptor)

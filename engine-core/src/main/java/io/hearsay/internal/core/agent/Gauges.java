@@ -20,7 +20,8 @@ import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.table.TableHealth;
 
 /**
- * Refreshes the gauge counters and the clients' status rows once per millisecond, and drives the {@link StatusTables}.
+ * Refreshes the gauge counters and the clients' status rows once per millisecond, and drives the {@link StatusTables}
+ * and the {@link TopicSampler}.
  */
 final class Gauges
 {
@@ -48,6 +49,7 @@ final class Gauges
     private final JournalCursor journalCursor;
     private final StatusTables tables;
     private final TableHealth tableHealth;
+    private final TopicSampler topics;
     private long updatedNs;
     private long windowScanNs;
     private boolean isCurrent;
@@ -79,6 +81,7 @@ final class Gauges
         this.journalCursor = journalCursor;
         this.tables = tables;
         this.tableHealth = tableHealth;
+        topics = new TopicSampler(log, counters.topics(), clock.nowNs());
     }
 
     int onCycle()
@@ -90,6 +93,7 @@ final class Gauges
             // Update the status tables before the gauges, so that a monitoring tool that reads the new peer count also
             // finds a status row for each peer.
             tables.onCycle();
+            topics.onCycle(clock.nowNs(), clock.nowMs());
             update();
         }
         return 0;

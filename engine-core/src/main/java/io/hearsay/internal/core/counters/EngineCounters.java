@@ -29,6 +29,7 @@ public final class EngineCounters implements AutoCloseable
     private final Map<CounterScope, CounterTable> tables = new EnumMap<>(CounterScope.class);
     private final LatencyHistogram[] histograms = new LatencyHistogram[LatencyDescriptor.values().length];
     private final MemberDescriptions memberDescriptions;
+    private final TopicTable topics;
     private boolean isClosed;
 
     /** Allocates only the engine-wide counters, without counters for individual peers, origins, members or clients. */
@@ -78,6 +79,7 @@ public final class EngineCounters implements AutoCloseable
         this.manager = manager;
         memberDescriptions =
             new MemberDescriptions(status, StatusDescriptor.descriptionsOffset(rowCount, clientRows), rowCount);
+        topics = new TopicTable(status, StatusDescriptor.topicsOffset(rowCount, clientRows), rowCount);
         for (final CounterScope scope : StatusDescriptor.TABLES)
         {
             final int rows = scope == CounterScope.CLIENT ? clientRows : rowCount;
@@ -141,6 +143,11 @@ public final class EngineCounters implements AutoCloseable
     public MemberDescriptions memberDescriptions()
     {
         return memberDescriptions;
+    }
+
+    public TopicTable topics()
+    {
+        return topics;
     }
 
     public LatencyHistogram histogram(final LatencyDescriptor descriptor)

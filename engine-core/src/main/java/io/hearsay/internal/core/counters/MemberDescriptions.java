@@ -46,7 +46,7 @@ public final class MemberDescriptions
         this.slotCount = isComplete ? slotCount : 0;
     }
 
-    static int length(final int slotCount)
+    public static int length(final int slotCount)
     {
         return slotCount * (HEADER_LENGTH + MAX_LENGTH);
     }

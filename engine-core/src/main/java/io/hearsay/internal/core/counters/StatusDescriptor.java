@@ -12,7 +12,8 @@ import org.agrona.BitUtil;
  * {@code clientRows} rows.
  * <p>
  * The latency histograms ({@link LatencyHistogramDescriptor}) follow the tables, in the order in which
- * {@link LatencyDescriptor} declares them. The area ends with {@code rowCount} slots of {@link MemberDescriptions}.
+ * {@link LatencyDescriptor} declares them. The area ends with {@code rowCount} slots of {@link MemberDescriptions} and
+ * the {@link TopicTable}.
  */
 public final class StatusDescriptor
 {
@@ -52,6 +53,11 @@ public final class StatusDescriptor
     }
 
     public static int length(final int rowCount, final int clientRows)
+    {
+        return topicsOffset(rowCount, clientRows) + TopicTable.length(rowCount);
+    }
+
+    static int topicsOffset(final int rowCount, final int clientRows)
     {
         return descriptionsOffset(rowCount, clientRows) + MemberDescriptions.length(rowCount);
     }

@@ -1,0 +1,101 @@
+package io.hearsay.internal.core.agent;
+
+import java.util.zip.CRC32;
+
+import io.hearsay.internal.core.counters.TopicTable;
+import io.hearsay.internal.core.log.MessageLog;
+import io.hearsay.internal.core.log.RecordDescriptor;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.FragmentFlyweight;
+import io.hearsay.internal.core.wire.TopicPrefix;
+import org.agrona.DirectBuffer;
+
+/**
+ * Fills the {@link TopicTable} from the records that were appended to the message log since the previous pass. A pass
+ * reads a bounded number of records, so its cost does not grow with the message rate. If more records were appended,
+ * the pass extrapolates its counts and can miss a rare topic. The sampler neither prevents eviction nor wakes the
+ * agent.
+ */
+final class TopicSampler
+{
+    static final long INTERVAL_NS = 50 * CycleClock.MS_NS;
+    static final int RECORDS_PER_PASS = 128;
+
+    private final MessageLog log;
+    private final TopicTable topics;
+    private final CRC32 crc = new CRC32();
+    private final byte[] name = new byte[TopicPrefix.MAX_NAME_LENGTH];
+    private long position;
+    private long passNs;
+
+    TopicSampler(final MessageLog log, final TopicTable topics, final long nowNs)
+    {
+        this.log = log;
+        this.topics = topics;
+        passNs = nowNs;
+    }
+
+    void onCycle(final long nowNs, final long nowMs)
+    {
+        if (nowNs - passNs < INTERVAL_NS || topics.slotCount() == 0)
+        {
+            return;
+        }
+
+        final long start = Math.max(position, log.tail());
+        long end = start;
+        for (int i = 0; i < RECORDS_PER_PASS && end < log.head(); i++)
+        {
+            end = log.next(end);
+        }
+        final double weight = (double)(log.head() - position) / Math.max(1, end - start);
+        for (long record = start; record < end; record = log.next(record))
+        {
+            sample(log.offset(record), weight, nowMs);
+        }
+        position = log.head();
+        passNs = nowNs;
+    }
+
+    private void sample(final int record, final double weight, final long nowMs)
+    {
+        final DirectBuffer buffer = log.buffer();
+        if (RecordDescriptor.kind(buffer, record) != RecordDescriptor.BATCH ||
+            RecordDescriptor.is(buffer, record, RecordDescriptor.MOVED))
+        {
+            return;
+        }
+
+        final int batch = record + RecordDescriptor.BODY_OFFSET;
+        final int topic = BatchFlyweight.topic(buffer, batch);
+        final int count = BatchFlyweight.count(buffer, batch);
+        // The lowest topic numbers carry requests, responses and the engine's internal records.
+        if (topic > BatchFlyweight.TABLE_SYNC_TOPIC && count > 0)
+        {
+            final int slot = topics.add(topic, Math.round(count * weight), nowMs);
+            if (!topics.hasName(slot))
+            {
+                readName(slot, topic, batch + BatchFlyweight.HEADER_LENGTH);
+            }
+        }
+    }
+
+    private void readName(final int slot, final int topic, final int entry)
+    {
+        final DirectBuffer buffer = log.buffer();
+        final int headerLength = BatchFlyweight.isFragment(buffer, entry) ? FragmentFlyweight.HEADER_LENGTH : 0;
+        final int payload = entry + BatchFlyweight.ENTRY_HEADER_LENGTH + headerLength;
+        final int length =
+            TopicPrefix.nameLength(topic, buffer, payload, BatchFlyweight.entryLength(buffer, entry) - headerLength);
+        if (length > 0)
+        {
+            buffer.getBytes(payload + TopicPrefix.NAME_OFFSET, name, 0, length);
+            // The checksum keeps the payloads of numbered topics and of later fragments out of the status file.
+            if (TopicPrefix.number(crc, name, length) == topic)
+            {
+                topics.putName(slot, name, length);
+            }
+        }
+    }
+}
