@@ -29,9 +29,10 @@ import java.util.function.Function;
     description = "Run, inspect and manage the nodes of a Hearsay cluster.",
     subcommands = {
         NodeCommand.class, KeygenCommand.class, KeysCommand.class,
-        PublishCommand.class, SendCommand.class, TailCommand.class, TableCommand.class, MembersCommand.class,
-        StatCommand.class, RowCommand.Peers.class, RowCommand.Origins.class, RowCommand.Clients.class,
-        LatencyCommand.class, ErrorsCommand.class, MetricsCommand.class, JournalCommand.class})
+        PublishCommand.class, SendCommand.class, TailCommand.class, TopicsCommand.class, TableCommand.class,
+        MembersCommand.class, StatCommand.class, RowCommand.Peers.class, RowCommand.Origins.class,
+        RowCommand.Clients.class, LatencyCommand.class, ErrorsCommand.class, MetricsCommand.class,
+        JournalCommand.class})
 public final class HearsayCommand implements Runnable
 {
     @Spec

@@ -70,6 +70,9 @@ class StatusFuzzer
             RowCommand.lines(scope, status.rows(scope), nowMs, true).forEach(StatusFuzzer::checkObject);
         }
 
+        TopicsCommand.lines(status.topics(), nowMs, false).forEach(StatusFuzzer::checkText);
+        TopicsCommand.lines(status.topics(), nowMs, true).forEach(StatusFuzzer::checkObject);
+
         final StatReport before = new StatReport(nowMs - 1, counter -> 7, null);
         final StatReport stat = new StatReport(nowMs, status::get, before);
         final StatReport.Selection selection = new StatReport.Selection(List.of(), true, false);
