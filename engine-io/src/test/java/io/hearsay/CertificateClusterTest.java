@@ -11,6 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -97,6 +98,18 @@ class CertificateClusterTest
 
         ca.issue(PREFIX + "m").writeTo(files("m"), ca);
         Await.until(() -> a.members().size() == 3 && b.members().size() == 3, "the renewed node to return");
+    }
+
+    @Test
+    void shouldExposeExpiryOfCurrentCertificate()
+    {
+        final Instant firstEnd = TestCa.END.minus(Duration.ofDays(2));
+        final Instant secondEnd = TestCa.END.minus(Duration.ofDays(1));
+        final Hearsay a = start("a", ca.issue("EC", TestCa.START, firstEnd, PREFIX + "a"));
+        Await.until(() -> a.engine().counter("certificate-expiry") == firstEnd.toEpochMilli(), "the first expiry");
+
+        ca.issue("EC", TestCa.START, secondEnd, PREFIX + "a").writeTo(files("a"), ca);
+        Await.until(() -> a.engine().counter("certificate-expiry") == secondEnd.toEpochMilli(), "the new expiry");
     }
 
     @Test

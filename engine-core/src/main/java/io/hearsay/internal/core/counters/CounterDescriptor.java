@@ -59,6 +59,8 @@ public enum CounterDescriptor
     HANDSHAKES_COMPLETED(191, "handshakes-completed", "handshakes", "Handshakes that authenticated a peer."),
     HANDSHAKES_REJECTED(28, "handshakes-rejected", "handshakes",
         "Handshakes rejected because authentication failed or too many arrived concurrently."),
+    CERTIFICATE_EXPIRY(GAUGE, 192, "certificate-expiry", "ms",
+        "Unix time at which this node's certificate or one of its CAs expires, or 0 without certificates."),
     REFLECTED(22, "reflected", "datagrams", "Datagrams dropped because this node sent them."),
     ID_CONFLICTS(24, "id-conflicts", "datagrams",
         "Datagrams dropped because another node sent them with this node's ID."),
@@ -231,6 +233,8 @@ public enum CounterDescriptor
         "Member records rejected because they were malformed, future-dated or forged, or too many members were known."),
     TABLE_USED(GAUGE, 120, "table-used", "bytes",
         "Bytes used by the values of all replicated tables. The limit for local writes is half of tableLength."),
+    TABLE_CAPACITY(GAUGE, 132, "table-capacity", "bytes",
+        "Bytes that the values of all replicated tables can use before local writes fail."),
     TABLE_ENTRIES_REJECTED(121, "table-entries-rejected", "entries",
         "Table entries and sync messages rejected because they were malformed or incomplete, or the table was full."),
     TABLE_REPAIRED(122, "table-repaired", "entries", "Missing table entries received through anti-entropy."),
@@ -379,7 +383,7 @@ public enum CounterDescriptor
         BYTES_RECEIVED, BYTES_SENT, REJECTED_UNKNOWN_KEY, REJECTED_NOT_AUTHENTIC, REJECTED_STALE, MESSAGES_PUBLISHED,
         MESSAGES_DELIVERED, MESSAGES_UNDELIVERABLE, GAPS_DECLARED, DELIVERY_GAPS, DELIVERY_PROBLEMS,
         DELIVERY_TIMEOUTS, PUBLISH_BACK_PRESSURED, PEER_LIMITING_TIME, BEST_EFFORT_DROPPED, SLOW_CLIENTS_DISCONNECTED,
-        CLOSE_ABANDONED, RETRANSMITS, DISCOVERY_FAILURES, MEMBERS, LOG_LENGTH, UNACKED_BYTES, TABLE_USED,
+        CERTIFICATE_EXPIRY, DISCOVERY_FAILURES, MEMBERS, LOG_LENGTH, UNACKED_BYTES, TABLE_USED, TABLE_CAPACITY,
         TABLE_DEGRADED, JOURNAL_LENGTH, JOURNAL_DISK_FULL, JOURNAL_FAILED, JOURNAL_SKIPPED, JOURNAL_DAMAGED,
         DIRECTORY_LOST, THREADS_FAILED, PEER_RTT, MEMBER_STATE, MEMBER_UNREACHABLE_MEMBERS, CLIENT_LAG);
 

@@ -1,5 +1,7 @@
 package io.hearsay.internal.core.membership;
 
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.replication.InternalPublisher;
@@ -18,6 +20,7 @@ final class MemberAnnouncer
     private final LocalNode localNode;
     private final InternalPublisher publisher;
     private final Credentials credentials;
+    private final EngineCounters counters;
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
     private MemberEntry entry;
     private byte[] description;
@@ -33,12 +36,14 @@ final class MemberAnnouncer
         final LocalNode localNode,
         final InternalPublisher publisher,
         final Credentials credentials,
+        final EngineCounters counters,
         final MemberEntry entry)
     {
         this.clock = clock;
         this.localNode = localNode;
         this.publisher = publisher;
         this.credentials = credentials;
+        this.counters = counters;
         this.entry = entry;
     }
 
@@ -87,6 +92,12 @@ final class MemberAnnouncer
         announcedNs = clock.nowNs();
         description =
             credentials == null ? entry.value() : SignedDescription.encode(credentials, announcedId, version, entry);
+        if (credentials != null)
+        {
+            // The record contains the expiry time, so every change of that time causes an announcement. The time is
+            // negative if the node's CA is no longer trusted, and 0 would mean that the node has no certificate.
+            counters.set(CounterDescriptor.CERTIFICATE_EXPIRY, Math.max(1, credentials.expiryMs()));
+        }
         final int length = MemberRecordFlyweight.put(buffer, announcedId, version, 0, 0, description);
         isDue = !publisher.publish(BatchFlyweight.MEMBER_TOPIC, buffer, length);
         return !isDue;

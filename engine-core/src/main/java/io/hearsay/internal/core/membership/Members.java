@@ -112,7 +112,7 @@ public final class Members
         rows = new MemberRows(clock, registry, counters, peerTimeoutNs);
         addresses = new MemberAddresses(
             localNode, peers, transport, registry, this::hasLeft, settings.getInt(EngineOption.MAX_PEERS));
-        announcer = new MemberAnnouncer(clock, localNode, publisher, credentials, sharedOptions.addTo(self));
+        announcer = new MemberAnnouncer(clock, localNode, publisher, credentials, counters, sharedOptions.addTo(self));
         peers.failureListener(this::onFailed);
     }
 

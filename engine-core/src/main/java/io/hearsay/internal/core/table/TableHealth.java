@@ -159,6 +159,7 @@ public final class TableHealth
     {
         counters.set(CounterDescriptor.TABLE_DEGRADED, isMissingWrite || clock.nowUs() < outOfMemoryEndUs ? 1 : 0);
         counters.set(CounterDescriptor.TABLE_USED, replica.usedLength());
+        counters.set(CounterDescriptor.TABLE_CAPACITY, replica.capacity());
         counters.set(CounterDescriptor.TABLE_ALLOCATED, replica.allocatedLength());
         counters.set(CounterDescriptor.TABLE_WRITERS, replica.writerCount());
     }

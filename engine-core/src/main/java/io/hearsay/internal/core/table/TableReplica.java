@@ -186,6 +186,12 @@ public final class TableReplica
         return vector.writerCount();
     }
 
+    /** Returns the number of bytes that the values can occupy before the writes of local clients fail. */
+    int capacity()
+    {
+        return layout.clientLimit();
+    }
+
     /** Returns the number of bytes that the values occupy. */
     public long usedLength()
     {

@@ -36,7 +36,7 @@ enum StatGroup
     {
         return switch (descriptor)
         {
-            case DIRECTORY_LOST, MEMBERS -> NODE;
+            case CERTIFICATE_EXPIRY, DIRECTORY_LOST, MEMBERS -> NODE;
             case DELIVERY_PROBLEMS, DELIVERY_GAPS, REQUEST_HANDLERS, MESSAGES_POINT_TO_POINT, MESSAGES_UNDELIVERABLE,
                 REJECTED_SIGNATURE, REJECTED_UNVERIFIED -> MESSAGES;
             case RETRANSMITS -> PUSH;
