@@ -9,7 +9,8 @@ import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
 
 /**
- * Serves the status page at {@code /actuator/hearsay}, and its data at the subpaths {@code metrics} and {@code status}.
+ * Serves the status page at {@code /actuator/hearsay}, and its data at the subpaths {@code metrics}, {@code status}
+ * and {@code inventory}.
  */
 @WebEndpoint(id = "hearsay")
 final class HearsayEndpoint
@@ -34,6 +35,7 @@ final class HearsayEndpoint
         {
             case "metrics" -> page.get().metrics();
             case "status" -> page.get().status().text();
+            case "inventory" -> page.get().inventory();
             default -> null; // Spring Boot Actuator turns a null return value into an HTTP 404 response.
         };
     }

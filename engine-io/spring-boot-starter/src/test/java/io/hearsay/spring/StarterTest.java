@@ -196,6 +196,7 @@ class StarterTest
             "/actuator/hearsay";
         assertTrue(get(page).startsWith("text/html;charset=utf-8\n<!DOCTYPE html>"), get(page));
         assertTrue(get(page + "/status").contains("node %016x".formatted(node(one).engine().nodeId())));
+        assertTrue(get(page + "/inventory").contains("member\t%016x".formatted(node(one).engine().nodeId())));
         assertTrue(get(page + "/metrics").contains("\nhearsay_up 1.0\n"));
     }
 

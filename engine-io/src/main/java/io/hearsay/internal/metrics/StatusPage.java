@@ -24,17 +24,20 @@ import org.agrona.concurrent.EpochClock;
 /**
  * Serves the HTML status page at <code>/</code> and a text summary at <code>/status</code>. The summary contains one
  * line about cluster health, the node's identity and one line per error. The probes <code>/live</code> and
- * <code>/ready</code> return the same summary with HTTP status 200 or 503.
+ * <code>/ready</code> return the same summary with HTTP status 200 or 503. The path <code>/inventory</code> serves the
+ * {@link Inventory}.
  */
 public final class StatusPage implements HttpHandler
 {
     private final Path directory;
     private final EpochClock clock;
+    private final Inventory inventory;
 
     public StatusPage(final Path directory, final EpochClock clock)
     {
         this.directory = directory;
         this.clock = clock;
+        inventory = new Inventory(directory);
     }
 
     @Override
@@ -46,6 +49,7 @@ public final class StatusPage implements HttpHandler
             {
                 case "/" -> respond(exchange, HttpURLConnection.HTTP_OK, "text/html", html());
                 case "/status" -> respond(exchange, status(), status -> true);
+                case "/inventory" -> respond(exchange, HttpURLConnection.HTTP_OK, "text/plain", inventory());
                 case "/live" -> respond(exchange, status(), Status::isLive);
                 case "/ready" -> respond(exchange, status(), Status::isReady);
                 default ->
@@ -82,7 +86,7 @@ public final class StatusPage implements HttpHandler
         exchange.getResponseBody().write(body);
     }
 
-    /** Returns the HTML page, which polls the relative paths <code>status</code> and <code>metrics</code>. */
+    /** Returns the HTML page, which polls the relative paths "status", "metrics" and "inventory". */
     public static String html() throws IOException
     {
         try (InputStream page = StatusPage.class.getResourceAsStream("page.html"))
@@ -103,6 +107,12 @@ public final class StatusPage implements HttpHandler
             PrometheusTextFormatWriter.create().write(text, EngineMetrics.of(status, clock.time()));
             return text.toString(UTF_8);
         }
+    }
+
+    /** Returns the members, topics and tables in the format of {@link Inventory}. */
+    public String inventory()
+    {
+        return inventory.text(clock.time());
     }
 
     public Status status()

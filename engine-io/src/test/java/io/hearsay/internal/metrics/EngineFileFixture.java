@@ -9,6 +9,7 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.counters.CounterTable;
 import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.shm.EngineFile;
 import io.hearsay.internal.shm.EngineInfo;
 import org.agrona.concurrent.status.CountersManager;
@@ -50,6 +51,12 @@ final class EngineFileFixture implements AutoCloseable
         table.begin(row, key);
         values.forEach((descriptor, value) -> table.set(row, descriptor, value));
         table.end(row);
+    }
+
+    void member(final int row, final long id, final int state, final MemberEntry entry)
+    {
+        counters.memberDescriptions().put(row, id, entry.value());
+        row(CounterScope.MEMBER, row, id, entry.name(), Map.of(CounterDescriptor.MEMBER_STATE, (long)state));
     }
 
     @Override

@@ -1,11 +1,16 @@
 package io.hearsay.internal.metrics;
 
+import com.sun.net.httpserver.HttpServer;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.TestEngines;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterScope;
+import io.hearsay.internal.core.table.MemberEntry;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.errors.DistinctErrorLog;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.ThrowingSupplier;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -16,10 +21,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -31,6 +39,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 class StatusPageTest
 {
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(30);
+    private static final String HOSTILE = "<img/src=x>" + "W".repeat(180);
 
     @TempDir
     Path directory;
@@ -38,10 +47,7 @@ class StatusPageTest
     @Test
     void shouldRenderHealthyCluster() throws IOException, InterruptedException
     {
-        final Path browser = Stream.of(System.getenv("PATH").split(":")).map((folder) -> Path.of(folder, "chromium"))
-            .filter(Files::isExecutable).findFirst().orElse(null);
-        assumeTrue(browser != null, "chromium is not on the path");
-
+        final Path browser = browser();
         try (GossipEngine a = launch("a");
             GossipEngine b = launch("b", a.localAddress());
             MetricsServer server = MetricsServer.start(
@@ -55,7 +61,45 @@ class StatusPageTest
             final String page = render(browser, "http://127.0.0.1:" + server.port() + "/");
 
             assertTrue(page.contains("class=\"good\">2 of 2 members alive; no messages lost</h1>"), page);
-            assertEquals(2, Pattern.compile("class=\"good\">alive</td>").matcher(page).results().count());
+            assertEquals(2, Pattern.compile("class=\"state good\"[^>]*>alive</td>").matcher(page).results().count());
+        }
+    }
+
+    @Test
+    void shouldShowHostileNamesWithoutClippingAtBothWidths() throws Exception
+    {
+        final Path browser = browser();
+        try (EngineFileFixture engine = new EngineFileFixture(directory, 1))
+        {
+            engine.member(0, 1, MemberEntry.STATE_ALIVE, entry("a", "west").with(MemberEntry.UNREACHABLE, HOSTILE));
+            engine.member(1, 2, MemberEntry.STATE_ALIVE, entry("slow", "east"));
+            engine.member(2, 3, MemberEntry.STATE_ALIVE, entry("fast", "west"));
+            engine.member(3, 4, MemberEntry.STATE_FAILED, entry(HOSTILE, HOSTILE));
+            engine.row(CounterScope.CLIENT, 0, 1, "p".repeat(60), Map.of());
+            engine.counters.set(CounterDescriptor.TABLE_CAPACITY, 32 << 20);
+            engine.counters.set(CounterDescriptor.TABLE_USED, 3 << 20);
+            final byte[] topic = HOSTILE.getBytes(StandardCharsets.UTF_8);
+            engine.counters.topics().putName(engine.counters.topics().add(7, 1, 1), topic, topic.length);
+            new DistinctErrorLog(engine.file.errorLog(), () -> 1).record(new IllegalStateException(HOSTILE));
+
+            final String report = measure(browser, engine);
+
+            for (final String line : List.of(
+                "clipped: none",
+                "injected: 0",
+                "zones: Zone " + HOSTILE + ": 0 of 1 alive|Zone east: 1 of 1 alive|Zone west: 2 of 2 alive",
+                "members: " + HOSTILE + "|slow|a (this node)|fast",
+                "lag: |1.2K||5",
+                "limit: slow limits throughput: publishing waited for this member 100% of the time.",
+                "topics: " + HOSTILE,
+                "tables: " + HOSTILE + "|2K|3 MiB|9%",
+                "capacity: Tables: 3 MiB of 32 MiB",
+                "time axis: \u221260 s|\u221230 s|now",
+                "latency axes: 0%|1%|2%|100 \u00b5s|10 ms|1 s"))
+            {
+                assertTrue(report.contains("390 " + line + "\n"), () -> line + "\n" + report);
+                assertTrue(report.contains("1280 " + line + "\n"), () -> line + "\n" + report);
+            }
         }
     }
 
@@ -70,6 +114,64 @@ class StatusPageTest
             final String text = new StatusPage(directory, () -> EngineFileFixture.START_MS).status().text();
             assertTrue(text.contains("Member ?[2Jb has failed."), text);
         }
+    }
+
+    private static Path browser()
+    {
+        final Path browser = Stream.of(System.getenv("PATH").split(":")).map((folder) -> Path.of(folder, "chromium"))
+            .filter(Files::isExecutable).findFirst().orElse(null);
+        assumeTrue(browser != null, "chromium is not on the path");
+        return browser;
+    }
+
+    private static MemberEntry entry(final String name, final String zone)
+    {
+        return MemberEntry.UNKNOWN.with(MemberEntry.NAME, name).with(MemberEntry.ZONE, zone)
+            .with(MemberEntry.ADDRESS, "[2001:db8:1111:2222:3333:4444:5555:6666]:23403");
+    }
+
+    /** Serves the page of a busy engine inside <code>frames.html</code>, and returns the report of that file. */
+    private String measure(final Path browser, final EngineFileFixture engine) throws Exception
+    {
+        final StatusPage page = new StatusPage(directory, () -> EngineFileFixture.START_MS);
+        final AtomicLong scrapeCount = new AtomicLong();
+        final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/", page);
+        serve(server, "/inventory", () -> page.inventory() + "table\t" + HOSTILE + "\t2000\t" + (3 << 20) + "\n");
+        serve(server, "/metrics", () ->
+        {
+            final long limitingNs = TimeUnit.MINUTES.toNanos(scrapeCount.incrementAndGet());
+            engine.row(CounterScope.PEER, 0, 2, "slow", Map.of(
+                CounterDescriptor.PEER_LAG, 1_200L, CounterDescriptor.PEER_LIMITING_TIME, limitingNs));
+            engine.row(CounterScope.PEER, 1, 3, "fast", Map.of(CounterDescriptor.PEER_LAG, 5L));
+            engine.counters.add(CounterDescriptor.BYTES_SENT, 300_000_000);
+            return page.metrics();
+        });
+        serve(server, "/frames", () -> Files.readString(Path.of(getClass().getResource("frames.html").toURI())));
+        server.start();
+        try
+        {
+            return render(browser, "http://127.0.0.1:" + server.getAddress().getPort() + "/frames")
+                .replace("&lt;", "<").replace("&gt;", ">");
+        }
+        finally
+        {
+            server.stop(0);
+        }
+    }
+
+    private static void serve(final HttpServer server, final String path, final ThrowingSupplier<String> text)
+    {
+        server.createContext(path, exchange ->
+        {
+            try (exchange)
+            {
+                final byte[] body = assertDoesNotThrow(text).getBytes(StandardCharsets.UTF_8);
+                exchange.getResponseHeaders().set("Content-Type", "text/html; charset=utf-8");
+                exchange.sendResponseHeaders(200, body.length);
+                exchange.getResponseBody().write(body);
+            }
+        });
     }
 
     private GossipEngine launch(final String name, final String... seeds)

@@ -15,11 +15,8 @@ import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.OfferResult;
 import io.hearsay.engine.SharedTable;
-import io.hearsay.internal.core.table.EntryFlyweight;
-import io.hearsay.internal.core.table.TableIterator;
 import io.hearsay.internal.core.table.TableLimits;
-import io.hearsay.internal.core.table.TableReader;
-import io.hearsay.internal.shm.TableFile;
+import io.hearsay.internal.status.TableSizes;
 import org.agrona.DirectBuffer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -36,13 +33,14 @@ import picocli.CommandLine.Spec;
     name = TableCommand.NAME,
     mixinStandardHelpOptions = true,
     description = {
-        "Read and write replicated key-value tables.",
+        "List, read and write replicated key-value tables.",
         "Example: hearsay table put limits EURUSD 1000000"})
 final class TableCommand implements Runnable
 {
     static final String NAME = "table";
 
     private static final int POLL_LIMIT = 256;
+    private static final int MAX_LISTED_TABLES = 65_536;
     private static final long RECEIPT_TIMEOUT_NS = 30_000_000_000L;
     private static final long STOP_CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
@@ -59,15 +57,6 @@ final class TableCommand implements Runnable
     private interface TableTask
     {
         int run(GossipClient client, SharedTable table);
-    }
-
-    /** The number of keys in a table, and the bytes of <code>tableLength</code> that their entries occupy. */
-    private record TableSize(String name, long keyCount, long length)
-    {
-        TableSize plus(final TableSize other)
-        {
-            return new TableSize(name, keyCount + other.keyCount, length + other.length);
-        }
     }
 
     /** Prints each change, including the removals that only a new snapshot reveals. A null value is a removal. */
@@ -188,26 +177,20 @@ final class TableCommand implements Runnable
 
     private int listTables(final boolean isJson) throws IOException
     {
-        final Map<String, TableSize> sizes = new TreeMap<>();
-        try (TableFile file = TableFile.ofEngine(target.running()))
+        final TableSizes sizes = TableSizes.read(target.running(), MAX_LISTED_TABLES);
+        reportIfIncomplete(sizes.isComplete());
+        if (sizes.unlistedKeyCount() > 0)
         {
-            final TableReader reader = file.newReader();
-            reportIfIncomplete(reader.isComplete());
-            for (final TableIterator entries = new TableIterator(reader, null); entries.next();)
-            {
-                final String name = entries.buffer().getStringWithoutLengthUtf8(
-                    entries.offset() + EntryFlyweight.HEADER_LENGTH,
-                    EntryFlyweight.nameLength(entries.buffer(), entries.offset()));
-                sizes.merge(name, new TableSize(name, 1, TableReader.storedLength(entries.length())), TableSize::plus);
-            }
+            Terminal.report(spec.commandLine().getErr(), "Only " + MAX_LISTED_TABLES + " tables are listed. The " +
+                "other tables contain " + sizes.unlistedKeyCount() + " keys.");
         }
 
-        final List<TableSize> tables = sizes.values().stream().filter(size -> !size.name.isEmpty()).toList();
         final List<String> lines = isJson ?
-            tables.stream()
-            .map(size -> JsonLines.object("table", size.name, "keys", size.keyCount, "bytes", size.length)).toList() :
-            new ReportTable<TableSize>().text("TABLE", size -> SafeText.printable(size.name))
-            .number("KEYS", TableSize::keyCount).number("BYTES", TableSize::length).lines(tables);
+            sizes.tables().stream()
+            .map(size -> JsonLines.object("table", size.name(), "keys", size.keyCount(), "bytes", size.length()))
+            .toList() :
+            new ReportTable<TableSizes.Size>().text("TABLE", size -> SafeText.printable(size.name()))
+            .number("KEYS", TableSizes.Size::keyCount).number("BYTES", TableSizes.Size::length).lines(sizes.tables());
         lines.forEach(spec.commandLine().getOut()::println);
         spec.commandLine().getOut().flush();
         return 0;
