@@ -65,13 +65,14 @@ class ReferenceTest
     }
 
     @Test
-    void shouldUseOnlySupportedMetricsInDashboardAndGuides() throws IOException
+    void shouldUseOnlySupportedMetricsInDashboardAlertsAndGuides() throws IOException
     {
         final String supported = String.join("", supportedMetrics());
         final Pattern metric = Pattern.compile("\\bhearsay(?!_node\\b)(_[a-z]+)+\\b"); // Excludes a SQL example.
         try (Stream<Path> files = Files.list(DOCS))
         {
-            final List<String> names = files.filter(file -> file.toString().matches(".*(\\.md|grafana\\.json)"))
+            final List<String> names = files
+                .filter(file -> file.toString().matches(".*(\\.md|grafana\\.json|alerts\\.yml)"))
                 .filter(file -> !file.equals(REFERENCE))
                 .flatMap(file -> metric.matcher(Documents.read(file)).results()).map(MatchResult::group)
                 .map(name -> name.replaceAll("_(seconds_bucket|histogram_total)$", "_seconds")).toList();

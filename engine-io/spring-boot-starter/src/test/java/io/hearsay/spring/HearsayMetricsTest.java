@@ -16,6 +16,9 @@ import java.util.stream.Collectors;
 
 import io.hearsay.Hearsay;
 import io.hearsay.engine.TestEngines;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.metrics.MetricName;
 import io.hearsay.internal.metrics.MetricsServer;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -27,7 +30,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Verifies that Micrometer, {@code hearsay metrics} and the Grafana dashboard use the same metric names.
+ * Verifies that Micrometer, {@code hearsay metrics}, the Grafana dashboard and the alert rules use the same metric
+ * names.
  */
 class HearsayMetricsTest
 {
@@ -44,6 +48,7 @@ class HearsayMetricsTest
             MetricsServer server = MetricsServer.start(
                 new InetSocketAddress("127.0.0.1", 0), node.engine().directory(), SystemEpochClock.INSTANCE, ex -> {}))
         {
+            Await.until(() -> node.engine().counter("clients") > 0, "the counters of the node's client");
             final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
             new HearsayMetrics(node).bindTo(registry);
             final URI uri = URI.create("http://127.0.0.1:" + server.port() + MetricsServer.PATH);
@@ -62,6 +67,12 @@ class HearsayMetricsTest
             assertTrue(queried.size() > 10, queried::toString);
             queried.removeAll(served);
             assertEquals(onlyBound, queried, "the dashboard must query both bucket formats and no unknown metric");
+
+            // A lone node has no samples of the per-peer metrics.
+            final Set<String> alerted = names(QUERIED, Files.readString(Path.of("../docs/alerts.yml")));
+            assertTrue(alerted.size() > 10, alerted::toString);
+            alerted.removeAll(served);
+            assertEquals(Set.of(MetricName.prometheusName(CounterDescriptor.PEER_LIMITING_TIME)), alerted);
         }
     }
 
