@@ -20,7 +20,7 @@ public enum GapCause
      * That includes messages that were waiting for an earlier message when a node with a journal restarted.
      * This cause applies only to clients that require in-order delivery.
      */
-    ORDER("the messages left the log before the client attached"),
+    ORDER("the node received the messages before it restarted or the client attached"),
 
     /**
      * The gap cause for messages that are missing from the journal because the disk was full. In

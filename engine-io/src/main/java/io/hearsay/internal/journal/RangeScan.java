@@ -4,7 +4,6 @@ import java.io.IOException;
 
 import io.hearsay.internal.core.ids.SecretHash;
 import org.agrona.MutableDirectBuffer;
-import org.agrona.collections.Long2LongHashMap;
 import org.agrona.concurrent.MessageHandler;
 import org.agrona.concurrent.ringbuffer.OneToOneRingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBuffer;
@@ -14,13 +13,13 @@ import org.agrona.concurrent.ringbuffer.RingBuffer;
  * processes one request at a time, in small steps. Each journal segment has an index that shows how many of the
  * requested messages the segment contains. The scan of a segment stops once all of those messages are found.
  * <p>
- * A peer that is catching up requests consecutive ranges, which are usually stored one after another. Each scan
- * therefore starts where the previous scan for the same publisher stopped.
+ * A peer that has lost packets requests many short ranges, which may be stored in any order. A {@link ZoneMap} for each
+ * publisher and segment therefore lets later scans skip most of the records that an earlier scan has read.
  */
 final class RangeScan
 {
     private static final int MAX_STEP_LENGTH = 1024 * 1024;
-    private static final int MAX_HINTS = 1_024;
+    private static final int MAX_ZONE_MAPS = 1_024;
     private static final long NONE = -1;
 
     private final OneToOneRingBuffer requestRing;
@@ -29,11 +28,8 @@ final class RangeScan
     private final DamageReport damage;
     private final MessageHandler handler = this::onRequest;
     private final RecordCursor cursor = new RecordCursor();
-    /**
-     * The journal position at which to start the next search for a publisher's messages, keyed by publisher ID. Each
-     * position is just after the last messages that were found for that publisher.
-     */
-    private final Long2LongHashMap hints = new Long2LongHashMap(NONE);
+    /** A direct-mapped cache, whose entries are created on first use. */
+    private final ZoneMap[] zoneMaps = new ZoneMap[MAX_ZONE_MAPS];
 
     private boolean isOpen;
     private long token;
@@ -45,8 +41,7 @@ final class RangeScan
     private SegmentMemory mapped;
     private StoredSegment mappedSegment;
     private long missing;
-    private int startOffset;
-    private boolean isWrapped;
+    private ZoneMap zoneMap;
     private boolean isBatchPending;
 
     RangeScan(final ReadRequests requests, final SegmentCatalog catalog, final DamageReport damage)
@@ -94,8 +89,7 @@ final class RangeScan
         int budget = MAX_STEP_LENGTH;
         while (segment != null && budget > 0)
         {
-            final int from = cursor.nextOffset();
-            if (!isBatchPending && !find())
+                        if (!isBatchPending && !find())
             {
                 leaveSegment();
                 continue;
@@ -104,7 +98,7 @@ final class RangeScan
             {
                 return MAX_STEP_LENGTH - budget;
             }
-            budget -= Math.max(RecordDescriptor.ALIGNMENT, cursor.nextOffset() - from);
+            budget -= cursor.length();
             if (missing <= 0)
             {
                 leaveSegment();
@@ -154,11 +148,17 @@ final class RangeScan
         }
 
         segment = candidate;
-        final long hint = hints.get(SecretHash.mix(origin));
-        startOffset = hint > candidate.firstPosition && hint < candidate.endPosition() ?
-            (int)(hint - candidate.firstPosition) : SegmentDescriptor.HEADER_LENGTH;
-        isWrapped = false;
-        cursor.wrap(memory, candidate.firstPosition, startOffset);
+        final int slot = (int)SecretHash.mix(SecretHash.mix(origin) + candidate.firstPosition) & MAX_ZONE_MAPS - 1;
+        if (zoneMaps[slot] == null)
+        {
+            zoneMaps[slot] = new ZoneMap();
+        }
+        zoneMap = zoneMaps[slot];
+        if (!zoneMap.describes(candidate.firstPosition, origin))
+        {
+            zoneMap.reset(candidate.firstPosition, memory.buffer.capacity(), origin);
+        }
+        cursor.wrap(memory, candidate.firstPosition, SegmentDescriptor.HEADER_LENGTH);
         return true;
     }
 
@@ -187,36 +187,25 @@ final class RangeScan
         }
     }
 
-    /**
-     * Advances to the next record of the segment. A scan can start in the middle, so it wraps around from the last
-     * record to the first. Returns false once the whole segment has been scanned.
-     */
+    /** Advances to the next record that may have requested messages. Returns false at the end of the segment. */
     private boolean find()
     {
-        if (cursor.nextPosition() >= segment.endPosition() || isWrapped && cursor.nextOffset() >= startOffset)
+        cursor.moveTo(zoneMap.skip(cursor.nextOffset(), first, last));
+        final int result = cursor.nextPosition() < segment.endPosition() ? cursor.next() : RecordCursor.END;
+        if (result != RecordCursor.RECORD && result != RecordCursor.CORRUPT)
         {
-            if (isWrapped || startOffset == SegmentDescriptor.HEADER_LENGTH)
-            {
-                return false;
-            }
-            isWrapped = true;
-            cursor.moveTo(SegmentDescriptor.HEADER_LENGTH);
-            return true;
+            return false;
         }
 
-        final int result = cursor.next();
-        if (result == RecordCursor.RECORD)
+        final boolean isFromOrigin =
+            result == RecordCursor.RECORD && cursor.kind() == RecordDescriptor.BATCH && cursor.origin() == origin;
+        final long recordFirst = isFromOrigin ? cursor.firstSequence() : Long.MAX_VALUE;
+        final long recordLast = isFromOrigin ? cursor.lastSequence() : 0;
+        if (cursor.offset() == zoneMap.endOffset())
         {
-            isBatchPending = cursor.kind() == RecordDescriptor.BATCH && cursor.origin() == origin &&
-                cursor.firstSequence() <= last && cursor.lastSequence() >= first;
-            return true;
+            zoneMap.add(cursor.nextOffset(), recordFirst, recordLast);
         }
-        if (result == RecordCursor.CORRUPT)
-        {
-            return true;
-        }
-
-        cursor.moveTo((int)(segment.endPosition() - segment.firstPosition));
+        isBatchPending = isFromOrigin && recordFirst <= last && recordLast >= first;
         return true;
     }
 
@@ -234,11 +223,6 @@ final class RangeScan
         responseRing.commit(index);
         missing -= Math.min(last, cursor.lastSequence()) - Math.max(first, cursor.firstSequence()) + 1;
         isBatchPending = false;
-        if (hints.size() >= MAX_HINTS)
-        {
-            hints.clear();
-        }
-        hints.put(SecretHash.mix(origin), cursor.nextPosition());
         return true;
     }
 

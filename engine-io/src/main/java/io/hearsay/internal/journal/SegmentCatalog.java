@@ -124,7 +124,9 @@ final class SegmentCatalog
             if (!isIndexFailing)
             {
                 isIndexFailing = true;
-                context.errorHandler().onError(ex);
+                context.errorHandler().onError(new IOException(
+                    "Cannot write the index of the journal segment " + segment.path + " and will retry: " +
+                    ex.getMessage() + ". Check the free disk space and the permissions.", ex));
             }
             return false;
         }

@@ -34,6 +34,7 @@ final class JournalFixture implements AutoCloseable
     long nowNs = Long.MAX_VALUE - 5_000_000_000L; // The clock deliberately overflows in some tests.
     /** True if each payload that is read is verified against its origin and sequence number. */
     boolean isChecked = true;
+    long busyCycles;
     Journal journal;
 
     JournalFixture(final Path directory)
@@ -77,6 +78,7 @@ final class JournalFixture implements AutoCloseable
         {
             for (int i = 0; journal.maintenance().doWork() > 0; i++)
             {
+                busyCycles++;
                 assertTrue(i < 1_000_000, "The maintenance agent never became idle.");
             }
         }

@@ -1,12 +1,5 @@
 package io.hearsay.internal.core.testing;
 
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.TreeSet;
-
 import io.hearsay.internal.core.spi.PacketHandler;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.wire.PacketFlyweight;
@@ -15,6 +8,12 @@ import io.hearsay.internal.core.wire.RouteFlyweight;
 import org.agrona.BufferUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -30,7 +29,7 @@ public final class FakeTransport implements PacketTransport
     private final ArrayDeque<Packet> inbound = new ArrayDeque<>();
     private final List<Packet> sent = new ArrayList<>();
     private final Map<Integer, Integer> retained = new HashMap<>();
-    private final TreeSet<Integer> released = new TreeSet<>();
+    
     private Runnable beforeNextPoll = () -> {};
     private int maxDatagramLength = 1_432;
     private int receiveBufferLength = Integer.MAX_VALUE;
@@ -90,12 +89,6 @@ public final class FakeTransport implements PacketTransport
         return retained.containsKey(address);
     }
 
-    /** Returns true if the address handle has ever been released. */
-    public boolean wasReleased(final int address)
-    {
-        return released.contains(address);
-    }
-
     public boolean isClosed()
     {
         return isClosed;
@@ -140,7 +133,7 @@ public final class FakeTransport implements PacketTransport
         {
             throw new IllegalStateException("released but not retained: " + address);
         }
-        released.add(address);
+        
     }
 
     @Override

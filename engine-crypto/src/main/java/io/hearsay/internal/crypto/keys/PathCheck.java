@@ -151,19 +151,6 @@ public final class PathCheck
     }
 
     /**
-     * Verifies the ownership and permissions of a file and its parent directories.
-     *
-     * @throws IOException if other users can modify the path.
-     */
-    public void requireTrustedPath(final Path file) throws IOException
-    {
-        if (isUnix(file))
-        {
-            walk(file, WRITE_BY_OTHERS, false);
-        }
-    }
-
-    /**
      * Verifies that a secret file is readable by the current user and inaccessible to other users.
      *
      * @throws IOException if the file is unreadable, or other users can read it or replace it.

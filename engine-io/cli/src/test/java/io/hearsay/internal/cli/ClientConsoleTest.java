@@ -427,7 +427,7 @@ class ClientConsoleTest
         assertEquals(
             """
             hearsay: Lost messages 3 to 9 from 00000000000000ab: no reachable node has a copy.
-            hearsay: Skipped message 3 from 00000000000000ab: they were evicted before this client attached.
+            hearsay: Skipped message 3 from 00000000000000ab: they arrived before this client attached.
             """,
             errors.toString());
     }
