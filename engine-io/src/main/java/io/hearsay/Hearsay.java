@@ -193,8 +193,7 @@ public interface Hearsay extends AutoCloseable
     Member self();
 
     /**
-     * Lists the live members, including this one. The list has at most <code>hearsay.statusRows</code> members, which
-     * is 1,024 by default.
+     * Lists the live members, including this one.
      *
      * @return a snapshot with the oldest member first, which is empty if this node is closed or detached.
      * @throws IllegalStateException if the node has not been started.

@@ -1,5 +1,19 @@
 package io.hearsay.engine;
 
+import io.hearsay.Hearsay;
+import io.hearsay.Member;
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.testing.Allocation;
+import io.hearsay.internal.core.testing.Await;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.AgentInvoker;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -14,19 +28,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-
-import io.hearsay.Member;
-import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.testing.Allocation;
-import io.hearsay.internal.core.testing.Await;
-import org.agrona.CloseHelper;
-import org.agrona.concurrent.AgentInvoker;
-import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.RepeatedTest;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -191,11 +192,11 @@ class MembersTest
     }
 
     @Test
-    void shouldIdentifyThePublisherWithoutStatusRows()
+    void shouldIdentifyThePublisherThatHasNoStatusRow()
     {
         final List<String> seen = new ArrayList<>();
         final GossipEngine a = opened(GossipEngine.launch(TestEngines.context(parent.resolve("a"))
-            .option(EngineOption.STATUS_ROWS.key(), 0).nodeName("a").discovery(new String[0])));
+            .option(EngineOption.STATUS_ROWS.key(), 1).nodeName("a").discovery(new String[0])));
         final GossipClient client =
             connect(a, new ClientContext().memberHandler((event, member) -> seen.add(event + " " + member.name())));
 
@@ -204,6 +205,17 @@ class MembersTest
         Await.until(
             () -> client.poll((buffer, offset, length, header) -> seen.add(header.sender().name()), 1) > 0, "message");
         assertEquals(List.of("JOINED a", "JOINED b", "b"), seen);
+    }
+
+    @Test
+    void shouldListLiveMembersThatHaveNoStatusRow()
+    {
+        final GossipEngine b = launch("b", false);
+        final Hearsay a = opened(Hearsay.builder().name("a").directory(parent.resolve("a")).bind("127.0.0.1:0")
+            .insecure(true).seeds(b.localAddress()).option(EngineOption.STATUS_ROWS.key(), "1").build().start());
+
+        Await.until(() -> a.member("b").isPresent(), "the other member");
+        assertEquals(List.of("a", "b"), a.members().stream().map(Member::name).sorted().toList());
     }
 
     @Test

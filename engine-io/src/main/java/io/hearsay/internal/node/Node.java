@@ -1,16 +1,5 @@
 package io.hearsay.internal.node;
 
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
-import java.util.function.LongPredicate;
-import java.util.stream.Stream;
-
 import io.hearsay.BackPressureException;
 import io.hearsay.Codec;
 import io.hearsay.Endpoint;
@@ -28,6 +17,17 @@ import io.hearsay.engine.TopicName;
 import io.hearsay.internal.core.table.TableLimits;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.member.MemberSnapshot;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 
 /** Implements {@link Hearsay}. */
 public final class Node implements Hearsay
@@ -199,9 +199,15 @@ public final class Node implements Hearsay
         conductor.timerTasks.add(task);
     }
 
+    /**
+     * Returns the members in the engine's status table, which is empty while there is no engine. That table has a fixed
+     * size, so the membership events supply any live members that do not fit.
+     */
     private List<Member> allMembers()
     {
         final GossipEngine engine = connection.get().engine();
-        return engine == null ? connection.client().members() : engine.members();
+        final List<Member> listed = engine == null ? connection.client().members() : engine.members();
+        return listed.isEmpty() ?
+            listed : Stream.concat(listed.stream(), conductor.members.present().stream()).distinct().toList();
     }
 }

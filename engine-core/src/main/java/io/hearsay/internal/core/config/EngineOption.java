@@ -64,7 +64,7 @@ public enum EngineOption
     PUBLISH_LIMIT("publishLimit", COUNT, 1_024, 1, 1 << 20,
         "Maximum number of messages read from each client in one duty cycle."),
     MAX_CLIENTS("maxClients", COUNT, 64, 1, 1_024, "Maximum number of attached clients."),
-    STATUS_ROWS("statusRows", COUNT, 1_024, 0, 65_536,
+    STATUS_ROWS("statusRows", COUNT, 1_024, 1, 65_536,
         "Maximum number of peers, of origins and of members for which individual metrics are published."),
     MAX_CLOCK_SKEW("maxClockSkew", TIME, 60_000_000_000L, 1_000_000L, 3_600_000_000_000L,
         "Maximum clock difference at which a packet from an unknown sender is accepted."),

@@ -25,7 +25,7 @@ public final class TestPort implements ClientPort
     private boolean fromRetained;
     private boolean isFollowing;
     private int[] topics;
-    private Runnable attachTask = () -> {};
+    
     private Runnable closingTask = () -> {};
     private int closedReason;
     private int closedCount;
@@ -92,13 +92,6 @@ public final class TestPort implements ClientPort
         return this;
     }
 
-    /** Sets a task that runs while the agent attaches the client. */
-    public TestPort whenAttaching(final Runnable task)
-    {
-        attachTask = task;
-        return this;
-    }
-
     /** Sets a task that runs when the engine is about to close the client. */
     public TestPort whenClosing(final Runnable task)
     {
@@ -141,7 +134,7 @@ public final class TestPort implements ClientPort
     @Override
     public String label()
     {
-        attachTask.run();
+        
         return "test";
     }
 

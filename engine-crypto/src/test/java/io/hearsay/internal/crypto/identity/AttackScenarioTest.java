@@ -246,15 +246,15 @@ class AttackScenarioTest
     void shouldIsolateAndReportNodeOfAnotherCa()
     {
         final TestCa rogue = new TestCa("rogue");
-        final SimulatedNode stranger = cluster.add(rogue.issue("id-1"), rogue, cluster.ca);
-        stranger.client().offer("forged");
+        final SimulatedNode outsider = cluster.add(rogue.issue("id-1"), rogue, cluster.ca);
+        outsider.client().offer("forged");
         cluster.nodes.runIdle(5 * SECOND_NS);
 
         assertHonestNodesWork();
         assertEquals(0, cluster.livePeers(3));
-        assertEquals(List.of(), stranger.client().texts());
+        assertEquals(List.of(), outsider.client().texts());
         assertEquals(
-            List.of("Rejected the node at " + stranger.address() + ": the certificate's issuer, CN=rogue"),
+            List.of("Rejected the node at " + outsider.address() + ": the certificate's issuer, CN=rogue"),
             cluster.node(0).errors().stream().map(error -> error.getMessage().split(", is not")[0]).toList());
     }
 

@@ -137,8 +137,8 @@ class CertificateValidationTest
     {
         final TestNode honest = node(ca.issue("a"));
         final TestCa other = new TestCa("other");
-        final TestNode stranger = node(other.issue("a"), TestNode.ANY, other, ca);
-        assertTrue(stranger.connectTo(honest).rejection().contains("is not a CA in ca.crt"));
+        final TestNode outsider = node(other.issue("a"), TestNode.ANY, other, ca);
+        assertTrue(outsider.connectTo(honest).rejection().contains("is not a CA in ca.crt"));
 
         final TestNode expired = node(expiring(10));
         nowMs.addAndGet(11_000);
