@@ -89,7 +89,7 @@ final class RangeScan
         int budget = MAX_STEP_LENGTH;
         while (segment != null && budget > 0)
         {
-                        if (!isBatchPending && !find())
+            if (!isBatchPending && !find())
             {
                 leaveSegment();
                 continue;

@@ -29,7 +29,6 @@ public final class FakeTransport implements PacketTransport
     private final ArrayDeque<Packet> inbound = new ArrayDeque<>();
     private final List<Packet> sent = new ArrayList<>();
     private final Map<Integer, Integer> retained = new HashMap<>();
-    
     private Runnable beforeNextPoll = () -> {};
     private int maxDatagramLength = 1_432;
     private int receiveBufferLength = Integer.MAX_VALUE;
@@ -133,7 +132,6 @@ public final class FakeTransport implements PacketTransport
         {
             throw new IllegalStateException("released but not retained: " + address);
         }
-        
     }
 
     @Override

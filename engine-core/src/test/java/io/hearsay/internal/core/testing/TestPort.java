@@ -25,7 +25,6 @@ public final class TestPort implements ClientPort
     private boolean fromRetained;
     private boolean isFollowing;
     private int[] topics;
-    
     private Runnable closingTask = () -> {};
     private int closedReason;
     private int closedCount;
@@ -134,7 +133,6 @@ public final class TestPort implements ClientPort
     @Override
     public String label()
     {
-        
         return "test";
     }
 
