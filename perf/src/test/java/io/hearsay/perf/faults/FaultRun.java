@@ -44,8 +44,11 @@ final class FaultRun
     private static final int MAX_FAULT_SECONDS = 45;
     private static final int SHORT_MAX_FAULT_SECONDS = 8;
 
-    /** The growth after the first round that is not a leak: the table, compiled code and idle worker threads. */
-    private static final NodeProcess.Usage MAX_GROWTH = new NodeProcess.Usage(16, 128, 12, 8);
+    /** The growth after the first round that is not a leak: compiled code, compiler memory and idle threads. */
+    private static final NodeProcess.Usage MAX_GROWTH = new NodeProcess.Usage(8, 128, 12, 8, 0);
+
+    /** The table grows throughout a run, and the heap has the cached and the watched value of each entry. */
+    private static final int ENTRIES_PER_HEAP_MB = 800;
 
     private final Deployment deployment;
     private final Random random;
@@ -169,8 +172,9 @@ final class FaultRun
     {
         final NodeProcess.Usage first = usage.get(0);
         final NodeProcess.Usage last = usage.get(usage.size() - 1);
+        final long tableMb = (last.tableEntries() - first.tableEntries()) / ENTRIES_PER_HEAP_MB;
         assertTrue(
-            last.heapMb() - first.heapMb() <= MAX_GROWTH.heapMb() &&
+            last.heapMb() - first.heapMb() <= MAX_GROWTH.heapMb() + tableMb &&
             last.anonymousMb() - first.anonymousMb() <= MAX_GROWTH.anonymousMb() &&
             last.threads() - first.threads() <= MAX_GROWTH.threads() &&
             last.descriptors() - first.descriptors() <= MAX_GROWTH.descriptors(),

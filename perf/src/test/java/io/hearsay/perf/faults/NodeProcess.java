@@ -31,7 +31,7 @@ final class NodeProcess
     private final NodeHistory history;
 
     /** The resources that a process holds. The heap is measured after a full collection. */
-    record Usage(long heapMb, long anonymousMb, long threads, long descriptors)
+    record Usage(long heapMb, long anonymousMb, long threads, long descriptors, long tableEntries)
     {
     }
 
@@ -45,7 +45,8 @@ final class NodeProcess
         final List<String> command = new ArrayList<>(host.launcher());
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(accessFlags());
-        command.add("-Xmx256m");
+        // With a fixed heap, any growth of the resident memory is off-heap.
+        command.addAll(List.of("-Xms256m", "-Xmx256m", "-XX:+AlwaysPreTouch"));
         command.addAll(properties);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), Workload.class.getName()));
         command.addAll(List.of(name, eventLog().toString(), seed));
@@ -131,7 +132,7 @@ final class NodeProcess
         final String status = Files.readString(proc.resolve("status"));
         return new Usage(
             heap >> 20, field(status, "RssAnon") >> 10, field(status, "Threads"),
-            proc.resolve("fd").toFile().list().length);
+            proc.resolve("fd").toFile().list().length, number("entries"));
     }
 
     @Override

@@ -132,6 +132,7 @@ final class Workload
             case "members" -> hearsay.members().size();
             case "unfinished" -> unfinished.get();
             case "queued" -> tasks.size();
+            case "entries" -> watched.size();
             case "counter" -> hearsay.engine().counter(words[1]);
             case "state" -> hearsay.state() + " " + hearsay.health().problems() + ", " + hearsay.members().size() +
                 " members, " + unfinished + " unfinished operations, table " + replica().hashCode() + ", watched " +
