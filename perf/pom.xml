@@ -175,6 +175,21 @@
                         <jmh.ignoreLock>true</jmh.ignoreLock>
                     </systemPropertyVariables>
                 </configuration>
+                <executions>
+                    <!-- The fault tests start five JVMs, so they run alone, after the other tests. -->
+                    <execution>
+                        <id>fault-tests</id>
+                        <phase>integration-test</phase>
+                        <goals>
+                            <goal>test</goal>
+                        </goals>
+                        <configuration>
+                            <includes>
+                                <include>**/FaultCheck.java</include>
+                            </includes>
+                        </configuration>
+                    </execution>
+                </executions>
             </plugin>
         </plugins>
     </build>

@@ -30,7 +30,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 final class FaultRun
 {
     /** The time limit for conditions that normally hold within seconds. */
-    static final Duration TIMEOUT = ofSeconds(120);
+    static final Duration TIMEOUT = ofSeconds(240);
 
     /** The time limit for publishing enough messages to fill a journal, which a busy machine does slowly. */
     static final Duration BULK_TIMEOUT = ofSeconds(600);
@@ -126,9 +126,15 @@ final class FaultRun
         assertTrue(
             RealTime.await(() -> callAll("queued").stream().allMatch("0"::equals), BULK_TIMEOUT),
             "The bulk messages were not published");
+        RealTime.pass(FAULT_FREE_PERIOD);
+
+        // The time that a backlog takes to drain depends on the machine, so recovery is a condition, not a deadline.
+        callAll("load false");
         RealTime.pass(SETTLING_TIME);
+        awaitConvergence();
         deployment.history().onRecovered(RealTime.nowNs());
-        deployment.log("the cluster has had time to recover");
+        deployment.log("the cluster has recovered");
+        callAll("load true");
         RealTime.pass(FAULT_FREE_PERIOD);
         callAll("load false");
         RealTime.pass(FAULT_FREE_PERIOD); // Entries with a time to live expire.
