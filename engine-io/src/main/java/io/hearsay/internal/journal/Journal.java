@@ -42,7 +42,7 @@ public final class Journal implements MessageJournal, AutoCloseable
     private final JournalSync sync;
     private final JournalMaintenance maintenance;
     private final UnsafeBuffer gap = new UnsafeBuffer(new byte[RecordDescriptor.GAP_LENGTH]);
-    private final UnsafeBuffer start = new UnsafeBuffer(new byte[RecordDescriptor.START_LENGTH]);
+    private final UnsafeBuffer stream = new UnsafeBuffer(new byte[RecordDescriptor.STREAM_LENGTH]);
     private final ErrorHandler errorHandler;
     /** The maintenance thread, or null if the caller or a simulation runs the journal's maintenance work instead. */
     private Thread thread;
@@ -170,20 +170,30 @@ public final class Journal implements MessageJournal, AutoCloseable
     @Override
     public boolean appendStart(final long origin, final long sequence, final long timeMs)
     {
+        return appendStreamPosition(RecordDescriptor.START, origin, sequence, timeMs);
+    }
+
+    @Override
+    public boolean appendSkipped(final long origin, final long sequence, final long timeMs)
+    {
+        return appendStreamPosition(RecordDescriptor.SKIPPED, origin, sequence, timeMs);
+    }
+
+    private boolean appendStreamPosition(final byte kind, final long origin, final long sequence, final long timeMs)
+    {
         if (sequence < 1)
         {
             throw new IllegalArgumentException(
-                "Cannot journal the start position " + sequence + ": the sequence number must be at least 1.");
+                "Cannot journal the stream position " + sequence + ": the sequence number must be at least 1.");
         }
-
         if (isFailed)
         {
             return false;
         }
 
-        start.putLong(RecordDescriptor.START_ORIGIN_OFFSET, origin);
-        start.putLong(RecordDescriptor.START_SEQUENCE_OFFSET, sequence);
-        return writer.append(RecordDescriptor.START, (byte)0, timeMs, start, 0, RecordDescriptor.START_LENGTH) != FULL;
+        stream.putLong(RecordDescriptor.STREAM_ORIGIN_OFFSET, origin);
+        stream.putLong(RecordDescriptor.STREAM_SEQUENCE_OFFSET, sequence);
+        return writer.append(kind, (byte)0, timeMs, stream, 0, RecordDescriptor.STREAM_LENGTH) != FULL;
     }
 
     @Override

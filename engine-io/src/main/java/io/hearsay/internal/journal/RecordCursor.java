@@ -156,9 +156,9 @@ final class RecordCursor
         {
             return END;
         }
-        if (kind() == RecordDescriptor.START)
+        if (isStreamPosition())
         {
-            return contents(); // The copied prefix includes the whole body of a start record.
+            return contents(); // The copied prefix includes the whole body of such a record.
         }
         return kind() == RecordDescriptor.BATCH && length < PREFIX_LENGTH ? CORRUPT : RECORD;
     }
@@ -200,7 +200,8 @@ final class RecordCursor
                 return bodyLength() == RecordDescriptor.GAP_LENGTH && gapCount() > 0 ? RECORD : CORRUPT;
 
             case RecordDescriptor.START:
-                return bodyLength() == RecordDescriptor.START_LENGTH && startSequence() > 0 ? RECORD : CORRUPT;
+            case RecordDescriptor.SKIPPED:
+                return bodyLength() == RecordDescriptor.STREAM_LENGTH && streamSequence() > 0 ? RECORD : CORRUPT;
 
             case RecordDescriptor.END:
                 return bodyLength() == 0 ? END : CORRUPT;
@@ -263,6 +264,12 @@ final class RecordCursor
         return record.getByte(RecordDescriptor.KIND_OFFSET);
     }
 
+    /** Returns true if the record holds a position in a publisher's stream, which matters only to a restarted node. */
+    boolean isStreamPosition()
+    {
+        return kind() == RecordDescriptor.START || kind() == RecordDescriptor.SKIPPED;
+    }
+
     boolean isLocal()
     {
         return (record.getByte(RecordDescriptor.FLAGS_OFFSET) & RecordDescriptor.LOCAL) != 0;
@@ -283,14 +290,14 @@ final class RecordCursor
         return record.getLong(bodyOffset());
     }
 
-    long startOrigin()
+    long streamOrigin()
     {
-        return record.getLong(bodyOffset() + RecordDescriptor.START_ORIGIN_OFFSET);
+        return record.getLong(bodyOffset() + RecordDescriptor.STREAM_ORIGIN_OFFSET);
     }
 
-    long startSequence()
+    long streamSequence()
     {
-        return record.getLong(bodyOffset() + RecordDescriptor.START_SEQUENCE_OFFSET);
+        return record.getLong(bodyOffset() + RecordDescriptor.STREAM_SEQUENCE_OFFSET);
     }
 
     long origin()

@@ -16,7 +16,7 @@ import io.hearsay.internal.core.wire.PacketFlyweight;
  *  +---------------+---------------+-------------------------------+
  *  |      kind     |     flags     |               0               |
  *  +---------------+---------------+-------------------------------+
- *  |   body: batch, gap count (8), start position (16), or empty  ...
+ *  |  body: batch, gap count (8), stream position (16), or empty  ...
  *  +---------------------------------------------------------------+
  * </pre>
  * The writer stores the negated length first, and commits the record by storing the positive length last. A process
@@ -39,6 +39,12 @@ final class RecordDescriptor
      */
     static final byte START = 4;
 
+    /**
+     * The record kind that marks a stream as received up to a sequence number, although the journal lacks some of the
+     * messages. The body has the same layout as that of a {@link #START} record.
+     */
+    static final byte SKIPPED = 5;
+
     /** Flag that marks messages as published by a client of the local engine. */
     static final byte LOCAL = 1;
 
@@ -51,9 +57,9 @@ final class RecordDescriptor
     static final int RESERVED_OFFSET = FLAGS_OFFSET + Byte.BYTES;
     static final int BODY_OFFSET = RESERVED_OFFSET + Short.BYTES;
     static final int GAP_LENGTH = Long.BYTES;
-    static final int START_ORIGIN_OFFSET = 0;
-    static final int START_SEQUENCE_OFFSET = START_ORIGIN_OFFSET + Long.BYTES;
-    static final int START_LENGTH = START_SEQUENCE_OFFSET + Long.BYTES;
+    static final int STREAM_ORIGIN_OFFSET = 0;
+    static final int STREAM_SEQUENCE_OFFSET = STREAM_ORIGIN_OFFSET + Long.BYTES;
+    static final int STREAM_LENGTH = STREAM_SEQUENCE_OFFSET + Long.BYTES;
     static final int MAX_BODY_LENGTH = PacketFlyweight.MAX_PACKET_LENGTH;
     static final int MAX_LENGTH = BODY_OFFSET + MAX_BODY_LENGTH;
 

@@ -146,7 +146,7 @@ final class StoredSegment
     /**
      * Adds the journal record at the cursor to this segment's statistics. If the record contains messages, their
      * sequence numbers are recorded for this segment, and also in <code>history</code> if that argument is not null.
-     * A start position is recorded only in <code>history</code>.
+     * Start positions and skipped messages are recorded only in <code>history</code>.
      */
     void onRecord(final RecordCursor cursor, final RangeTable history)
     {
@@ -161,7 +161,12 @@ final class StoredSegment
         }
         else if (cursor.kind() == RecordDescriptor.START && history != null)
         {
-            history.start(cursor.startOrigin(), cursor.startSequence());
+            history.start(cursor.streamOrigin(), cursor.streamSequence());
+        }
+        else if (cursor.kind() == RecordDescriptor.SKIPPED && history != null)
+        {
+            history.add(cursor.streamOrigin(), 1, cursor.streamSequence());
+            history.get(cursor.streamOrigin()).onAppended(cursor.timeMs());
         }
         final long timeMs = cursor.timeMs();
         firstMs = recordCount == 0 ? timeMs : firstMs;

@@ -41,6 +41,7 @@ class JournalGoldenTest
             fixture.journal.appendStart(2, 6, fixture.nowMs);
             fixture.append(2, 7, 1, 1_000);
             fixture.journal.appendGap(3, fixture.nowMs);
+            fixture.journal.appendSkipped(4, 3, fixture.nowMs);
             fixture.fill(3, 1, 131); // This fills the first segment.
         }
 
@@ -58,7 +59,7 @@ class JournalGoldenTest
         try (JournalFixture fixture = new JournalFixture(directory))
         {
             fixture.open();
-            assertEquals("1:1-2 2:7-7 3:1-131", fixture.restored());
+            assertEquals("1:1-2 2:7-7 3:1-131 4:1-3", fixture.restored());
             final Map<Long, Long> starts = new HashMap<>();
             fixture.journal.restoreStarts(starts::put);
             assertEquals(Map.of(2L, 6L), starts);

@@ -182,6 +182,12 @@ final class Faults
         waitForDuration();
         host.run("mount -o remount,size=50% /dev/shm");
         deployment.log("the disk has free space again");
+        // Until the journal resumes, it cannot record what was delivered, and a restart would repeat those messages.
+        assertTrue(
+            RealTime.await(
+                () -> node.number("counter journal-disk-full") == 0 && node.number("counter journal-lag") == 0,
+                FaultRun.BULK_TIMEOUT),
+            node + " did not resume journaling");
     }
 
     private void waitForDuration()

@@ -47,7 +47,6 @@ public final class NodeComponents
     public final Settings settings;
     public final EngineCounters counters;
     public final ErrorHandler errorHandler;
-    private final TableClock tableClock;
 
     public NodeComponents(final GossipContext context)
     {
@@ -63,7 +62,8 @@ public final class NodeComponents
         store = new MessageStore(clock, context.journal(), settings, counters, context.logMemory());
         localNode = new LocalNode(store.origins().add(nodeId, CycleClock.START_NS));
         localNode.origin().startNew(CycleClock.START_NS);
-        tableClock = new TableClock(clock.readNs(), context.epochClock().microTime());
+        final TableClock tableClock = new TableClock(clock.readNs(), context.epochClock().microTime());
+        clock.listener(tableClock::update);
         table = new TableReplica(
             settings.getInt(EngineOption.TABLE_LENGTH),
             context.tableMemory() == null ? new PrivateTableMemory(nodeId) : context.tableMemory(),
@@ -87,7 +87,6 @@ public final class NodeComponents
     public void onCycle(final long monotonicNs, final long epochUs)
     {
         clock.update(monotonicNs, epochUs);
-        tableClock.update(monotonicNs, epochUs);
         sender.reserveRoute(topology.mayRelay());
     }
 }

@@ -66,7 +66,7 @@ final class ArrivalDelivery implements Delivery
     }
 
     @Override
-    public int onCycle(final int limit)
+    public int onCycle(final int limit, final long end)
     {
         if (!missed.report())
         {
@@ -75,7 +75,7 @@ final class ArrivalDelivery implements Delivery
 
         final UnsafeBuffer logBuffer = log.buffer();
         int delivered = 0;
-        for (int i = 0; i < limit && cursor.position() < log.head(); i++)
+        for (int i = 0; i < limit && cursor.position() < end; i++)
         {
             if (!members.writeUpTo(cursor.position(), true))
             {

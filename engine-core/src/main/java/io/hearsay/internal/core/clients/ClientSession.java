@@ -195,7 +195,8 @@ final class ClientSession
     int deliver()
     {
         receipts.onCycle();
-        if (finalDelivery != null && !finalDelivery.onCycle())
+        final long end = journalCursor == null ? log.head() : journalCursor.deliveryLimit();
+        if (finalDelivery != null && !finalDelivery.onCycle(end))
         {
             detach(detachReason);
         }
@@ -225,8 +226,8 @@ final class ClientSession
             memberFeed.reconcile();
         }
         final long position = delivery.cursor().position();
-        final int count = delivery.onCycle(RECORDS_PER_CYCLE);
-        checkProgress();
+        final int count = delivery.onCycle(RECORDS_PER_CYCLE, end);
+        checkProgress(Math.max(end, delivery.cursor().position()));
         if (ring != null && ring.isCorrupt())
         {
             onCorrupt();
@@ -488,13 +489,14 @@ final class ClientSession
         }
     }
 
-    private void checkProgress()
+    /** Disconnects a slow client. A client that has read everything up to {@code end} is not slow. */
+    private void checkProgress(final long end)
     {
         final int readAhead = readAheadLength();
         final long position = delivery.cursor().position() - readAhead;
         final boolean isBlocking = store.isBlockedBy(delivery.cursor()) ||
             store.isShort() && readAhead > log.capacity() / 4;
-        if (stall.onCycle(isBlocking, position, log.head(), clock.nowNs()))
+        if (stall.onCycle(isBlocking, position, end, clock.nowNs()))
         {
             // The messages that the client has already offered are still published.
             port.onClosing(ClientPort.CLOSED_TOO_SLOW);

@@ -20,8 +20,10 @@ interface Delivery extends OriginHandler
     /**
      * Copies the messages of up to {@code limit} log records to the client's delivery ring, stopping early if the ring
      * is full. Returns the number of messages copied, or {@link #BACK_PRESSURED}.
+     *
+     * @param end the log position from which records must not be delivered yet.
      */
-    int onCycle(int limit);
+    int onCycle(int limit, long end);
 
     /** Unregisters the client's read cursors, so that the log no longer retains records for this client. */
     void close();

@@ -33,10 +33,10 @@ final class FinalDelivery
         return cursor.position() < log.head();
     }
 
-    /** Records the client's progress, and returns false once the client has stalled. */
-    boolean onCycle()
+    /** Records the client's progress toward a log position, and returns false once the client has stalled. */
+    boolean onCycle(final long end)
     {
-        if (!hasBacklog() || cursor.position() != position)
+        if (cursor.position() >= end || cursor.position() != position)
         {
             position = cursor.position();
             progressNs = clock.nowNs();

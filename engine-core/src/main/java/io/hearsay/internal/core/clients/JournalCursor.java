@@ -18,11 +18,17 @@ import org.agrona.concurrent.UnsafeBuffer;
  * message until it has been copied, so a slow journal can fill the log. If the log stays full for too long, messages
  * are skipped until the journal has capacity again. Skipped messages are counted in {@code journal-skipped} and
  * recorded in the journal as a gap. If the journal has failed, all messages are skipped.
+ * <p>
+ * Clients receive a record only after it has been journaled or skipped, so that a restart does not deliver it again.
+ * While the journal is stalled, for example by a full disk, availability takes precedence and delivery does not wait.
  */
 public final class JournalCursor
 {
     private static final int RECORDS_PER_CYCLE = 256;
     private static final int SKIPPED_PER_CYCLE = 4_096;
+
+    /** The journal is stalled once it has accepted none of the waiting records for this long. */
+    private static final long MAX_DELIVERY_DELAY_NS = 1_000 * CycleClock.MS_NS;
 
     private final CycleClock clock;
     private final MessageStore store;
@@ -31,6 +37,9 @@ public final class JournalCursor
     private final EngineCounters counters;
     private final LogCursor cursor = new LogCursor();
     private final StallDetector stall;
+    private final SkippedStreams skippedStreams;
+    private long stalledFromNs = CycleClock.NEVER;
+    private boolean isStalled;
     private boolean isSuspended;
     private long skippedCount;
 
@@ -46,10 +55,38 @@ public final class JournalCursor
         this.journal = store.journal();
         this.counters = counters;
         stall = new StallDetector(settings.get(EngineOption.CLIENT_LIVENESS_TIMEOUT), log.capacity());
+        skippedStreams = new SkippedStreams(store.origins(), journal, settings.getInt(EngineOption.ORIGIN_TOMBSTONES));
         log.add(cursor, log.head());
     }
 
     public int onCycle()
+    {
+        final long position = cursor.position();
+        final int work = advance();
+        if (cursor.position() != position || lag() == 0)
+        {
+            stalledFromNs = CycleClock.NEVER;
+            isStalled = false;
+        }
+        else if (stalledFromNs == CycleClock.NEVER)
+        {
+            stalledFromNs = clock.nowNs() + MAX_DELIVERY_DELAY_NS;
+        }
+        else if (!isStalled && clock.nowNs() >= stalledFromNs)
+        {
+            isStalled = true;
+            counters.increment(CounterDescriptor.JOURNAL_STALLS);
+        }
+        return work;
+    }
+
+    /** Returns the log position up to which records may be delivered to clients. */
+    long deliveryLimit()
+    {
+        return isStalled ? log.head() : cursor.position();
+    }
+
+    private int advance()
     {
         if (journal.isFailed() || isSuspended && !resume())
         {
@@ -57,6 +94,7 @@ public final class JournalCursor
         }
 
         final int work = append();
+        skippedStreams.record(clock.nowMs());
         final boolean isBlocking = store.isBlockedBy(cursor);
         // Suspend journaling only if the log is still full because of messages that are waiting to be journaled. Check
         // this separately, because the stall detector can still report a stall after the journal has started to catch
@@ -74,7 +112,8 @@ public final class JournalCursor
     /** Returns the time at which records that the journal has not accepted are tried again. */
     public long deadlineNs()
     {
-        return lag() > 0 || isSuspended && !journal.isFailed() ? clock.retryNs() : CycleClock.NEVER;
+        return lag() > 0 || (isSuspended || !skippedStreams.isEmpty()) && !journal.isFailed() ?
+            clock.retryNs() : CycleClock.NEVER;
     }
 
     /** Returns the position of the first log record that has been neither journaled nor skipped. */
@@ -169,7 +208,13 @@ public final class JournalCursor
             final int record = log.offset(cursor.position());
             if (needsAppend(logBuffer, record))
             {
-                count += BatchFlyweight.count(logBuffer, record + RecordDescriptor.BODY_OFFSET);
+                final int batch = record + RecordDescriptor.BODY_OFFSET;
+                count += BatchFlyweight.count(logBuffer, batch);
+                if (!journal.isFailed())
+                {
+                    skippedStreams.add(
+                        BatchFlyweight.origin(logBuffer, batch), RecordDescriptor.last(logBuffer, record));
+                }
             }
             cursor.position(log.next(cursor.position()));
             work++;

@@ -24,7 +24,7 @@ final class NoDelivery implements Delivery
     }
 
     @Override
-    public int onCycle(final int limit)
+    public int onCycle(final int limit, final long end)
     {
         return 0;
     }

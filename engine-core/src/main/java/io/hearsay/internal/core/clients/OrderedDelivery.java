@@ -122,12 +122,12 @@ final class OrderedDelivery implements Delivery, OrderedReader
     }
 
     @Override
-    public int onCycle(final int limit)
+    public int onCycle(final int limit, final long end)
     {
         final UnsafeBuffer logBuffer = log.buffer();
         final long oldWakePosition = wakeCursor.position();
         for (int i = 0; members.writeUpTo(wakeCursor.position(), !positions.hasReady()) &&
-            i < limit && wakeCursor.position() < log.head(); i++)
+            i < limit && wakeCursor.position() < end; i++)
         {
             final int record = log.offset(wakeCursor.position());
             if (RecordDescriptor.isReport(logBuffer, record))
@@ -157,7 +157,7 @@ final class OrderedDelivery implements Delivery, OrderedReader
         {
             final int index = positions.peekReady();
             final Origin origin = origins.at(index);
-            final int written = origin == null ? NOTHING : deliver(origin);
+            final int written = origin == null ? NOTHING : deliver(origin, Math.max(end, wakeCursor.position()));
             if (written == BACK_PRESSURED)
             {
                 advance();
@@ -197,7 +197,7 @@ final class OrderedDelivery implements Delivery, OrderedReader
      *     {@link #BACK_PRESSURED} if the client's delivery ring is too full. The number is 0 if the messages were lost
      *     or the client does not subscribe to their topic.
      */
-    private int deliver(final Origin origin)
+    private int deliver(final Origin origin, final long end)
     {
         final int index = origin.index();
         if (positions.nextOf(index) == NOT_STARTED)
@@ -213,6 +213,10 @@ final class OrderedDelivery implements Delivery, OrderedReader
         final UnsafeBuffer logBuffer = log.buffer();
         final int record = retainedIndex.get(index, sequence);
         final int gap = record < 0 ? retainedIndex.getGap(index, sequence) : record;
+        if (record >= 0 && log.position(record) >= end)
+        {
+            return NOTHING; // The wake cursor has yet to reach the record.
+        }
         if (gap >= 0 && !missed.report())
         {
             return BACK_PRESSURED;

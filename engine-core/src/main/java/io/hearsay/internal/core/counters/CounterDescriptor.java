@@ -254,6 +254,8 @@ public enum CounterDescriptor
     JOURNAL_BACK_PRESSURED(141, "journal-back-pressured", "cycles",
         "Duty cycles in which the journal could not accept more messages."),
     JOURNAL_TIMEOUTS(142, "journal-timeouts", "events", "Times that the engine stopped waiting for a blocked journal."),
+    JOURNAL_STALLS(153, "journal-stalls", "events",
+        "Times that the journal accepted nothing for a second, so that messages were delivered without being stored."),
     JOURNAL_SKIPPED(143, "journal-skipped", "messages",
         "Messages that were not written to the journal because it was blocked for too long."),
     JOURNAL_SYNCED_POSITION(GAUGE, 160, "journal-synced-position", "bytes",

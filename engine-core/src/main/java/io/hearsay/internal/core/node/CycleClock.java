@@ -1,5 +1,6 @@
 package io.hearsay.internal.core.node;
 
+import org.agrona.collections.LongLongConsumer;
 import org.agrona.concurrent.NanoClock;
 
 /**
@@ -37,6 +38,7 @@ public final class CycleClock
     private long receiveDelayNs;
     private long lengthSincePause;
     private long sleepEndNs;
+    private LongLongConsumer listener = (monotonicNs, epochUs) -> {};
 
     public CycleClock(final NanoClock source)
     {
@@ -48,6 +50,12 @@ public final class CycleClock
     public long readNs()
     {
         return source.nanoTime() - offsetNs;
+    }
+
+    /** Sets the function that receives the monotonic and the wall-clock time whenever the cached time advances. */
+    public void listener(final LongLongConsumer function)
+    {
+        listener = function;
     }
 
     public void update(final long monotonicNs, final long epochUs)
@@ -62,6 +70,7 @@ public final class CycleClock
         nowNs = monotonicNs;
         nowUs = epochUs;
         nowMs = epochUs / 1_000;
+        listener.accept(monotonicNs, epochUs);
     }
 
     /** Records that the agent sleeps until a deadline or until input arrives. Such a sleep is not a pause. */

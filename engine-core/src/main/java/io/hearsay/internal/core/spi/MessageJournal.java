@@ -73,6 +73,16 @@ public interface MessageJournal
     long appendGap(long count, long timeMs);
 
     /**
+     * Records that this node has received a publisher's stream up to a sequence number, although some of the messages
+     * were left out of the journal. After a restart, {@link #restore} reports all of them as received.
+     *
+     * @param sequence the last sequence number of the received prefix of the stream, at least 1.
+     * @param timeMs the current time in epoch milliseconds.
+     * @return false if nothing was recorded, because the journal is currently full or has failed.
+     */
+    boolean appendSkipped(long origin, long sequence, long timeMs);
+
+    /**
      * Returns true if the journal has failed. A failed journal neither stores nor serves messages until the node
      * restarts.
      */

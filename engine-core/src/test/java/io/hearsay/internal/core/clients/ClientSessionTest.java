@@ -26,25 +26,18 @@ class ClientSessionTest
 
     private final NodeComponents node =
         new NodeComponents(new NodeFixture().context(new Settings(), new AcceptingJournal()));
-    private final TestPort port = new TestPort().following();
+    private final JournalCursor journalCursor = new JournalCursor(node.clock, node.store, node.settings, node.counters);
 
     @Test
     void shouldDeliverGapsButNoMessagesToJournalFollower()
     {
+        final TestPort port = new TestPort().following();
         appendGap();
-        final Publisher publisher = new Publisher(
-            node.clock, node.localNode, node.store, node.sender, new TableWriter(node.table, node.tableHealth),
-            null, node.counters,
-            new OutboundStreams(
-                node.clock, node.localNode, node.store, node.peers, node.sender, node.settings, node.counters,
-                node.errorHandler), null, null);
-        final ClientSession session = new ClientSession(
-            node.clock, node.localNode, node.topology, node.store, node.peers, node.settings, node.counters,
-            node.errorHandler, publisher, List.of(),
-            new JournalCursor(node.clock, node.store, node.settings, node.counters), new FakeMembers(), port);
-        appendBatch();
+        final ClientSession session = newSession(port);
+        appendBatch(0);
         appendGap();
-        appendBatch();
+        appendBatch(0);
+        journalCursor.onCycle();
         session.deliver();
 
         final List<Integer> types = new ArrayList<>();
@@ -54,14 +47,43 @@ class ClientSessionTest
         session.close(ClientPort.CLOSED_BY_CLIENT);
     }
 
-    private void appendBatch()
+    @Test
+    void shouldNotDeliverRecordsThatWaitForSignatureOfEarlierRecord()
+    {
+        final ClientSession session = newSession(new TestPort());
+        final int unsigned = appendBatch(RecordDescriptor.LOCAL | RecordDescriptor.UNSIGNED);
+        appendBatch(0);
+        journalCursor.onCycle();
+        assertEquals(0, session.deliver());
+
+        RecordDescriptor.flags(node.store.log().buffer(), unsigned, RecordDescriptor.LOCAL);
+        journalCursor.onCycle();
+
+        assertEquals(1, session.deliver());
+    }
+
+    private ClientSession newSession(final TestPort port)
+    {
+        final Publisher publisher = new Publisher(
+            node.clock, node.localNode, node.store, node.sender, new TableWriter(node.table, node.tableHealth),
+            null, node.counters,
+            new OutboundStreams(
+                node.clock, node.localNode, node.store, node.peers, node.sender, node.settings, node.counters,
+                node.errorHandler), null, null);
+        return new ClientSession(
+            node.clock, node.localNode, node.topology, node.store, node.peers, node.settings, node.counters,
+            node.errorHandler, publisher, List.of(), journalCursor, new FakeMembers(), port);
+    }
+
+    private int appendBatch(final int flags)
     {
         final int length = RecordDescriptor.BODY_OFFSET + LENGTH;
         final int offset = node.store.claim(length, 1);
         BatchFlyweight.putHeader(node.store.log().buffer(), offset + RecordDescriptor.BODY_OFFSET, 9, 1, 0, 1, 1);
         BatchFlyweight.entryLength(
             node.store.log().buffer(), offset + RecordDescriptor.BODY_OFFSET + BatchFlyweight.HEADER_LENGTH, 0);
-        node.store.log().append(offset, length, RecordDescriptor.BATCH, 0, 0, Origin.NONE);
+        node.store.log().append(offset, length, RecordDescriptor.BATCH, flags, 0, Origin.NONE);
+        return offset;
     }
 
     private void appendGap()

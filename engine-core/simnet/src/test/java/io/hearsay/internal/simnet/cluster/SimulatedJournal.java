@@ -30,6 +30,7 @@ public final class SimulatedJournal implements MessageJournal
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
     private final List<Long> gaps = new ArrayList<>();
     private final Map<Long, Long> starts = new LinkedHashMap<>();
+    private final Map<Long, Long> skipped = new LinkedHashMap<>();
     private long maxLength = Long.MAX_VALUE;
     private long readDelayNs;
     private int maxPendingReads = 16;
@@ -153,6 +154,7 @@ public final class SimulatedJournal implements MessageJournal
     {
         pendingReads.clear();
         isFailed = false;
+        skipped.forEach(this::restoreSkipped);
         final List<long[]> ranges = new ArrayList<>();
         restore((origin, first, last) -> ranges.add(new long[]{origin, first, last}));
         return ranges;
@@ -231,6 +233,33 @@ public final class SimulatedJournal implements MessageJournal
 
         gaps.add(count);
         return position;
+    }
+
+    @Override
+    public boolean appendSkipped(final long origin, final long sequence, final long timeMs)
+    {
+        if (isFull || isFailed)
+        {
+            return false;
+        }
+
+        skipped.merge(origin, sequence, Math::max);
+        return true;
+    }
+
+    /** Like the real journal, serves only the messages that follow the skipped ones after a restart. */
+    private void restoreSkipped(final long origin, final long last)
+    {
+        final SequenceSet known = accepted.computeIfAbsent(origin, (key) -> new SequenceSet());
+        final Stored stored = storedByOrigin.computeIfAbsent(origin, (key) -> new Stored());
+        for (long sequence = 1; sequence <= last; sequence++)
+        {
+            if (!known.contains(sequence))
+            {
+                known.add(sequence, sequence);
+                stored.from = Math.max(stored.from, sequence + 1);
+            }
+        }
     }
 
     @Override
