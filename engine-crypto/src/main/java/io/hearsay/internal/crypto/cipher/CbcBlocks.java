@@ -9,18 +9,18 @@ import static io.hearsay.internal.crypto.cipher.AesBlocks.BLOCK_LENGTH;
  * per key, and implicitly uses the last ciphertext block of the previous call (the <i>chain</i>) as its IV. XORing the
  * first plaintext block with {@code chain ^ IV} cancels the chain and applies the requested IV.
  */
-public final class CbcBlocks
+final class CbcBlocks
 {
     private final AesBlocks blocks;
     private long chainHigh;
     private long chainLow;
 
-    public CbcBlocks(final boolean deciphers)
+    CbcBlocks(final boolean deciphers)
     {
         blocks = deciphers ? AesBlocks.decipherChained() : AesBlocks.encipherChained();
     }
 
-    public void init(final byte[] key, final int length)
+    void init(final byte[] key, final int length)
     {
         blocks.init(key, length);
         chainHigh = 0;
@@ -31,7 +31,7 @@ public final class CbcBlocks
      * Encrypts one or more blocks from the source array into the target array. As a side effect, overwrites the first
      * input block in the source array.
      */
-    public void encipher(
+    void encipher(
         final long ivHigh,
         final long ivLow,
         final byte[] source,

@@ -137,6 +137,13 @@ class CheckersTest
             case LATE_COMPLETION -> () -> request().fail(nowNs + 5 * SECOND_NS, "timed out");
             case NEEDLESS_FAILURE -> () -> request().fail(nowNs, "rejected");
             case WRONG_RESPONSE -> () -> request().succeed(nowNs, "another payload");
+            case REPEATED_REQUEST -> () ->
+            {
+                final Operation request = request();
+                request.onExecuted();
+                request.onExecuted();
+                request.succeed(nowNs, request.payload());
+            };
             case LEAKED_THREAD -> () -> b.onThreadsAfterClose(1);
             case REPLICAS_DIVERGED -> () -> tableOfA.put("key", write(Operation.Type.PUT).payload());
             case WRITE_LOST -> () -> keepOldValue(Operation.Type.PUT);

@@ -18,6 +18,10 @@ record CompletionChecker(History history, Consumer<Violation> report)
         for (final Operation operation : history.operations)
         {
             checkDeadline(operation);
+            if (operation.executionCount() > 1)
+            {
+                report(Rule.REPEATED_REQUEST, operation, "was executed " + operation.executionCount() + " times");
+            }
             if (operation.isDone())
             {
                 checkOutcome(operation);

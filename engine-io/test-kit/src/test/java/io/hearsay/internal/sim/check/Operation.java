@@ -32,6 +32,7 @@ public final class Operation
     private String failure;
     private String response;
     private Operation replaced;
+    private int executionCount;
 
     Operation(
         final int id, final NodeHistory node, final Type type, final String key, final int length, final long startNs)
@@ -54,6 +55,17 @@ public final class Operation
     {
         endNs = nowNs;
         failure = reason;
+    }
+
+    /** Records that a handler has started to execute this request. */
+    public void onExecuted()
+    {
+        executionCount++;
+    }
+
+    int executionCount()
+    {
+        return executionCount;
     }
 
     /**

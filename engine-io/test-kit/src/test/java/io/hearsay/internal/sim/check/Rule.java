@@ -22,6 +22,7 @@ public enum Rule
     LATE_COMPLETION,
     NEEDLESS_FAILURE,
     WRONG_RESPONSE,
+    REPEATED_REQUEST,
     LEAKED_THREAD,
 
     // Table

@@ -111,6 +111,7 @@ final class Application
     {
         hearsay.endpoint(Responder.ECHO.name()).serveSync(request ->
         {
+            history.find(request.value()).onExecuted();
             enter(Callback.RESPONDER);
             return request.value();
         });
