@@ -69,6 +69,12 @@ public record Wait(Host host, AgentInvoker engineInvoker, EventSource source)
         }
     }
 
+    /** Returns a wait for a condition that the event source does not report. */
+    public Wait polling()
+    {
+        return new Wait(host, engineInvoker, null);
+    }
+
     /**
      * Pauses once between two checks of a condition. The interrupt flag is preserved.
      *

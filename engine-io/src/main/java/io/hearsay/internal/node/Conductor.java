@@ -122,12 +122,13 @@ final class Conductor
         gaps = new GapListeners(registrations, errors, nowNs);
         states = new StateListeners(registrations);
         subscriptions = new Subscriptions(registrations, gaps);
-        operations = new Operations(options, connection, completer, errors);
+        final FutureLimit futureLimit = new FutureLimit(connection, completer, workers);
+        operations = new Operations(options, connection, completer, futureLimit, errors);
         queueLimit = new CallbackQueueLimit(
             queueCapacity, () -> dispatcher.queuedLength() + executors.queuedLength(), operations::hasPending);
         directory = new EndpointDirectory(host, connection, operations, completer);
         responders = new Responders(host, connection, operations, registrations, directory, errors::onCallbackError);
-        requester = new Requester(host, connection, operations, completer, directory, members);
+        requester = new Requester(host, connection, operations, completer, futureLimit, directory, members);
         monitor = new HealthMonitor(connection, dispatcher, executors, errors, nowNs);
     }
 

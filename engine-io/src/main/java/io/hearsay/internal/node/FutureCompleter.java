@@ -1,13 +1,14 @@
 package io.hearsay.internal.node;
 
+import io.hearsay.internal.host.Host;
+
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
-
-import io.hearsay.internal.host.Host;
 
 /**
  * Completes futures on worker threads. Completing a future runs the application callbacks that are attached to it, and
@@ -32,6 +33,9 @@ final class FutureCompleter
     private final ArrayDeque<Completion<?>> queue = new ArrayDeque<>();
     private final List<CompletionWorker> pool = new ArrayList<>();
     private CompletionWorker idle;
+
+    /** The size of the queue, for threads that must not contend for the lock. */
+    private final AtomicInteger queuedCount = new AtomicInteger();
     /**
      * The number of overdue futures. A future is overdue if it has been waiting for a worker thread since before the
      * last periodic check of the thread pool.
@@ -104,6 +108,7 @@ final class FutureCompleter
         final CompletableFuture<T> future, final Supplier<? extends T> value, final Throwable failure)
     {
         queue.add(new Completion<>(future, value, failure));
+        queuedCount.lazySet(queue.size());
     }
 
     void fail(final CompletableFuture<?> future, final Throwable failure)
@@ -145,6 +150,12 @@ final class FutureCompleter
     synchronized boolean hasQueued()
     {
         return !queue.isEmpty();
+    }
+
+    /** Returns the number of futures that are waiting for a worker thread. */
+    int queuedCount()
+    {
+        return queuedCount.get();
     }
 
     /**
@@ -205,6 +216,7 @@ final class FutureCompleter
 
         idle = idle == worker ? null : idle;
         worker.running = queue.poll();
+        queuedCount.lazySet(queue.size());
         if (worker.running != null)
         {
             overdueCount = Math.max(0, overdueCount - 1);

@@ -151,7 +151,7 @@ final class NodeTable<V> implements Table<V>
     private void writeOrThrow(final String key, final byte[] value, final Write write)
     {
         final byte[] keyBytes = keyBytes(key);
-        final long result = operations.offer(action(keyBytes, value, write), Long.MAX_VALUE);
+        final long result = operations.offerWithFuture(action(keyBytes, value, write), Long.MAX_VALUE);
         if (result < 0)
         {
             throw Operations.rejection(result, () -> TableLimits.explain(keyBytes.length, value.length));

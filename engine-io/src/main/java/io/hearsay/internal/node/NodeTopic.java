@@ -58,7 +58,7 @@ final class NodeTopic<T> implements Topic<T>
     CompletableFuture<Receipt> publishWithoutBlocking(final T value)
     {
         final DirectBuffer payload = encoding.encode(name, value);
-        final long result = operations.offer(() -> offer(payload), 0);
+        final long result = operations.offerWithFuture(() -> offer(payload), 0);
         return result > 0 ? operations.track(result) :
             CompletableFuture.failedFuture(Operations.rejection(result, () -> explainTooLong(payload)));
     }

@@ -47,6 +47,7 @@ final class Operations
     private final Host host;
     private final ConnectionReference connection;
     private final FutureCompleter completer;
+    private final FutureLimit futureLimit;
     private final ErrorHandler errors;
     private final long maxBlockNs;
     private final long receiptTimeoutNs;
@@ -80,10 +81,12 @@ final class Operations
         final NodeOptions options,
         final ConnectionReference connection,
         final FutureCompleter completer,
+        final FutureLimit futureLimit,
         final ErrorHandler errors)
     {
         this.connection = connection;
         this.completer = completer;
+        this.futureLimit = futureLimit;
         this.errors = errors;
         host = options.host();
         maxBlockNs = options.maxBlockNs();
@@ -101,7 +104,7 @@ final class Operations
     CompletableFuture<Receipt> publish(final LongSupplier action, final Supplier<String> tooLong)
     {
         final long startNs = host.nanoTime();
-        final long result = offer(action, Long.MAX_VALUE);
+        final long result = offerWithFuture(action, Long.MAX_VALUE);
         if (result > 0)
         {
             return track(result, startNs);
@@ -125,6 +128,7 @@ final class Operations
         final long excessNs = Math.max(0, host.nanoTime() - startNs - QUEUEING_TIMEOUT_NS);
         final PendingReceipt receipt =
             new PendingReceipt(position, startNs + excessNs + receiptTimeoutNs, host.newFuture());
+        futureLimit.onPending();
         added.add(receipt);
         if (connection.get().outcome(position) != ReceiptOutcome.PENDING)
         {
@@ -175,7 +179,8 @@ final class Operations
             throw new IllegalArgumentException(tooLong.get());
         }
 
-        final String message = "The operation was not accepted: " + OfferResult.of(result).explanation() + ".";
+        final String message = "The operation was not accepted: " + OfferResult.of(result).explanation() +
+            (result == GossipClient.BACK_PRESSURED ? ", or too many receipts and requests are pending." : ".");
         if (result == GossipClient.NOT_CONNECTED)
         {
             return new NotConfirmedException(
@@ -201,14 +206,28 @@ final class Operations
      */
     long offer(final LongSupplier action, final long timeoutNs)
     {
+        return offer(action, timeoutNs, false);
+    }
+
+    /** Works like {@link #offer}, but also treats too many incomplete futures as back pressure. */
+    long offerWithFuture(final LongSupplier action, final long timeoutNs)
+    {
+        return offer(action, timeoutNs, true);
+    }
+
+    private long offer(final LongSupplier action, final long timeoutNs, final boolean hasFuture)
+    {
         final long startNs = host.nanoTime();
         long token = Wait.FIRST;
         while (isAccepting)
         {
-            final long result = connection.client().isConnected() ? action.getAsLong() : GossipClient.BACK_PRESSURED;
+            final boolean isLimited = hasFuture && futureLimit.isReached();
+            final long result =
+                connection.client().isConnected() && !isLimited ? action.getAsLong() : GossipClient.BACK_PRESSURED;
             if (result == GossipClient.BACK_PRESSURED)
             {
-                token = connection.get().spaceWait().pause(token, startNs, Math.min(timeoutNs, maxBlockNs));
+                final Wait wait = connection.get().spaceWait();
+                token = (isLimited ? wait.polling() : wait).pause(token, startNs, Math.min(timeoutNs, maxBlockNs));
             }
             if (result != GossipClient.BACK_PRESSURED || token == Wait.EXPIRED)
             {
@@ -257,7 +276,10 @@ final class Operations
         return receipts.isEmpty() ? Long.MAX_VALUE : receipts.peek().deadlineNs - nowNs;
     }
 
-    /** Completes the futures of messages whose delivery confirmation has succeeded, failed or timed out. */
+    /**
+     * Completes the futures of messages whose delivery confirmation has succeeded, failed or timed out. Consecutive
+     * futures with the same outcome share an exception, because a stack trace is much larger than a future.
+     */
     int pollReceipts(final long nowNs)
     {
         for (PendingReceipt receipt = added.poll(); receipt != null; receipt = added.poll())
@@ -266,6 +288,8 @@ final class Operations
         }
 
         int work = 0;
+        int failedOutcome = ReceiptOutcome.PENDING;
+        NotConfirmedException failure = null;
         for (PendingReceipt receipt = receipts.peek(); receipt != null; receipt = receipts.peek())
         {
             final int outcome = connection.get().outcome(receipt.position);
@@ -273,15 +297,14 @@ final class Operations
             {
                 completer.submit(receipt.future, () -> new Confirmation(ReceiptOutcome.memberCount(outcome)), null);
             }
-            else if (outcome != ReceiptOutcome.PENDING)
+            else if (outcome != ReceiptOutcome.PENDING || nowNs - receipt.deadlineNs >= 0)
             {
-                completer.fail(
-                    receipt.future, new NotConfirmedException(explainUnconfirmed(ReceiptOutcome.memberCount(outcome))));
-            }
-            else if (nowNs - receipt.deadlineNs >= 0)
-            {
-                completer.fail(receipt.future, new NotConfirmedException("Delivery was not confirmed within " +
-                    TimeUnit.NANOSECONDS.toMillis(receiptTimeoutNs) + " ms. The message may still be delivered."));
+                if (failure == null || outcome != failedOutcome)
+                {
+                    failure = new NotConfirmedException(explainUnconfirmed(outcome));
+                    failedOutcome = outcome;
+                }
+                completer.fail(receipt.future, failure);
             }
             else
             {
@@ -290,12 +313,22 @@ final class Operations
             receipts.remove();
             work++;
         }
-
+        if (work > 0)
+        {
+            futureLimit.onSettled(work);
+        }
         return work;
     }
 
-    private String explainUnconfirmed(final int memberCount)
+    private String explainUnconfirmed(final int outcome)
     {
+        if (outcome == ReceiptOutcome.PENDING)
+        {
+            return "Delivery was not confirmed within " + TimeUnit.NANOSECONDS.toMillis(receiptTimeoutNs) +
+                " ms. The message may still be delivered.";
+        }
+
+        final int memberCount = ReceiptOutcome.memberCount(outcome);
         final int minMembers = connection.client().minMembers();
         if (memberCount > 0 && memberCount < minMembers)
         {
@@ -334,9 +367,10 @@ final class Operations
         finally
         {
             connection.get().failPendingRequests();
+            final NotConfirmedException failure = new NotConfirmedException(CLOSED);
             while (!receipts.isEmpty())
             {
-                completer.fail(receipts.remove().future, new NotConfirmedException(CLOSED));
+                completer.fail(receipts.remove().future, failure);
             }
         }
     }

@@ -35,6 +35,7 @@ final class Requester
     private final ConnectionReference connection;
     private final Operations operations;
     private final FutureCompleter completer;
+    private final FutureLimit futureLimit;
     private final EndpointDirectory directory;
     private final MemberListeners members;
 
@@ -51,6 +52,7 @@ final class Requester
         final ConnectionReference connection,
         final Operations operations,
         final FutureCompleter completer,
+        final FutureLimit futureLimit,
         final EndpointDirectory directory,
         final MemberListeners members)
     {
@@ -58,6 +60,7 @@ final class Requester
         this.connection = connection;
         this.operations = operations;
         this.completer = completer;
+        this.futureLimit = futureLimit;
         this.directory = directory;
         this.members = members;
         random = new Random(host.random());
@@ -89,6 +92,7 @@ final class Requester
         final CompletableFuture<R> future = host.newFuture();
         final ResponseHandler handler = (outcome, buffer, offset, length) ->
         {
+            futureLimit.onSettled(1);
             final byte[] bytes = Encoding.copy(buffer, offset, length);
             if (outcome == ResponseHandler.Outcome.OK)
             {
@@ -101,11 +105,15 @@ final class Requester
         };
 
         final DirectBuffer payload = request.payload;
-        final long result = operations.offer(
+        final long result = operations.offerWithFuture(
             () -> connection.client().request(
                 member.nodeId(), payload, 0, payload.capacity(), request.name.number(), remainingNs(request), handler),
             remainingNs(request));
-        if (result < 0)
+        if (result >= 0)
+        {
+            futureLimit.onPending();
+        }
+        else
         {
             future.completeExceptionally(result == GossipClient.NOT_CONNECTED ?
                 failure(member, request, ResponseHandler.Outcome.DISCONNECTED, "") :

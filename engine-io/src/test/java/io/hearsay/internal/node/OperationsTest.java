@@ -32,10 +32,11 @@ class OperationsTest extends HearsayFixture
                 method.getName().equals("outcome") ? (Object)outcomes[(int)(long)arguments[0]] :
                 method.getName().equals("client") ? client :
                 method.getName().equals("signal") ? new Signal(Host.REAL) : null));
-        final FutureCompleter completer = new FutureCompleter(new Workers(Host.REAL), 0);
+        final Workers workers = new Workers(Host.REAL);
+        final FutureCompleter completer = new FutureCompleter(workers, 0);
         final Operations operations = new Operations(
             new NodeOptions(Host.REAL, new Settings(), null, 0, false, null, null),
-            connection, completer, errors::add);
+            connection, completer, new FutureLimit(connection, completer, workers), errors::add);
 
         final CompletableFuture<Receipt> pending = operations.track(4);
         final CompletableFuture<Receipt> tooFew = operations.track(2);

@@ -1,0 +1,50 @@
+package io.hearsay.internal.node;
+
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Limits the heap that a node's incomplete futures occupy. The engine's buffers cannot limit it, because a receipt or a
+ * request stays pending after its message has left them. Concurrent callers can exceed the limit by one future each.
+ * Thread-safe.
+ */
+final class FutureLimit
+{
+    /** The receipts for this many messages occupy about 30 MB. */
+    static final int MAX_INCOMPLETE = 256 * 1024;
+
+    private final ConnectionReference connection;
+    private final FutureCompleter completer;
+    private final Workers workers;
+    private final AtomicInteger pendingCount = new AtomicInteger();
+
+    FutureLimit(final ConnectionReference connection, final FutureCompleter completer, final Workers workers)
+    {
+        this.connection = connection;
+        this.completer = completer;
+        this.workers = workers;
+    }
+
+    /** Records a future whose outcome is not yet known. */
+    void onPending()
+    {
+        pendingCount.incrementAndGet();
+    }
+
+    /** Records that pending futures have been passed to the completer. */
+    void onSettled(final int count)
+    {
+        pendingCount.addAndGet(-count);
+    }
+
+    /**
+     * Returns true if the calling thread must wait before it starts an operation that has a future. A thread never
+     * waits for work that it may have to do itself: a callback thread completes futures, and with callbacks on the
+     * engine's thread, that thread also detects the outcomes.
+     */
+    boolean isReached()
+    {
+        final int pending = pendingCount.get();
+        return pending + completer.queuedCount() >= MAX_INCOMPLETE &&
+            (pending >= MAX_INCOMPLETE || !workers.isCurrentThread()) && !connection.get().isEngineThread();
+    }
+}
