@@ -14,6 +14,8 @@
 
     <properties>
         <hearsay.module>io.hearsay.examples</hearsay.module>
+        <examples.logging>-Djava.util.logging.config.file="${project.basedir}/logging.properties"</examples.logging>
+        <examples.flags>${hearsay.jvm.flags} ${examples.logging}</examples.flags>
         <maven.deploy.skip>true</maven.deploy.skip>
         <maven.install.skip>true</maven.install.skip>
         <maven.javadoc.skip>true</maven.javadoc.skip>
@@ -165,7 +167,7 @@
                                     <executable>${java.home}/bin/java</executable>
                                     <workingDirectory>${hearsay.root}</workingDirectory>
                                     <classpathScope>runtime</classpathScope>
-                                    <commandlineArgs>${hearsay.jvm.flags} ${demo.properties} ${demo.main}</commandlineArgs>
+                                    <commandlineArgs>${examples.flags} ${demo.properties} ${demo.main}</commandlineArgs>
                                 </configuration>
                             </execution>
                         </executions>
@@ -197,7 +199,7 @@
                                     <workingDirectory>${hearsay.root}</workingDirectory>
                                     <classpathScope>runtime</classpathScope>
                                     <commandlineArgs>
-                                        ${hearsay.jvm.flags} -Ddemo.messages=${demo.messages} ${demo.main}
+                                        ${examples.flags} -Ddemo.messages=${demo.messages} ${demo.main}
                                     </commandlineArgs>
                                 </configuration>
                             </execution>
@@ -225,7 +227,7 @@
                                     <executable>${java.home}/bin/java</executable>
                                     <classpathScope>runtime</classpathScope>
                                     <commandlineArgs>
-                                        ${hearsay.jvm.flags} -classpath %classpath io.hearsay.examples.${example}
+                                        ${examples.flags} -classpath %classpath io.hearsay.examples.${example}
                                     </commandlineArgs>
                                 </configuration>
                             </execution>

@@ -131,7 +131,7 @@ public final class StatusPage implements HttpHandler
                 isReady = HealthLine.problems(status::get).isEmpty() && status.members().stream().anyMatch(member ->
                     member.state() == MemberEntry.STATE_ALIVE && member.nodeId() != headline.info().nodeId());
             }
-            lines.add(headline.text());
+            headline.text().lines().forEach(lines::add);
             status.errors().stream().map(ErrorEntry::summary).forEach(lines::add);
         }
         catch (final IOException ignore)

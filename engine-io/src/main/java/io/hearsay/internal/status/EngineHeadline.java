@@ -29,7 +29,7 @@ public record EngineHeadline(EngineInfo info, String address, EngineState state,
         {
             case RUNNING -> node + ", " + pid + ", up " + Amounts.duration(nowMs - info.startMs());
             case STALLED -> pid + " has not responded for " + Amounts.duration(nowMs - activityMs) + "\n" + node;
-            case DEAD -> pid + " died, last heartbeat " +
+            case DEAD -> pid + " died or is suspended, last heartbeat " +
                 Instant.ofEpochMilli(activityMs).truncatedTo(ChronoUnit.SECONDS) + "\n" + node;
             case CLOSED -> pid + " closed its engine\n" + node;
         };

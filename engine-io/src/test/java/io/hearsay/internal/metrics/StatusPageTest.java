@@ -65,6 +65,20 @@ class StatusPageTest
         }
     }
 
+    /** The page takes the first two lines as its headings, and the remaining lines as errors. */
+    @Test
+    void shouldStartStatusOfDeadEngineWithTwoHeadings() throws IOException
+    {
+        try (EngineFileFixture engine = new EngineFileFixture(directory, 1))
+        {
+            new DistinctErrorLog(engine.file.errorLog(), () -> 1).record(new IllegalStateException("injected"));
+
+            final String text = new StatusPage(directory, () -> Long.MAX_VALUE / 2).status().text();
+
+            assertTrue(text.matches("pid \\d+ died .*\nnode .*\n.*injected.*\n"), text);
+        }
+    }
+
     @Test
     void shouldShowHostileNamesWithoutClippingAtBothWidths() throws Exception
     {

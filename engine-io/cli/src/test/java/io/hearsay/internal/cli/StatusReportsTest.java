@@ -416,7 +416,8 @@ class StatusReportsTest
             "pid 1234 has not responded for 3.0 s\nnode 00000000000000ab at 10.0.0.1:7400",
             headline(EngineState.STALLED, NOW_MS - 3_000));
         assertEquals(
-            "pid 1234 died, last heartbeat 2023-11-14T22:12:20Z\nnode 00000000000000ab at 10.0.0.1:7400",
+            "pid 1234 died or is suspended, last heartbeat 2023-11-14T22:12:20Z\n" +
+            "node 00000000000000ab at 10.0.0.1:7400",
             headline(EngineState.DEAD, NOW_MS - 60_000));
         assertEquals(
             "pid 1234 closed its engine\nnode 00000000000000ab at 10.0.0.1:7400",

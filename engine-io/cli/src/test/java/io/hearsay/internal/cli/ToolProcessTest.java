@@ -217,7 +217,7 @@ class ToolProcessTest
 
         engine.destroyForcibly().waitFor();
         Await.until(
-            () -> call(0, "stat", "--dir", node()).startsWith("pid " + engine.pid() + " died, last heartbeat "),
+            () -> call(0, "stat", "--dir", node()).startsWith("pid " + engine.pid() + " died or is suspended"),
             "stat to report the terminated engine");
         for (final String tool : List.of("peers", "origins", "clients", "latency", "errors"))
         {
