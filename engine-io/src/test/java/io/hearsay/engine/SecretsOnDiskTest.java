@@ -1,5 +1,6 @@
 package io.hearsay.engine;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -153,7 +154,8 @@ class SecretsOnDiskTest
     {
         for (final byte[] bytes : written)
         {
-            final String text = new String(bytes, ISO_8859_1);
+            final String text = textWithoutZeroPages(bytes);
+            final String lowerCase = text.toLowerCase(Locale.ROOT);
             for (int at = 0; at + 8 <= key.length; at += 8)
             {
                 final byte[] part = Arrays.copyOfRange(key, at, at + 8);
@@ -162,7 +164,7 @@ class SecretsOnDiskTest
                 final String hex = HexFormat.of().formatHex(part);
                 assertFalse(text.contains(new String(part, ISO_8859_1)), "Found raw key bytes");
                 assertFalse(text.contains(new String(reversed, ISO_8859_1)), "Found raw key bytes");
-                assertFalse(text.toLowerCase(Locale.ROOT).contains(hex), "Found the key in hexadecimal");
+                assertFalse(lowerCase.contains(hex), "Found the key in hexadecimal");
             }
             for (final Charset charset : List.of(UTF_8, ISO_8859_1, UTF_16BE, UTF_16LE))
             {
@@ -170,6 +172,29 @@ class SecretsOnDiskTest
                 assertFalse(text.contains(encoded), "Found the passphrase in " + charset);
             }
         }
+    }
+
+    /**
+     * Shortens each sequence of zero pages to one page, because the files are large and mostly unused. No secret is as
+     * long as a page, so the search has the same result.
+     */
+    private static String textWithoutZeroPages(final byte[] bytes)
+    {
+        final byte[] zeros = new byte[4_096];
+        final ByteArrayOutputStream kept = new ByteArrayOutputStream();
+        boolean wasZero = false;
+        for (int at = 0; at < bytes.length; at += zeros.length)
+        {
+            final int length = Math.min(zeros.length, bytes.length - at);
+            final boolean isZero = Arrays.equals(bytes, at, at + length, zeros, 0, length);
+            if (!isZero || !wasZero)
+            {
+                kept.write(bytes, at, length);
+            }
+            wasZero = isZero;
+        }
+
+        return kept.toString(ISO_8859_1);
     }
 
     /** Derives the key from the passphrase independently of the production code. */

@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -211,12 +212,14 @@ final class JournalFixture implements AutoCloseable
                 BatchFlyweight.firstSequence(buffer, offset) + i);
             final int entryLength = BatchFlyweight.entryLength(buffer, at);
             at += BatchFlyweight.ENTRY_HEADER_LENGTH;
-            for (int j = 0; j < entryLength; j++)
+            final byte[] payload = new byte[entryLength];
+            buffer.getBytes(at, payload);
+            // All bytes equal the first byte if the payload equals itself shifted by one. This comparison is much
+            // faster than a loop.
+            if (entryLength > 0 &&
+                (payload[0] != expected || !Arrays.equals(payload, 0, entryLength - 1, payload, 1, entryLength)))
             {
-                if (buffer.getByte(at + j) != expected)
-                {
-                    throw new AssertionError("Corrupt payload from origin " + BatchFlyweight.origin(buffer, offset));
-                }
+                throw new AssertionError("Corrupt payload from origin " + BatchFlyweight.origin(buffer, offset));
             }
             at += entryLength;
         }

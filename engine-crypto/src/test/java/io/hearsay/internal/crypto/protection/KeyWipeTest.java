@@ -227,17 +227,22 @@ class KeyWipeTest
         final Path file = directory.resolve("reachable.hprof");
         ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class).dumpHeap(file.toString(), true);
         final List<Secret> sought = secrets.stream().filter(secret -> secret.key == key).toList();
-        final long[] firsts = sought.stream().mapToLong(secret -> secret.inverted[0]).toArray();
+        // This filter on the first two bytes rejects almost every offset with one array access.
+        final boolean[] isPrefix = new boolean[1 << Short.SIZE];
+        sought.forEach(secret -> isPrefix[(int)(secret.inverted[0] >>> Long.SIZE - Short.SIZE)] = true);
         final Set<String> found = new TreeSet<>();
         try (FileChannel channel = FileChannel.open(file))
         {
             final MappedByteBuffer dump = channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size());
-            for (int at = 0; at <= dump.limit() - 32; at++)
+            final UnsafeBuffer bytes = new UnsafeBuffer(dump);
+            final int last = dump.limit() - 32;
+            int prefix = ~bytes.getByte(0) & 0xFF;
+            for (int at = 0; at <= last; at++)
             {
-                final long inverted = ~dump.getLong(at);
-                for (int i = 0; i < firsts.length; i++)
+                prefix = (prefix << 8 | ~bytes.getByte(at + 1) & 0xFF) & 0xFFFF;
+                for (int i = 0; isPrefix[prefix] && i < sought.size(); i++)
                 {
-                    if (inverted == firsts[i] && isAt(dump, at, sought.get(i)))
+                    if (isAt(dump, at, sought.get(i)))
                     {
                         found.add(sought.get(i).name);
                     }
