@@ -187,6 +187,7 @@ class HostileFloodTest
             .errorHandler(errors::add)
             .keyFile(TestEngines.keyFile(parent, "key"))
             .option("hearsay.algorithm", algorithm.label())
+            .option("hearsay.closeTimeout", "100ms") // Some tests stop a peer, which then acknowledges nothing.
             .externalAgent(true));
         open.add(engine);
         final AgentInvoker invoker = new AgentInvoker(errors::add, null, engine.agent());
