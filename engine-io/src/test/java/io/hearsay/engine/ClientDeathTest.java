@@ -168,7 +168,7 @@ class ClientDeathTest
     @Test
     void shouldPublishAcceptedMessagesOfKilledClientsOnce()
     {
-        Seeded.run(3, this::killClientInEachMode);
+        Seeded.run(Seeded.count(1, 3), this::killClientInEachMode);
     }
 
     private void killClientInEachMode(final SplittableRandom random)

@@ -18,6 +18,7 @@ import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.spi.PacketHandler;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.testing.Allocation;
+import io.hearsay.internal.core.testing.Seeded;
 import org.agrona.CloseHelper;
 import org.agrona.collections.MutableInteger;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class UdpConnectedTest
 {
+    private static final int ROUND_TRIPS = Seeded.count(20_000, 100_000);
     private final NetFixture net = new NetFixture();
     private final List<DatagramChannel> peers = new ArrayList<>();
     private final ByteBuffer datagram = ByteBuffer.allocateDirect(8);
@@ -269,12 +271,12 @@ class UdpConnectedTest
             final PacketHandler reply = (address, buffer, offset, length) ->
                 assertTrue(lossy.send(toA, buffer, offset, length) == length);
 
-            pingPong(a, toB, lossy, reply, large, 100_000);
+            pingPong(a, toB, lossy, reply, large, ROUND_TRIPS);
             assertEquals(1, net.count(TRANSPORT_CONNECTED));
             assertEquals(1, other.count(TRANSPORT_CONNECTED));
 
             Allocation.assertEndsAtZero(
-                10, () -> assertEquals(100_000, pingPong(a, toB, lossy, reply, large, 100_000)));
+                10, () -> assertEquals(ROUND_TRIPS, pingPong(a, toB, lossy, reply, large, ROUND_TRIPS)));
         }
         assertEquals(List.of(), other.errors);
     }

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 import io.hearsay.Table;
+import io.hearsay.internal.core.testing.Seeded;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -54,7 +55,7 @@ class LimitServiceTest
     @Test
     void shouldPassWithoutTheBug()
     {
-        TestCluster.test(100, cluster ->
+        TestCluster.test(Seeded.count(20, 100), cluster ->
         {
             cluster.loss(0.1);
             final Table<String> a = cluster.join("a").table("limits");

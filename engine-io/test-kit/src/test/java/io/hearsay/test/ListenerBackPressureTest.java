@@ -10,6 +10,7 @@ import io.hearsay.Codec;
 import io.hearsay.GapCause;
 import io.hearsay.Hearsay;
 import io.hearsay.Topic;
+import io.hearsay.internal.core.testing.Seeded;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -38,7 +39,7 @@ class ListenerBackPressureTest
             // No third member joins, so each call takes 100 ms.
             topic.subscribe(message -> b.awaitMembers(3, Duration.ofMillis(100)), cluster.executor("b"));
 
-            flood(cluster, a.topic("x", Codec.bytes()));
+            flood(cluster, a.topic("x", Codec.bytes()), COUNT);
             cluster.run(Duration.ofSeconds(2));
 
             assertEquals(Set.of(GapCause.LISTENER_OVERFLOW), gaps);
@@ -49,6 +50,7 @@ class ListenerBackPressureTest
     @Test
     void shouldLoseNothingIfAListenerPublishesMoreThanItReceives()
     {
+        final int count = Seeded.count(3_000, COUNT); // Both counts exceed the capacity of the log.
         TestCluster.test(1, cluster ->
         {
             final Hearsay a = cluster.join("a");
@@ -59,16 +61,16 @@ class ListenerBackPressureTest
             b.topic("in", Codec.bytes()).subscribe(message ->
                 IntStream.range(0, 3).forEach(i -> b.topic("out", Codec.bytes()).publish(message.value())));
 
-            flood(cluster, a.topic("in", Codec.bytes()));
+            flood(cluster, a.topic("in", Codec.bytes()), count);
             cluster.run(Duration.ofSeconds(30));
 
-            assertEquals(3 * COUNT, received.get());
+            assertEquals(3 * count, received.get());
         });
     }
 
-    private static void flood(final TestCluster cluster, final Topic<byte[]> topic)
+    private static void flood(final TestCluster cluster, final Topic<byte[]> topic, final int count)
     {
-        for (int i = 0; i < COUNT; i++)
+        for (int i = 0; i < count; i++)
         {
             while (!topic.tryPublish(new byte[8_000]))
             {

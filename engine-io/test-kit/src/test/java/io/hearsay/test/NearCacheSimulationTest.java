@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.hearsay.Hearsay;
 import io.hearsay.cache.NearCache;
+import io.hearsay.internal.core.testing.Seeded;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -37,7 +38,7 @@ class NearCacheSimulationTest
     void shouldKeepNoStaleEntryAfterRandomFaults()
     {
         final int first = Integer.getInteger("cache.firstSeed", 1);
-        final int count = Integer.getInteger("cache.seeds", Boolean.getBoolean("hearsay.test.long") ? 60 : 6);
+        final int count = Integer.getInteger("cache.seeds", Seeded.count(3, 60));
         for (int seed = first; seed < first + count; seed++)
         {
             random = new SplittableRandom(seed);

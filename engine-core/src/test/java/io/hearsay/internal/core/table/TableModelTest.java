@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
+import io.hearsay.internal.core.testing.Seeded;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
@@ -43,7 +44,7 @@ class TableModelTest
     @Test
     void shouldConvergeWithoutLosingOrResurrectingValues()
     {
-        for (int seed = 0; seed < Integer.getInteger("table.seeds", 150); seed++)
+        for (int seed = 0; seed < Integer.getInteger("table.seeds", Seeded.count(40, 150)); seed++)
         {
             try
             {

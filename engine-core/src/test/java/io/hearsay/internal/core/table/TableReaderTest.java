@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 
+import io.hearsay.internal.core.testing.Seeded;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
 
@@ -98,7 +99,7 @@ class TableReaderTest
             }
         }, task -> new Thread(task).start());
 
-        for (int i = 1; i < 400_000 && !reading.isDone(); i++)
+        for (int i = 1; i < Seeded.count(100_000, 400_000) && !reading.isDone(); i++)
         {
             replica.pass(1);
             replica.put("key-" + i % keyCount, (i + ",").repeat(20));

@@ -7,6 +7,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.testing.Seeded;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -153,7 +154,7 @@ class TableStoreTest
         final SplittableRandom random = new SplittableRandom(1);
         final TableSummary summary = new TableSummary();
         int acceptedCount = 0;
-        for (int i = 0; i < 20_000; i++)
+        for (int i = 0; i < Seeded.count(4_000, 20_000); i++)
         {
             final UnsafeBuffer entry = peer.put("key-" + i % 20, "value", SECOND_US);
             entry.putByte(random.nextInt(entry.capacity()), (byte)random.nextInt());

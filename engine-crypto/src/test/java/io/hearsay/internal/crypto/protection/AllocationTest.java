@@ -6,6 +6,7 @@ import java.util.Map;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.testing.Allocation;
+import io.hearsay.internal.core.testing.Seeded;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.crypto.keys.ClusterKey;
@@ -23,8 +24,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 class AllocationTest
 {
     private static final int SENDERS = 5;
-    private static final int WARM_UP_ROUNDS = 4_000;
-    private static final int BATCH_ROUNDS = 4_000;
+    private static final int WARM_UP_ROUNDS = Seeded.count(1_000, 4_000);
+    private static final int BATCH_ROUNDS = Seeded.count(1_000, 4_000);
     private static final int BATCHES = 10;
     private static final int[] BODY_LENGTHS = {0, 20, 64, 1_400, 8_000};
 

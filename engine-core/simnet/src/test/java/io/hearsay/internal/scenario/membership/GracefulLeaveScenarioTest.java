@@ -5,6 +5,7 @@ import java.util.SplittableRandom;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.testing.Seeded;
 import io.hearsay.internal.scenario.support.Traffic;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
@@ -24,7 +25,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  */
 class GracefulLeaveScenarioTest
 {
-    private static final int CLOSES = 1_000;
+    private static final int CLOSES = Seeded.count(200, 1_000);
     private static final int MAX_MESSAGES = 10_000;
 
     @Test

@@ -14,7 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 /** Runs a fixed set of random scenarios. {@link Swarm} runs new ones. */
 class SwarmTest
 {
-    private static final int SHORT_SEEDS = 20;
+    private static final int SHORT_SEEDS = 6;
     private static final int LONG_SEEDS = 100;
 
     static LongStream shortSeeds()
