@@ -20,6 +20,7 @@ import io.hearsay.engine.TopicName;
 import io.hearsay.internal.core.testing.Await;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
@@ -93,6 +94,7 @@ class TopicTest extends HearsayFixture
         assertEquals(List.of("plumless 1", "buckeroo 2"), List.of(events.take(), events.take()));
     }
 
+    @Tag("long")
     @Test
     void shouldRetainNothingForAMillionTopicNames() throws InterruptedException
     {

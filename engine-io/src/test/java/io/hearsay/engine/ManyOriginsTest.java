@@ -9,6 +9,7 @@ import io.hearsay.internal.journal.Journal;
 import io.hearsay.internal.journal.JournalContext;
 import io.hearsay.internal.journal.SyncPolicy;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
  * Verifies that a peer that keeps changing its node ID cannot exhaust the heap through the journal. The journal must
  * keep appending and restart successfully with a 64 MiB heap.
  */
+@Tag("long")
 @Timeout(120)
 class ManyOriginsTest
 {

@@ -12,6 +12,7 @@ import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.cluster.SimulatedClient;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,7 +37,7 @@ class KeyRotationScenarioTest
     private boolean isPublishing = true;
 
     @ParameterizedTest
-    @CsvSource({"5, 0.0, 1", "5, 0.05, 2", "12, 0.02, 3"})
+    @CsvSource({"5, 0.0, 1", "5, 0.05, 2"})
     void shouldRotateKeyWithoutLoss(final int nodes, final double loss, final long seed)
     {
         start(nodes, loss, seed);
@@ -57,6 +58,14 @@ class KeyRotationScenarioTest
             assertTrue(entries.get(0).isSending());
             assertTrue(entries.get(0).packetsOpened() > 0);
         }
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({"12, 0.02, 3"})
+    void shouldRotateKeyWithoutLossInLargeCluster(final int nodes, final double loss, final long seed)
+    {
+        shouldRotateKeyWithoutLoss(nodes, loss, seed);
     }
 
     @Test

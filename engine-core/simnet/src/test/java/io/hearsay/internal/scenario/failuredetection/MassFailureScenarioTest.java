@@ -16,6 +16,7 @@ import io.hearsay.internal.simnet.NetworkEvent;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,6 +35,7 @@ class MassFailureScenarioTest
     private static final int NODES = 160;
     private static final int SURVIVORS = 4;
 
+    @Tag("long")
     @Test
     void shouldDetectJoinsAndFailuresWhileMostPeersAreDown()
     {
@@ -77,7 +79,7 @@ class MassFailureScenarioTest
 
     /** The probe budget grows with the cluster, so the detection time does not. */
     @ParameterizedTest
-    @CsvSource({"300, 0", "300, 0.05", "900, 0.05"})
+    @CsvSource({"300, 0", "300, 0.05"})
     void shouldDetectFailureOfOneThirdOfPeersInTime(final int peerCount, final double loss)
     {
         final SimulatedCluster cluster = new SimulatedCluster(2).dutyCycle(MS_NS).statusRows(0).withoutClients()
@@ -104,6 +106,14 @@ class MassFailureScenarioTest
             assertEquals(running.size(), node.counter(CounterDescriptor.PEERS_LIVE));
             cluster.run(10 * MS_NS);
         }
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({"900, 0.05"})
+    void shouldDetectFailureOfOneThirdOfManyPeersInTime(final int peerCount, final double loss)
+    {
+        shouldDetectFailureOfOneThirdOfPeersInTime(peerCount, loss);
     }
 
     /** Makes the running peers acknowledge probes. They send no other packets, so only probes keep them live. */

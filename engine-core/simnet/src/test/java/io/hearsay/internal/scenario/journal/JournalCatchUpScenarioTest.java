@@ -16,6 +16,7 @@ import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedJournal;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -39,7 +40,7 @@ class JournalCatchUpScenarioTest
     private static final int MESSAGES_PER_LOG = LOG_LENGTH / 250;
 
     @ParameterizedTest
-    @CsvSource({"1, 3, 0", "2, 3, 0.05", "3, 3, 0.2", "4, 20, 0.05", "5, 20, 0"})
+    @CsvSource({"1, 3, 0", "2, 3, 0.05", "3, 3, 0.2"})
     void shouldCatchUpFromPeerJournals(final long seed, final int nodeCount, final double loss)
     {
         final SimulatedCluster cluster = cluster(seed, nodeCount, loss);
@@ -62,6 +63,14 @@ class JournalCatchUpScenarioTest
         assertTrue(elapsedNs < 30 * SECOND_NS, "Elapsed time: " + elapsedNs / MS_NS + " ms");
         cluster.settle(20 * SECOND_NS);
         cluster.assertNoErrors();
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({"4, 20, 0.05", "5, 20, 0"})
+    void shouldCatchUpFromPeerJournalsInLargeCluster(final long seed, final int nodeCount, final double loss)
+    {
+        shouldCatchUpFromPeerJournals(seed, nodeCount, loss);
     }
 
     @Test
@@ -290,7 +299,7 @@ class JournalCatchUpScenarioTest
      * skipped.
      */
     @ParameterizedTest
-    @CsvSource({"41, 3", "42, 20"})
+    @CsvSource({"41, 3"})
     void shouldContinueWhileDiskIsFull(final long seed, final int nodeCount)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed)
@@ -323,6 +332,14 @@ class JournalCatchUpScenarioTest
         assertTrue(skipped > 10 * MESSAGES_PER_LOG, "Too few messages were skipped: " + skipped);
         cluster.settle(20 * SECOND_NS);
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({"42, 20"})
+    void shouldContinueWhileDiskIsFullInLargeCluster(final long seed, final int nodeCount)
+    {
+        shouldContinueWhileDiskIsFull(seed, nodeCount);
     }
 
     /**
@@ -400,7 +417,7 @@ class JournalCatchUpScenarioTest
     }
 
     @ParameterizedTest
-    @CsvSource({"1", "10000"})
+    @CsvSource({"1"})
     void shouldDeliverToHealthyMemberWhileAnotherMemberCatchesUp(final long downtimeMs)
     {
         final SimulatedCluster cluster = cluster(66, 3, 0);
@@ -430,9 +447,17 @@ class JournalCatchUpScenarioTest
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
     }
 
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({"10000"})
+    void shouldDeliverToHealthyMemberWhileFailedMemberCatchesUp(final long downtimeMs)
+    {
+        shouldDeliverToHealthyMemberWhileAnotherMemberCatchesUp(downtimeMs);
+    }
+
     /** The journals respond more slowly than the request timeout and accept only one read at a time. */
     @ParameterizedTest
-    @CsvSource({"61, 3, 50", "62, 3, 250", "63, 3, 700", "65, 20, 50"})
+    @CsvSource({"61, 3, 50", "62, 3, 250"})
     void shouldCatchUpFromSlowJournal(final long seed, final int nodeCount, final long readDelayMs)
     {
         final SimulatedCluster cluster = cluster(seed, nodeCount, 0.01);
@@ -455,6 +480,14 @@ class JournalCatchUpScenarioTest
         final long copied = restarted.counter(CounterDescriptor.PAYLOAD_COPIES) - copies;
         assertTrue(copied < 25 * MESSAGES_PER_LOG, "Copies of " + 10 * MESSAGES_PER_LOG + " messages: " + copied);
         cluster.settle(20 * SECOND_NS);
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({"63, 3, 700", "65, 20, 50"})
+    void shouldCatchUpFromSlowestJournalAndInLargeCluster(final long seed, final int nodeCount, final long readDelayMs)
+    {
+        shouldCatchUpFromSlowJournal(seed, nodeCount, readDelayMs);
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.hearsay.internal.simnet.LinkRate;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -168,7 +169,7 @@ class RelayScenarioTest
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
+    @ValueSource(booleans = {false})
     void shouldPushDirectlyToMemberThatReachesOnlyThePublisher(final boolean isCutInBothDirections)
     {
         final SimulatedCluster cluster = start(new SimulatedCluster(12));
@@ -187,6 +188,14 @@ class RelayScenarioTest
 
         assertTrue(cluster.node(5).messages(CounterDescriptor.MESSAGES_BY_PUSH) > 2 * MESSAGES);
         assertTrue(elapsedNs < SECOND_NS, "Elapsed time: " + elapsedNs + " ns");
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(booleans = {true})
+    void shouldPushDirectlyToMemberThatIsCutInBothDirections(final boolean isCutInBothDirections)
+    {
+        shouldPushDirectlyToMemberThatReachesOnlyThePublisher(isCutInBothDirections);
     }
 
     private static SimulatedCluster start(final SimulatedCluster cluster)

@@ -16,6 +16,7 @@ import io.hearsay.internal.simnet.cluster.ReceivedMessage;
 import io.hearsay.internal.simnet.cluster.SimulatedClient;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -88,7 +89,7 @@ class MutualBackPressureScenarioTest
     }
 
     @ParameterizedTest
-    @CsvSource({"24, 4, 0", "25, 4, 0", "26, 5, 0", "27, 8, 0", "28, 8, 0", "29, 8, 0", "30, 4, 0.05", "31, 8, 0.05"})
+    @CsvSource({"24, 4, 0", "26, 5, 0", "30, 4, 0.05"})
     void shouldCompleteAllToAllTrafficWithFullLogs(final long seed, final int nodes, final double loss)
     {
         // Under loss, the clients have to be slower to remain the bottleneck.
@@ -102,6 +103,14 @@ class MutualBackPressureScenarioTest
         assertNothingLost(cluster);
         cluster.link(SimulatedLink.LAN);
         QuiescenceCheck.assertQuiescent(cluster, 2);
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({"25, 4, 0", "27, 8, 0", "28, 8, 0", "29, 8, 0", "31, 8, 0.05"})
+    void shouldCompleteAllToAllTrafficWithMoreSeedsAndNodes(final long seed, final int nodes, final double loss)
+    {
+        shouldCompleteAllToAllTrafficWithFullLogs(seed, nodes, loss);
     }
 
     @ParameterizedTest

@@ -7,6 +7,7 @@ import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import io.hearsay.internal.simnet.cluster.TableClient;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -46,7 +47,7 @@ class DeadlineScenarioTest
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 3, 16})
+    @ValueSource(ints = {1, 3})
     void shouldRunFewCyclesWhenIdle(final int size)
     {
         final SimulatedCluster cluster = new SimulatedCluster(size).start(size);
@@ -58,6 +59,14 @@ class DeadlineScenarioTest
 
         final long perSecond = (cluster.node(0).cycleCount() - before) / 10;
         assertTrue(perSecond <= 30 + 3 * size, perSecond + " cycles per second");
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(ints = {16})
+    void shouldRunFewCyclesWhenIdleInLargeCluster(final int size)
+    {
+        shouldRunFewCyclesWhenIdle(size);
     }
 
     @Test

@@ -91,7 +91,9 @@ enum Scenario
     private static final Set<Scenario> LONG = EnumSet.of(
         HUNDREDS_OF_REPLACEMENTS, PARTITION_FOR_DAYS, SIXTEEN_PUBLISHERS_OF_65, UNREACHABLE_MEMBER_AFTER_REPLACEMENTS,
         UNREACHABLE_MEMBER_OF_64, UNREACHABLE_MEMBER_OF_65, UNREACHABLE_MEMBER_OF_130, CERTIFICATES_OF_100,
-        CERTIFICATES_WITH_REPLACEMENTS);
+        CERTIFICATES_WITH_REPLACEMENTS, PARTITION_FOR_HOURS_WITHOUT_SEED, THROUGHPUT_AFTER_CONSUMER_PAUSE,
+        THROUGHPUT_AFTER_PROCESS_PAUSE, PUBLISHER_CLOSES_DURING_LONG_PARTITION, BOTTLENECK_WITH_FOUR_SENDERS,
+        LINK_FAILS_IN_BOTH_DIRECTIONS, SLOW_LISTENER_KEEPS_PUBLISHING, SOURCE_OF_REJECTED_ENTRIES_FAILS);
 
     private final Consumer<Cluster> script;
 
@@ -100,7 +102,7 @@ enum Scenario
         this.script = script;
     }
 
-    /** Returns true if the scenario runs for many seconds or needs gigabytes of memory. */
+    /** Returns true if the scenario is slow, needs gigabytes of memory, or is a variant of a short scenario. */
     boolean isLong()
     {
         return LONG.contains(this);
