@@ -53,7 +53,7 @@ class SharedMemoryGoldenTest
     @BeforeEach
     void requireByteOrder()
     {
-        assumeTrue(ByteOrder.nativeOrder() == ByteOrder.LITTLE_ENDIAN);
+        assumeTrue(ByteOrder.nativeOrder() == ByteOrder.LITTLE_ENDIAN, "The expected bytes are little-endian.");
     }
 
     @Test

@@ -27,7 +27,7 @@ class JournalGoldenTest
     @BeforeEach
     void requireByteOrder()
     {
-        assumeTrue(ByteOrder.nativeOrder() == ByteOrder.LITTLE_ENDIAN);
+        assumeTrue(ByteOrder.nativeOrder() == ByteOrder.LITTLE_ENDIAN, "The expected bytes are little-endian.");
     }
 
     @Test

@@ -34,7 +34,7 @@ class SegmentFormatTest
     @BeforeEach
     void requireByteOrder()
     {
-        assumeTrue(ByteOrder.nativeOrder() == ByteOrder.LITTLE_ENDIAN);
+        assumeTrue(ByteOrder.nativeOrder() == ByteOrder.LITTLE_ENDIAN, "The expected bytes are little-endian.");
     }
 
     private static String hex(final byte[] bytes, final int from, final int to)

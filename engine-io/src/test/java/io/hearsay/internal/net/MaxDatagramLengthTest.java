@@ -39,7 +39,7 @@ class MaxDatagramLengthTest
     {
         for (final NetworkInterface networkInterface : Collections.list(NetworkInterface.getNetworkInterfaces()))
         {
-            assumeTrue(networkInterface.getMTU() > 0);
+            assumeTrue(networkInterface.getMTU() > 0, "The MTU of " + networkInterface.getName() + " is unknown.");
             for (final InetAddress address : Collections.list(networkInterface.getInetAddresses()))
             {
                 assertEquals(

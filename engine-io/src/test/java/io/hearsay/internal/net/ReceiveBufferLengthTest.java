@@ -41,10 +41,10 @@ class ReceiveBufferLengthTest
     void shouldReportKernelLimitWhenRequestExceedsIt() throws IOException
     {
         final Path file = Path.of("/proc/sys/net/core/rmem_max");
-        assumeTrue(Files.isReadable(file));
+        assumeTrue(Files.isReadable(file), file + " is not readable.");
         final long limit = Long.parseLong(Files.readAllLines(file).get(0).trim());
         final int requested = 1 << 29;
-        assumeTrue(limit < requested);
+        assumeTrue(limit < requested, "net.core.rmem_max must be less than " + requested + ".");
 
         try (UdpTransport transport = bind(requested))
         {

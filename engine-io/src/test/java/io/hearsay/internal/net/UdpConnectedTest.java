@@ -44,7 +44,9 @@ class UdpConnectedTest
     {
         try (DatagramChannel channel = NetFixture.openSocket(NetFixture.V4))
         {
-            assumeTrue(channel.supportedOptions().contains(StandardSocketOptions.SO_REUSEPORT));
+            assumeTrue(
+                channel.supportedOptions().contains(StandardSocketOptions.SO_REUSEPORT),
+                "SO_REUSEPORT is not supported.");
         }
     }
 
@@ -59,7 +61,7 @@ class UdpConnectedTest
     @ValueSource(strings = {NetFixture.V4, NetFixture.V6, "0.0.0.0:0"})
     void shouldKeepPeerHandleWhenChannelIsConnected(final String bindAddress) throws IOException
     {
-        assumeTrue(!bindAddress.equals(NetFixture.V6) || NetFixture.hasV6());
+        assumeTrue(!bindAddress.equals(NetFixture.V6) || NetFixture.hasV6(), "IPv6 is not available.");
         final String loopback = bindAddress.startsWith("[") ? "[::1]:" : "127.0.0.1:";
         try (UdpTransport transport = net.bind(bindAddress))
         {

@@ -48,7 +48,7 @@ class UdpGroTest
     @BeforeEach
     void assumeLinux()
     {
-        assumeTrue(SystemUtil.isLinux());
+        assumeTrue(SystemUtil.isLinux(), "UDP offload requires Linux.");
         assertTrue(UdpSegmentation.isAvailable(), "GRO requires --add-opens java.base/sun.nio.ch=ALL-UNNAMED.");
     }
 

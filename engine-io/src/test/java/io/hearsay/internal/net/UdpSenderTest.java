@@ -53,11 +53,13 @@ class UdpSenderTest
     @BeforeEach
     void setUp() throws IOException
     {
-        assumeTrue(SystemUtil.isLinux());
+        assumeTrue(SystemUtil.isLinux(), "UDP offload requires Linux.");
         assertTrue(UdpSegmentation.isAvailable(), "GSO requires --add-opens java.base/sun.nio.ch=ALL-UNNAMED.");
         final UdpChannel unconnected = UdpChannel.open(AddressLiteral.parse(NetFixture.V4, 0), 65_536);
         open.add(unconnected.channel);
-        assumeTrue(unconnected.channel.supportedOptions().contains(StandardSocketOptions.SO_REUSEPORT));
+        assumeTrue(
+            unconnected.channel.supportedOptions().contains(StandardSocketOptions.SO_REUSEPORT),
+            "SO_REUSEPORT is not supported.");
         unconnected.share();
         peer = NetFixture.openSocket(NetFixture.V4);
         open.add(peer);

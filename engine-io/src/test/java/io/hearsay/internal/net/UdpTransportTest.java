@@ -44,7 +44,7 @@ class UdpTransportTest
     @ValueSource(strings = {NetFixture.V4, NetFixture.V6, "localhost:0"})
     void shouldCarryDatagramsBothWays(final String bindAddress)
     {
-        assumeTrue(!bindAddress.equals(NetFixture.V6) || NetFixture.hasV6());
+        assumeTrue(!bindAddress.equals(NetFixture.V6) || NetFixture.hasV6(), "IPv6 is not available.");
         try (UdpTransport a = net.bind(bindAddress); UdpTransport b = net.bind(bindAddress))
         {
             final int toB = a.resolve(b.localAddress());
@@ -74,7 +74,7 @@ class UdpTransportTest
     @Test
     void shouldReachBothFamiliesFromTheV6Wildcard() throws IOException
     {
-        assumeTrue(NetFixture.hasV6());
+        assumeTrue(NetFixture.hasV6(), "IPv6 is not available.");
         try (UdpTransport transport = net.bind("[::]:0");
             DatagramChannel v4 = NetFixture.openSocket(NetFixture.V4);
             DatagramChannel v6 = NetFixture.openSocket(NetFixture.V6))
@@ -95,7 +95,7 @@ class UdpTransportTest
     @ValueSource(strings = {NetFixture.V4, NetFixture.V6, "0.0.0.0:0"})
     void shouldRejectSecondEngineOnSamePort(final String bindAddress) throws IOException
     {
-        assumeTrue(!bindAddress.equals(NetFixture.V6) || NetFixture.hasV6());
+        assumeTrue(!bindAddress.equals(NetFixture.V6) || NetFixture.hasV6(), "IPv6 is not available.");
         final String taken;
         try (UdpTransport transport = net.bind(bindAddress))
         {

@@ -39,7 +39,7 @@ class TableFileGoldenTest
     @BeforeEach
     void requireByteOrder()
     {
-        assumeTrue(ByteOrder.nativeOrder() == ByteOrder.LITTLE_ENDIAN);
+        assumeTrue(ByteOrder.nativeOrder() == ByteOrder.LITTLE_ENDIAN, "The expected bytes are little-endian.");
     }
 
     @Test

@@ -274,7 +274,7 @@ class ToolProcessTest
     void shouldFailIfTheOutputCanNotBeWritten() throws IOException, InterruptedException
     {
         final File full = new File("/dev/full");
-        assumeTrue(full.exists(), "no /dev/full");
+        assumeTrue(full.exists(), "This test requires /dev/full.");
         final Process help = processes.start(builder -> builder.redirectOutput(full), "stat", "--help");
 
         assertEquals(
@@ -286,7 +286,7 @@ class ToolProcessTest
     @Test
     void shouldPublishNothingIfTheInputIsClosed() throws IOException, InterruptedException
     {
-        assumeTrue(Files.exists(Path.of("/proc/self/fd")), "no /proc");
+        assumeTrue(Files.exists(Path.of("/proc/self/fd")), "This test requires the /proc file system.");
         try (GossipEngine engine = launch())
         {
             final Process publish = processes.start(
