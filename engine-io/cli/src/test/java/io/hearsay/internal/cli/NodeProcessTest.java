@@ -17,6 +17,7 @@ import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.History;
 import io.hearsay.internal.core.testing.Await;
 import org.agrona.CloseHelper;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -147,6 +148,7 @@ class NodeProcessTest
         assertEquals(text + "\n", new String(line, UTF_8));
     }
 
+    @Tag("long")
     @Test
     void shouldRotateKeyOfRunningNodes() throws IOException, InterruptedException
     {
@@ -233,6 +235,7 @@ class NodeProcessTest
     }
 
     /** A reattaching client must receive each journaled message exactly once across repeated node crashes. */
+    @Tag("long")
     @Test
     void shouldFollowJournalAcrossNodeCrashes() throws IOException, InterruptedException
     {

@@ -13,6 +13,7 @@ import io.hearsay.engine.EngineControl;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.crypto.keys.KeyFile;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -94,7 +95,7 @@ class SmallHeapTest
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"32k", "16420k", "16500k"})
+    @ValueSource(strings = {"16420k"})
     void shouldReportDirectMemoryExhaustionDuringLaunch(final String limit) throws IOException, InterruptedException
     {
         final Path key = directory.resolve("key");
@@ -105,6 +106,14 @@ class SmallHeapTest
         assertTrue(output.contains("-XX:MaxDirectMemorySize") && !output.contains("OutOfMemoryError"), output);
         assertEquals(1, node.waitFor());
         assertTrue(Files.notExists(engine()), "The engine directory was not removed");
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(strings = {"32k", "16500k"})
+    void shouldReportDirectMemoryExhaustionWithOtherLimits(final String limit) throws IOException, InterruptedException
+    {
+        shouldReportDirectMemoryExhaustionDuringLaunch(limit);
     }
 
     @Test
