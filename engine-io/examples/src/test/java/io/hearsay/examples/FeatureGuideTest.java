@@ -85,6 +85,7 @@ class FeatureGuideTest
         return new ProcessBuilder(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "--add-exports", "java.base/jdk.internal.misc=ALL-UNNAMED", "-XX:TieredStopAtLevel=1",
+            "-XX:+UseSerialGC",
             "-cp", directory + pathSeparator + CLASS_PATH,
             "-Dhearsay.keyFile=cluster.key", "-Dhearsay.discovery=" + seeds,
             "-Dhearsay.nodeName=" + name, "-Dhearsay.bind=" + address,

@@ -117,6 +117,7 @@ class ServiceTest
         return new ProcessBuilder(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "--add-exports", "java.base/jdk.internal.misc=ALL-UNNAMED", "-XX:TieredStopAtLevel=1",
+            "-XX:+UseSerialGC", "-Dhearsay.warmUp=false",
             "-cp", System.getProperty("java.class.path"),
             "-Dhearsay.nodeName=" + name, "-Dhearsay.directory=" + directory.resolve(name),
             "-Dhearsay.bind=127.0.0.1:" + port, "-Dhearsay.discovery=127.0.0.1:" + other,

@@ -48,6 +48,7 @@ class DocumentTest
         final ProcessBuilder builder = new ProcessBuilder(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "--add-exports", "java.base/jdk.internal.misc=ALL-UNNAMED", "-XX:TieredStopAtLevel=1",
+            "-XX:+UseSerialGC", "-Dhearsay.warmUp=false",
             "-cp", libraries, Limits.class.getName(),
             "--hearsay.bind=127.0.0.1:0", "--hearsay.insecure=true",
             "--hearsay.directory=" + directory.resolve("node"));
