@@ -19,6 +19,9 @@ final class SegmentWriter
     private long position;
     private long backPressureCount;
 
+    /** Is true once a record did not fit. Accepting smaller ones would make a full disk appear to have recovered. */
+    private boolean isExhausted;
+
     /**
      * Creates a writer that appends at the given journal position. The {@code active} argument is the segment to append
      * to, or null if no segment exists yet.
@@ -85,7 +88,9 @@ final class SegmentWriter
             active.markFull();
             active = null;
         }
-        if ((active == null || active.length - active.endOffset() < alignedLength) && !roll(timeMs))
+        isExhausted = (isExhausted || active == null || active.length - active.endOffset() < alignedLength) &&
+            !roll(timeMs);
+        if (isExhausted)
         {
             backPressureCount++;
             return MessageJournal.FULL;

@@ -254,6 +254,22 @@ class JournalTest
         assertEquals(sequence, fixture.readAll().size());
     }
 
+    /** The engine would otherwise take a small record for the end of the outage, and wait for the journal again. */
+    @Test
+    void shouldRejectSmallRecordsOnceLargeRecordDidNotFit() throws Exception
+    {
+        fixture.journal = Journal.open(fixture.context());
+        fixture.runMaintenance();
+        for (long sequence = 1; fixture.tryAppend(1, sequence, 1, 8_000) != MessageJournal.FULL;)
+        {
+            sequence++;
+        }
+
+        assertEquals(MessageJournal.FULL, fixture.journal.appendGap(1, 1));
+        fixture.runMaintenance();
+        assertTrue(fixture.journal.appendGap(1, 1) > 0);
+    }
+
     @Test
     void shouldRemoveOldestSegmentsAboveSizeLimit()
     {
