@@ -521,7 +521,7 @@ public final class GossipClient implements AutoCloseable
         {
             if (result < 0)
             {
-                requests.cancel(id);
+                requests.cancel(nodeId, id);
             }
         }
     }

@@ -1,20 +1,17 @@
 package io.hearsay.engine;
 
-import java.nio.charset.StandardCharsets;
-import java.util.Iterator;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
-import java.util.function.Predicate;
-
+import io.hearsay.engine.PendingRequests.Request;
 import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Signal;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 import static java.nio.ByteOrder.BIG_ENDIAN;
 
@@ -50,17 +47,20 @@ final class Requests
 
     static final DirectBuffer EMPTY = new UnsafeBuffer(0, 0);
 
-    /** Requests with a longer timeout are found by the periodic scan before they expire. */
-    private static final long MAX_SCAN_INTERVAL_NS = 250_000_000L;
+    /** The polling thread sleeps for at most this long, so only a request with a shorter timeout has to wake it. */
+    private static final long MAX_SLEEP_NS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Keeps deadlines from overflowing. */
+    private static final long MAX_TIMEOUT_NS = Long.MAX_VALUE / 4;
 
     /** The application's request handler, or null if this client does not serve requests. */
     private final MessageHandler handler;
     private final Host host;
     private final Signal signal;
 
-    /** No pending request expires before this time. The value may be too early, which causes a needless scan. */
-    private final AtomicLong earliestDeadlineNs;
-    private final Map<Long, PendingRequest> pending = new ConcurrentHashMap<>();
+    /** The time from which deadlines are measured, so that they can be compared without overflow. */
+    private final long startNs;
+    private final PendingRequests pending = new PendingRequests();
     /**
      * The most recently assigned request ID. Each client starts counting at a random value, because the engine delivers
      * every response to all of its clients. If two clients used the same request IDs, they would accept each other's
@@ -77,18 +77,13 @@ final class Requests
         long offerTo(long nodeId, DirectBuffer header, DirectBuffer body, int offset, int length, int topic);
     }
 
-    private record PendingRequest(
-        long id, long destinationId, long deadlineNs, ResponseHandler handler, AtomicInteger declineCount)
-    {
-    }
-
     Requests(final MessageHandler handler, final Host host, final Signal signal)
     {
         this.signal = signal;
         this.handler = handler;
         this.host = host;
         lastId = new AtomicLong(host.random());
-        earliestDeadlineNs = new AtomicLong(host.nanoTime());
+        startNs = host.nanoTime();
     }
 
     /**
@@ -108,18 +103,17 @@ final class Requests
 
     boolean hasPending()
     {
-        return !pending.isEmpty();
+        return pending.earliestDeadlineNs() != Long.MAX_VALUE;
     }
 
     /** Registers a pending request before it is sent, and returns the request ID. */
     long register(final long destinationId, final long timeoutNs, final ResponseHandler responseHandler)
     {
         final long id = lastId.incrementAndGet();
-        final long deadlineNs = host.nanoTime() + timeoutNs;
-        pending.put(id, new PendingRequest(id, destinationId, deadlineNs, responseHandler, new AtomicInteger()));
-        if (timeoutNs < MAX_SCAN_INTERVAL_NS)
+        final long deadlineNs = nowNs() + Math.max(0, Math.min(timeoutNs, MAX_TIMEOUT_NS));
+        pending.add(new Request(destinationId, id, deadlineNs, responseHandler, new AtomicInteger()));
+        if (timeoutNs < MAX_SLEEP_NS)
         {
-            expireBy(deadlineNs);
             signal.signal(); // The polling thread may be sleeping for longer.
         }
         return id;
@@ -171,9 +165,13 @@ final class Requests
     }
 
     /** Removes a pending request that could not be sent, without calling its handler. */
-    void cancel(final long id)
+    void cancel(final long destinationId, final long id)
     {
-        pending.remove(id);
+        final Request request = pending.find(destinationId, id);
+        if (request != null)
+        {
+            pending.remove(request);
+        }
     }
 
     /** Returns true if the message is a request or response, which bypasses the ordinary message handler. */
@@ -192,8 +190,8 @@ final class Requests
         }
         else if (header.topic == RESPONSE_TOPIC && length >= RESPONSE_HEADER_LENGTH)
         {
-            final PendingRequest request = pending.get(payload.getLong(offset, BIG_ENDIAN));
-            if (request != null && request.destinationId == header.origin)
+            final Request request = pending.find(header.origin, payload.getLong(offset, BIG_ENDIAN));
+            if (request != null)
             {
                 final byte status = payload.getByte(offset + ID_LENGTH);
                 onResponse(request, status, payload, offset + RESPONSE_HEADER_LENGTH, length - RESPONSE_HEADER_LENGTH);
@@ -202,22 +200,22 @@ final class Requests
     }
 
     private void onResponse(
-        final PendingRequest request, final byte status, final DirectBuffer payload, final int offset, final int length)
+        final Request request, final byte status, final DirectBuffer payload, final int offset, final int length)
     {
         if (status == STATUS_DECLINED)
         {
             if (length >= Integer.BYTES &&
-                request.declineCount.incrementAndGet() >= payload.getInt(offset, BIG_ENDIAN) &&
-                pending.remove(request.id, request))
+                request.declineCount().incrementAndGet() >= payload.getInt(offset, BIG_ENDIAN) &&
+                pending.remove(request))
             {
-                request.handler.onResponse(ResponseHandler.Outcome.NO_RESPONDER, EMPTY, 0, 0);
+                request.handler().onResponse(ResponseHandler.Outcome.NO_RESPONDER, EMPTY, 0, 0);
             }
         }
-        else if (pending.remove(request.id, request))
+        else if (pending.remove(request))
         {
             final ResponseHandler.Outcome outcome =
                 status == STATUS_OK ? ResponseHandler.Outcome.OK : ResponseHandler.Outcome.FAILED;
-            request.handler.onResponse(outcome, payload, offset, length);
+            request.handler().onResponse(outcome, payload, offset, length);
         }
     }
 
@@ -257,7 +255,7 @@ final class Requests
      */
     void onUndeliverable(final long destinationId)
     {
-        completeMatching(ResponseHandler.Outcome.UNDELIVERABLE, (request) -> request.destinationId == destinationId);
+        pending.to(destinationId).forEach(request -> complete(request, ResponseHandler.Outcome.UNDELIVERABLE));
     }
 
     /**
@@ -266,7 +264,8 @@ final class Requests
      */
     void onDisconnected(final long lastAffectedId)
     {
-        completeMatching(ResponseHandler.Outcome.DISCONNECTED, (request) -> request.id - lastAffectedId <= 0);
+        pending.dueBy(Long.MAX_VALUE).stream().filter(request -> request.id() - lastAffectedId <= 0)
+            .forEach(request -> complete(request, ResponseHandler.Outcome.DISCONNECTED));
     }
 
     /** Fails the pending requests whose timeout has expired. */
@@ -274,40 +273,27 @@ final class Requests
     {
         if (idleNs() <= 0)
         {
-            final long nowNs = host.nanoTime();
-            earliestDeadlineNs.set(nowNs + MAX_SCAN_INTERVAL_NS);
-            try
-            {
-                completeMatching(ResponseHandler.Outcome.TIMED_OUT, (request) -> request.deadlineNs - nowNs <= 0);
-            }
-            finally
-            {
-                pending.values().forEach(request -> expireBy(request.deadlineNs));
-            }
+            pending.dueBy(nowNs()).forEach(request -> complete(request, ResponseHandler.Outcome.TIMED_OUT));
         }
     }
 
     /** Returns the nanoseconds until {@link #onPoll()} must be called. */
     long idleNs()
     {
-        return pending.isEmpty() ? Long.MAX_VALUE : earliestDeadlineNs.get() - host.nanoTime();
+        final long deadlineNs = pending.earliestDeadlineNs();
+        return deadlineNs == Long.MAX_VALUE ? Long.MAX_VALUE : Math.min(MAX_SLEEP_NS, deadlineNs - nowNs());
     }
 
-    private void expireBy(final long deadlineNs)
+    private long nowNs()
     {
-        earliestDeadlineNs.accumulateAndGet(deadlineNs, (earliest, other) -> other - earliest < 0 ? other : earliest);
+        return host.nanoTime() - startNs;
     }
 
-    private void completeMatching(final ResponseHandler.Outcome outcome, final Predicate<PendingRequest> condition)
+    private void complete(final Request request, final ResponseHandler.Outcome outcome)
     {
-        for (final Iterator<PendingRequest> requests = pending.values().iterator(); requests.hasNext();)
+        if (pending.remove(request))
         {
-            final PendingRequest request = requests.next();
-            if (condition.test(request))
-            {
-                requests.remove();
-                request.handler.onResponse(outcome, EMPTY, 0, 0);
-            }
+            request.handler().onResponse(outcome, EMPTY, 0, 0);
         }
     }
 }
