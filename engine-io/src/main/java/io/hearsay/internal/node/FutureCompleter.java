@@ -29,6 +29,12 @@ final class FutureCompleter
      */
     private static final int MAX_THREADS_FOR_SLOW_STAGES = 64;
 
+    /** The threads count as blocked, rather than slow, if none has finished a callback for this long. */
+    private static final long BLOCKED_NS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    /** The hard limit, which protects the process from exhausting its memory or its thread quota. */
+    private static final int MAX_THREADS = 1_024;
+
     private final WorkerHost workers;
     private final ArrayDeque<Completion<?>> queue = new ArrayDeque<>();
     private final List<CompletionWorker> pool = new ArrayList<>();
@@ -43,6 +49,7 @@ final class FutureCompleter
     private int overdueCount;
     private boolean hasProgressed;
     private long lastCheckNs;
+    private long progressNs;
     private boolean isClosed;
 
     private record Completion<T>(CompletableFuture<T> future, Supplier<? extends T> value, Throwable failure)
@@ -136,7 +143,7 @@ final class FutureCompleter
             if (nowNs - lastCheckNs >= CHECK_INTERVAL_NS)
             {
                 lastCheckNs = nowNs;
-                checkProgress();
+                checkProgress(nowNs);
             }
             worker = idle;
         }
@@ -180,12 +187,14 @@ final class FutureCompleter
         pool.forEach(CompletionWorker::signal);
     }
 
-    private void checkProgress()
+    private void checkProgress(final long nowNs)
     {
-        if (overdueCount > 0 && (!hasProgressed || pool.size() < MAX_THREADS_FOR_SLOW_STAGES) &&
+        progressNs = hasProgressed || overdueCount == 0 ? nowNs : progressNs;
+        if (overdueCount > 0 && (nowNs - progressNs >= BLOCKED_NS || pool.size() < MAX_THREADS_FOR_SLOW_STAGES) &&
             pool.stream().allMatch(worker -> worker.running != null))
         {
-            grow(Math.min(pool.size(), queue.size()));
+            grow(Math.min(Math.min(pool.size(), queue.size()), MAX_THREADS - pool.size()));
+            progressNs = nowNs;
         }
         overdueCount = queue.size();
         hasProgressed = false;

@@ -37,14 +37,14 @@ final class FutureLimit
     }
 
     /**
-     * Returns true if the calling thread must wait before it starts an operation that has a future. A thread never
-     * waits for work that it may have to do itself: a callback thread completes futures, and with callbacks on the
-     * engine's thread, that thread also detects the outcomes.
+     * Returns true if the calling thread must wait before it starts an operation that has a future. Callback threads
+     * have twice the limit, because they complete the futures for which other callers wait. An engine's thread that
+     * runs callbacks never waits, because it also detects the outcomes.
      */
     boolean isReached()
     {
-        final int pending = pendingCount.get();
-        return pending + completer.queuedCount() >= MAX_INCOMPLETE &&
-            (pending >= MAX_INCOMPLETE || !workers.isCurrentThread()) && !connection.get().isEngineThread();
+        final int count = pendingCount.get() + completer.queuedCount();
+        return count >= MAX_INCOMPLETE && (count >= 2 * MAX_INCOMPLETE || !workers.isCurrentThread()) &&
+            !connection.get().isEngineThread();
     }
 }

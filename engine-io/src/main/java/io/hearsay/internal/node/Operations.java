@@ -1,19 +1,5 @@
 package io.hearsay.internal.node;
 
-import java.util.ArrayDeque;
-import java.util.Iterator;
-import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiConsumer;
-import java.util.function.Function;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
-
 import io.hearsay.BackPressureException;
 import io.hearsay.HearsayException;
 import io.hearsay.NodeClosedException;
@@ -27,6 +13,19 @@ import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Wait;
 import io.hearsay.internal.shm.ReceiptOutcome;
 import org.agrona.ErrorHandler;
+
+import java.util.Iterator;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Offers a node's messages and table writes to the engine, and tracks their receipts. Any thread may start an
@@ -56,8 +55,7 @@ final class Operations
      * {@link #pollReceipts} sorts the entries by stream position.
      */
     private final Queue<PendingReceipt> added = new ConcurrentLinkedQueue<>();
-    private final ArrayDeque<PendingReceipt> receipts = new ArrayDeque<>();
-    private final ArrayDeque<PendingReceipt> displaced = new ArrayDeque<>();
+    private final MostlySortedQueue<PendingReceipt> receipts = new MostlySortedQueue<>(PendingReceipt::position);
     private final AtomicLong unreportedCount = new AtomicLong();
     private volatile Throwable lastUnreported;
     private long reportDeadlineNs;
@@ -284,7 +282,7 @@ final class Operations
     {
         for (PendingReceipt receipt = added.poll(); receipt != null; receipt = added.poll())
         {
-            insertSorted(receipt);
+            receipts.add(receipt);
         }
 
         int work = 0;
@@ -372,23 +370,6 @@ final class Operations
             {
                 completer.fail(receipts.remove().future, failure);
             }
-        }
-    }
-
-    /**
-     * Inserts a pending delivery confirmation into the queue, which is sorted by stream position. The queue is scanned
-     * from its tail, because a new entry usually belongs there.
-     */
-    private void insertSorted(final PendingReceipt receipt)
-    {
-        while (!receipts.isEmpty() && receipts.getLast().position > receipt.position)
-        {
-            displaced.push(receipts.removeLast());
-        }
-        receipts.add(receipt);
-        while (!displaced.isEmpty())
-        {
-            receipts.add(displaced.pop());
         }
     }
 }

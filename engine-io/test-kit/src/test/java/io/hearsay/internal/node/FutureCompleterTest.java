@@ -1,0 +1,60 @@
+package io.hearsay.internal.node;
+
+import io.hearsay.internal.sim.SimulatedHost;
+import io.hearsay.internal.sim.Simulation;
+import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+class FutureCompleterTest
+{
+    private static final int FUTURE_COUNT = 20_000;
+
+    @Test
+    void shouldUseFewThreadsForSlowStages()
+    {
+        assertEquals(64, threadCount(Duration.ofMillis(100)));
+    }
+
+    @Test
+    void shouldLimitThreadsForBlockedStages()
+    {
+        assertEquals(1_024, threadCount(Duration.ofHours(1)));
+    }
+
+    /** Returns the number of threads after 10 s of virtual time in which every dependent stage takes the given time. */
+    private static int threadCount(final Duration stageDuration)
+    {
+        try (Simulation simulation = Simulation.withCoroutines(1))
+        {
+            final SimulatedHost host = simulation.newHost("a", simulation.newAddress(), "", Map.of());
+            final Workers workers = new Workers(host);
+            final AtomicInteger count = new AtomicInteger();
+            final FutureCompleter completer = new FutureCompleter(
+                (name, worker) ->
+                {
+                    count.incrementAndGet();
+                    workers.start(name, worker);
+                },
+                host.nanoTime());
+            for (int i = 0; i < FUTURE_COUNT; i++)
+            {
+                final CompletableFuture<Void> future = new CompletableFuture<>();
+                future.thenRun(() -> host.pause(stageDuration.toNanos()));
+                completer.submit(future, null, null);
+            }
+
+            for (int i = 0; i < 500; i++)
+            {
+                completer.doWork(host.nanoTime());
+                simulation.run(Duration.ofMillis(20));
+            }
+            return count.get();
+        }
+    }
+}
