@@ -52,7 +52,7 @@ final class FutureCompleter
     private long progressNs;
     private boolean isClosed;
 
-    private record Completion<T>(CompletableFuture<T> future, Supplier<? extends T> value, Throwable failure)
+    private record Completion<T>(CompletableFuture<T> future, Supplier<? extends T> value, Supplier<Throwable> failure)
     {
         void run()
         {
@@ -64,7 +64,7 @@ final class FutureCompleter
                 }
                 else
                 {
-                    future.completeExceptionally(failure);
+                    future.completeExceptionally(failure.get());
                 }
             }
             catch (final Throwable ex)
@@ -109,10 +109,10 @@ final class FutureCompleter
      * Queues the completion of a future.
      *
      * @param value   computes the result on a worker thread, or is null for a null result.
-     * @param failure the exception with which the future fails, or null if it succeeds.
+     * @param failure creates the exception on a worker thread, or is null if the future succeeds.
      */
     synchronized <T> void submit(
-        final CompletableFuture<T> future, final Supplier<? extends T> value, final Throwable failure)
+        final CompletableFuture<T> future, final Supplier<? extends T> value, final Supplier<Throwable> failure)
     {
         queue.add(new Completion<>(future, value, failure));
         queuedCount.lazySet(queue.size());
@@ -120,7 +120,7 @@ final class FutureCompleter
 
     void fail(final CompletableFuture<?> future, final Throwable failure)
     {
-        submit(future, null, failure);
+        submit(future, null, () -> failure);
     }
 
     /**

@@ -10,12 +10,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class FutureLimit
 {
     /** The receipts for this many messages occupy about 30 MB. */
-    static final int MAX_INCOMPLETE = 256 * 1024;
+    private static final int MAX_INCOMPLETE = 256 * 1024;
+
+    /** A pending request occupies as much heap as this many receipts. */
+    static final int REQUEST_WEIGHT = 4;
 
     private final ConnectionReference connection;
     private final FutureCompleter completer;
     private final Workers workers;
-    private final AtomicInteger pendingCount = new AtomicInteger();
+    private final AtomicInteger pendingWeight = new AtomicInteger();
 
     FutureLimit(final ConnectionReference connection, final FutureCompleter completer, final Workers workers)
     {
@@ -24,16 +27,16 @@ final class FutureLimit
         this.workers = workers;
     }
 
-    /** Records a future whose outcome is not yet known. */
-    void onPending()
+    /** Records a future whose outcome is not yet known. A receipt has the weight 1. */
+    void onPending(final int weight)
     {
-        pendingCount.incrementAndGet();
+        pendingWeight.addAndGet(weight);
     }
 
-    /** Records that pending futures have been passed to the completer. */
-    void onSettled(final int count)
+    /** Records that pending futures with the given total weight have been passed to the completer. */
+    void onSettled(final int weight)
     {
-        pendingCount.addAndGet(-count);
+        pendingWeight.addAndGet(-weight);
     }
 
     /**
@@ -43,7 +46,7 @@ final class FutureLimit
      */
     boolean isReached()
     {
-        final int count = pendingCount.get() + completer.queuedCount();
+        final int count = pendingWeight.get() + completer.queuedCount();
         return count >= MAX_INCOMPLETE && (count >= 2 * MAX_INCOMPLETE || !workers.isCurrentThread()) &&
             !connection.get().isEngineThread();
     }

@@ -126,7 +126,7 @@ final class Operations
         final long excessNs = Math.max(0, host.nanoTime() - startNs - QUEUEING_TIMEOUT_NS);
         final PendingReceipt receipt =
             new PendingReceipt(position, startNs + excessNs + receiptTimeoutNs, host.newFuture());
-        futureLimit.onPending();
+        futureLimit.onPending(1);
         added.add(receipt);
         if (connection.get().outcome(position) != ReceiptOutcome.PENDING)
         {

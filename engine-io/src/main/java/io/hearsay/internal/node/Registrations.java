@@ -73,7 +73,7 @@ final class Registrations
             {
                 if (unready.remove(ready))
                 {
-                    completer.submit(ready, null, failure);
+                    completer.submit(ready, null, failure == null ? null : () -> failure);
                 }
             }
             wakeConductor();

@@ -92,7 +92,7 @@ final class Requester
         final CompletableFuture<R> future = host.newFuture();
         final ResponseHandler handler = (outcome, buffer, offset, length) ->
         {
-            futureLimit.onSettled(1);
+            futureLimit.onSettled(FutureLimit.REQUEST_WEIGHT);
             final byte[] bytes = Encoding.copy(buffer, offset, length);
             if (outcome == ResponseHandler.Outcome.OK)
             {
@@ -100,7 +100,9 @@ final class Requester
             }
             else
             {
-                completer.fail(future, failure(member, request, outcome, new String(bytes, StandardCharsets.UTF_8)));
+                // Many requests can fail at once, and capturing their stack traces here would stall the conductor.
+                completer.submit(
+                    future, null, () -> failure(member, request, outcome, new String(bytes, StandardCharsets.UTF_8)));
             }
         };
 
@@ -111,7 +113,7 @@ final class Requester
             remainingNs(request));
         if (result >= 0)
         {
-            futureLimit.onPending();
+            futureLimit.onPending(FutureLimit.REQUEST_WEIGHT);
         }
         else
         {

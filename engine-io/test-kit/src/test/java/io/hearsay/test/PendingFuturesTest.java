@@ -6,7 +6,6 @@ import io.hearsay.Hearsay;
 import io.hearsay.Member;
 import io.hearsay.Receipt;
 import io.hearsay.Topic;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
@@ -52,7 +51,6 @@ class PendingFuturesTest
     }
 
     @Test
-    @Tag("long")
     void shouldRejectRequestWhileTooManyAreUnanswered()
     {
         TestCluster.test(1, cluster ->
@@ -62,7 +60,7 @@ class PendingFuturesTest
             server.endpoint("slow").serve(request -> new CompletableFuture<>()).ready().join();
             final Endpoint<String, String> endpoint = client.endpoint("slow");
             final Member member = client.member("b").orElseThrow();
-            for (int i = 0; i < LIMIT; i++)
+            for (int i = 0; i < LIMIT / 4; i++)
             {
                 endpoint.request(member, "", ofMinutes(10));
             }
