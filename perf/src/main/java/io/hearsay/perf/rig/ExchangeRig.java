@@ -1,20 +1,24 @@
 package io.hearsay.perf.rig;
 
-import java.io.PrintStream;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
-
 import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.MessageHandler;
+import io.hearsay.internal.core.testing.TestCa;
 import io.hearsay.perf.baselines.MemoryDirectory;
 import org.HdrHistogram.Histogram;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import java.io.PrintStream;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /**
  * Compares the latency of three exchanges between two nodes: a broadcast in each direction, a request with its
@@ -23,7 +27,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <ul>
  * <li><code>rounds</code> (5) and <code>warmup</code> (5): the numbers of measured rounds and warm-up rounds;</li>
  * <li><code>count</code> (20000): the number of exchanges of each type per round;</li>
- * <li><code>size</code> (64): the message length in bytes.</li>
+ * <li><code>size</code> (64): the message length in bytes;</li>
+ * <li><code>keys</code> (shared): <code>shared,certificates</code> compares both kinds of key in each round.</li>
  * </ul>
  */
 public final class ExchangeRig implements Rig
@@ -43,28 +48,42 @@ public final class ExchangeRig implements Rig
     {
         final int count = options.number("count", 20_000);
         final int warmup = options.number("warmup", 5);
-        try (Pair pair = new Pair(options.number("size", 64)))
+        final Map<String, Pair> pairs = new LinkedHashMap<>();
+        try
         {
+            for (final String keys : options.texts("keys", "shared"))
+            {
+                pairs.put(keys, new Pair(options.number("size", 64), keys.equals("certificates")));
+            }
             for (int round = 1 - warmup; round <= options.number("rounds", 5); round++)
             {
-                final Histogram broadcasts = new Histogram(3);
-                final Histogram requests = new Histogram(3);
-                final Histogram receipts = new Histogram(3);
-                for (int i = 0; i < count; i += BLOCK)
-                {
-                    record(broadcasts, pair::broadcastBothWays);
-                    record(requests, pair::request);
-                    record(receipts, pair::receipt);
-                }
-                if (round > 0)
-                {
-                    add("broadcast in each direction", broadcasts, results);
-                    add("request and response", requests, results);
-                    add("message and receipt", receipts, results);
-                    out.println("round " + round);
-                }
+                final Results measured = round > 0 ? results : new Results();
+                measure(pairs, count, measured);
+                out.println(round > 0 ? "round " + round : "warm-up");
             }
         }
+        finally
+        {
+            CloseHelper.closeAll(pairs.values());
+        }
+    }
+
+    /** Alternates between the pairs after each block, because a pair's engines run only while it is measured. */
+    private static void measure(final Map<String, Pair> pairs, final int count, final Results results)
+    {
+        final Map<List<String>, Histogram> latencies = new LinkedHashMap<>();
+        for (int i = 0; i < count; i += BLOCK)
+        {
+            pairs.forEach((keys, pair) ->
+            {
+                final Function<String, Histogram> of =
+                    exchange -> latencies.computeIfAbsent(List.of(exchange, keys), ignore -> new Histogram(3));
+                record(of.apply("broadcast in each direction"), pair::broadcastBothWays);
+                record(of.apply("request and response"), pair::request);
+                record(of.apply("message and receipt"), pair::receipt);
+            });
+        }
+        latencies.forEach((key, histogram) -> add(key.get(0), key.get(1), histogram, results));
     }
 
     private static void record(final Histogram latencies, final LongSupplier exchange)
@@ -75,9 +94,9 @@ public final class ExchangeRig implements Rig
         }
     }
 
-    private static void add(final String exchange, final Histogram latencies, final Results results)
+    private static void add(final String exchange, final String keys, final Histogram latencies, final Results results)
     {
-        results.add(new Row().of("exchange", exchange)
+        results.add(new Row().of("exchange", exchange).of("keys", keys)
             .metric("p50 µs", latencies.getValueAtPercentile(50) / US_NS)
             .metric("p90 µs", latencies.getValueAtPercentile(90) / US_NS));
     }
@@ -95,19 +114,22 @@ public final class ExchangeRig implements Rig
         private int responses;
         private int cycle;
 
-        Pair(final int size)
+        Pair(final int size, final boolean hasCertificates)
         {
+            final TestCa ca = new TestCa("benchmark");
             message = new UnsafeBuffer(new byte[size]);
             try
             {
                 for (int i = 0; i < 2; i++)
                 {
-                    engines[i] = GossipEngine.launch(new GossipEngine.Context()
+                    final GossipEngine.Context context = new GossipEngine.Context()
                         .bind("127.0.0.1:0")
                         .directory(directory.path().resolve("node-" + i))
                         .discovery(i == 0 ? new String[0] : new String[]{engines[0].localAddress()})
-                        .passphrase("shared passphrase for loopback benchmarks")
-                        .externalAgent(true));
+                        .externalAgent(true);
+                    engines[i] = GossipEngine.launch(hasCertificates ?
+                        context.certificates(ca.issue("node").writeTo(directory.path().resolve("tls-" + i), ca)) :
+                        context.passphrase("shared passphrase for loopback benchmarks"));
                     invokers[i] = new AgentInvoker(Throwable::printStackTrace, null, engines[i].agent());
                     invokers[i].start();
                     clients[i] = engines[i].newClient(new ClientContext()
