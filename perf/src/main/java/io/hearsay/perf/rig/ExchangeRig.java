@@ -4,6 +4,7 @@ import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.MessageHandler;
+import io.hearsay.engine.ResponseHandler;
 import io.hearsay.internal.core.testing.TestCa;
 import io.hearsay.perf.baselines.MemoryDirectory;
 import org.HdrHistogram.Histogram;
@@ -39,6 +40,7 @@ public final class ExchangeRig implements Rig
      */
     private static final int BLOCK = 500;
     private static final long REQUEST_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final long STALL_TIMEOUT_NS = TimeUnit.MINUTES.toNanos(1);
     private static final int POLL_LIMIT = 10;
     private static final int KEEP_ALIVE_MASK = 1_023;
     private static final double US_NS = 1_000.0;
@@ -53,6 +55,10 @@ public final class ExchangeRig implements Rig
         {
             for (final String keys : options.texts("keys", "shared"))
             {
+                if (!List.of("shared", "certificates").contains(keys))
+                {
+                    throw new IllegalArgumentException("Invalid option keys=" + keys + ". Use shared or certificates.");
+                }
                 pairs.put(keys, new Pair(options.number("size", 64), keys.equals("certificates")));
             }
             for (int round = 1 - warmup; round <= options.number("rounds", 5); round++)
@@ -165,7 +171,7 @@ public final class ExchangeRig implements Rig
             final long startNs = System.nanoTime();
             final long result = clients[0].request(
                 engines[1].nodeId(), message, 0, message.capacity(), 0, REQUEST_TIMEOUT_NS,
-                (outcome, payload, offset, length) -> responses++);
+                (outcome, payload, offset, length) -> responses += outcome == ResponseHandler.Outcome.OK ? 1 : 0);
             if (result < 0)
             {
                 throw new IllegalStateException("The benchmark request failed with result " + result);
@@ -203,8 +209,13 @@ public final class ExchangeRig implements Rig
 
         private void until(final BooleanSupplier isDone)
         {
+            final long startNs = System.nanoTime();
             while (!isDone.getAsBoolean())
             {
+                if ((cycle & KEEP_ALIVE_MASK) == 0 && System.nanoTime() - startNs > STALL_TIMEOUT_NS)
+                {
+                    throw new IllegalStateException("The nodes did not connect or respond within a minute.");
+                }
                 for (int i = 0; i < 2; i++)
                 {
                     invokers[i].invoke();
