@@ -98,12 +98,6 @@ public final class PeerTable
         ring.localId(id);
     }
 
-    /** Returns the estimated number of nodes in the cluster, including this node. */
-    public int clusterSize()
-    {
-        return addresses.candidateCount() + 1;
-    }
-
     /**
      * Returns the number of addresses that count toward the cluster size. These are the addresses of live peers, plus
      * newly discovered addresses whose first probes have not yet timed out.
@@ -111,12 +105,6 @@ public final class PeerTable
     public int candidateCount()
     {
         return addresses.candidateCount();
-    }
-
-    /** Returns true if this node is still waiting for the first response from a newly discovered address. */
-    public boolean hasPendingCandidates()
-    {
-        return addresses.candidatePeerCount() < addresses.candidateCount();
     }
 
     public int livePeerCount()

@@ -90,8 +90,7 @@ class PeerSelectionTest
             table.discovery().discover(address);
         }
         assertEquals(0, table.select(selected, 3, NONE, NONE));
-        assertEquals(121, table.clusterSize());
-        assertTrue(table.hasPendingCandidates());
+        assertEquals(120, table.candidateCount());
 
         receiveFrom(7, 77);
         receiveFrom(8, 78);

@@ -50,10 +50,10 @@ class PeerTableTest
     @Test
     void shouldTreatDiscoveredAddressAsCandidateUntilFirstPacket()
     {
-        assertEquals(1, table.clusterSize());
+        assertEquals(0, table.candidateCount());
         table.discovery().discover(3);
         table.discovery().discover(3);
-        assertEquals(2, table.clusterSize());
+        assertEquals(1, table.candidateCount());
         assertTrue(table.isCandidate(3));
         assertEquals(0, table.peerCount());
         assertEquals(0, table.livePeerCount());
@@ -113,7 +113,7 @@ class PeerTableTest
         assertTrue(table.isCandidate(3));
         assertEquals(List.of(3), probesUntil(nowNs + SECOND_NS));
         assertFalse(table.isCandidate(3));
-        assertEquals(1, table.clusterSize());
+        assertEquals(0, table.candidateCount());
         assertEquals(3, probesUntil(nowNs + 3 * SECOND_NS).size());
     }
 
@@ -404,7 +404,7 @@ class PeerTableTest
         table.discovery().discover(3);
         table.onReflected(3, nowNs);
         assertFalse(table.isCandidate(3));
-        assertEquals(1, table.clusterSize());
+        assertEquals(0, table.candidateCount());
         final long endNs = nowNs + 10 * SECOND_NS;
         assertTrue(probesUntil(nowNs + 5 * SECOND_NS).isEmpty());
         table.onReflected(3, nowNs);
