@@ -282,22 +282,14 @@ final class InvalidatedCache<K, V> implements NearCache<K, V>
 
     private CompletableFuture<Void> broadcast(final byte kind, final String text)
     {
-        final CompletableFuture<Void> result = host.newFuture();
-        node.publishWithoutBlocking(topic, encode(kind, text)).whenComplete((receipt, failure) ->
+        return node.publishWithoutBlocking(topic, encode(kind, text), failure ->
         {
-            if (failure == null)
-            {
-                result.complete(null);
-                return;
-            }
             // An accepted message is delivered or reported as a gap, even if its receipt fails.
             if (!(failure instanceof NotConfirmedException) || !node.isReceiving())
             {
                 isClearPending.set(true);
             }
-            result.completeExceptionally(failure);
         });
-        return result;
     }
 
     private void onInvalidation(final Message<byte[]> message)

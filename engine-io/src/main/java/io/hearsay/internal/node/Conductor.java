@@ -129,7 +129,7 @@ final class Conductor
         directory = new EndpointDirectory(host, connection, operations, completer);
         responders = new Responders(host, connection, operations, registrations, directory, errors::onCallbackError);
         requester = new Requester(host, connection, operations, completer, futureLimit, directory, members);
-        monitor = new HealthMonitor(connection, dispatcher, executors, errors, nowNs);
+        monitor = new HealthMonitor(connection, dispatcher, executors, completer, errors, nowNs);
     }
 
     /** Connects to the engine, starts the work loop, and waits until the local node appears in its member list. */

@@ -10,7 +10,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -65,7 +64,7 @@ final class EndpointDirectory
         private boolean isStandby;
     }
 
-    private record Waiter(long deadlineNs, CompletableFuture<Void> future)
+    private record Waiter(long deadlineNs, NodeFuture<Void> future)
     {
     }
 
@@ -143,9 +142,9 @@ final class EndpointDirectory
     }
 
     /** Returns a future that completes once the initial sync has finished, at the deadline, or when the node closes. */
-    synchronized CompletableFuture<Void> whenSynced(final long deadlineNs)
+    synchronized NodeFuture<Void> whenSynced(final long deadlineNs)
     {
-        final CompletableFuture<Void> future = host.newFuture();
+        final NodeFuture<Void> future = new NodeFuture<>(host);
         if (isClosed)
         {
             future.complete(null);
@@ -246,7 +245,7 @@ final class EndpointDirectory
         if (onSettled != null && result > 0)
         {
             advertisement.onSettled = null;
-            operations.track(result).whenComplete((receipt, failure) -> onSettled.accept(failure));
+            operations.track(result).whenDone(onSettled);
         }
         else if (onSettled != null && result == GossipClient.TABLE_FULL)
         {

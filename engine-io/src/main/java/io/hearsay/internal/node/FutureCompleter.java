@@ -5,7 +5,6 @@ import io.hearsay.internal.host.Host;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -15,8 +14,9 @@ import java.util.function.Supplier;
  * those callbacks may block.
  * <p>
  * Normally one thread completes all futures in order. A periodic check doubles the number of threads whenever futures
- * are waiting and every thread is stuck in a callback. The extra threads end when no futures are waiting. This class is
- * thread-safe.
+ * are waiting and every thread is stuck in a callback. The extra threads end when no futures are waiting. Once the pool
+ * cannot grow quickly enough, the check itself completes the waiting futures and <em>defers</em> only their stages, as
+ * {@link NodeFuture} describes. This class is thread-safe.
  */
 final class FutureCompleter
 {
@@ -35,12 +35,18 @@ final class FutureCompleter
     /** The hard limit, which protects the process from exhausting its memory or its thread quota. */
     private static final int MAX_THREADS = 1_024;
 
+    /** The node is unhealthy once stages have been deferred continuously for this long. */
+    private static final long LAG_NS = TimeUnit.SECONDS.toNanos(5);
+
     private final WorkerHost workers;
-    private final ArrayDeque<Completion<?>> queue = new ArrayDeque<>();
+    private final ArrayDeque<NodeFuture<?>> queue = new ArrayDeque<>();
+
+    /** The completed futures whose stages have not run. They are older than all futures in {@link #queue}. */
+    private final ArrayDeque<NodeFuture<?>> deferred = new ArrayDeque<>();
     private final List<CompletionWorker> pool = new ArrayList<>();
     private CompletionWorker idle;
 
-    /** The size of the queue, for threads that must not contend for the lock. */
+    /** The size of both queues, for threads that must not contend for the lock. */
     private final AtomicInteger queuedCount = new AtomicInteger();
     /**
      * The number of overdue futures. A future is overdue if it has been waiting for a worker thread since before the
@@ -50,31 +56,11 @@ final class FutureCompleter
     private boolean hasProgressed;
     private long lastCheckNs;
     private long progressNs;
+    private long deferredSinceNs;
     private boolean isClosed;
 
-    private record Completion<T>(CompletableFuture<T> future, Supplier<? extends T> value, Supplier<Throwable> failure)
-    {
-        void run()
-        {
-            try
-            {
-                if (failure == null)
-                {
-                    future.complete(value == null ? null : value.get());
-                }
-                else
-                {
-                    future.completeExceptionally(failure.get());
-                }
-            }
-            catch (final Throwable ex)
-            {
-                // The exception is usually from a codec. One can also escape from a dependent stage, for example if its
-                // toString() throws.
-                future.completeExceptionally(ex);
-            }
-        }
-    }
+    /** The conductor's thread while it completes futures without their stages, and otherwise null. */
+    private volatile Thread deferringThread;
 
     private final class CompletionWorker extends Workers.Worker
     {
@@ -82,16 +68,16 @@ final class FutureCompleter
          * The worker's current task, which completes one future, or null while the worker is idle. Guarded by the
          * FutureCompleter's lock.
          */
-        private Completion<?> running;
+        private NodeFuture<?> running;
         private boolean isRetired;
 
         @Override
         int doWork()
         {
             int count = 0;
-            for (Completion<?> task = next(this, true); task != null; task = next(this, ++count < TASK_LIMIT))
+            for (NodeFuture<?> task = next(this, true); task != null; task = next(this, ++count < TASK_LIMIT))
             {
-                task.run();
+                task.completeWithStages();
                 Thread.interrupted();
             }
 
@@ -112,15 +98,43 @@ final class FutureCompleter
      * @param failure creates the exception on a worker thread, or is null if the future succeeds.
      */
     synchronized <T> void submit(
-        final CompletableFuture<T> future, final Supplier<? extends T> value, final Supplier<Throwable> failure)
+        final NodeFuture<T> future, final Supplier<? extends T> value, final Supplier<Throwable> failure)
     {
-        queue.add(new Completion<>(future, value, failure));
-        queuedCount.lazySet(queue.size());
+        future.prepare(value, failure);
+        queue.add(future);
+        queuedCount.lazySet(waitingCount());
     }
 
-    void fail(final CompletableFuture<?> future, final Throwable failure)
+    void fail(final NodeFuture<?> future, final Throwable failure)
     {
         submit(future, null, () -> failure);
+    }
+
+    /**
+     * Completes a future whose outcome derives from other futures. It does so immediately if the calling thread may run
+     * application code. Call it at most once for each future.
+     *
+     * @param value   computes the result, or is null for a null result.
+     * @param failure is null if the future succeeds.
+     */
+    <T> void complete(final NodeFuture<T> future, final Supplier<? extends T> value, final Throwable failure)
+    {
+        final Supplier<Throwable> failureSupplier = failure == null ? null : () -> failure;
+        if (mayBlock())
+        {
+            future.prepare(value, failureSupplier);
+            future.completeWithStages();
+        }
+        else
+        {
+            submit(future, value, failureSupplier);
+        }
+    }
+
+    /** Returns false if the caller is an action of {@link NodeFuture#whenDone} that runs on the conductor. */
+    boolean mayBlock()
+    {
+        return deferringThread != Thread.currentThread();
     }
 
     /**
@@ -130,9 +144,10 @@ final class FutureCompleter
     void doWork(final long nowNs)
     {
         final CompletionWorker worker;
+        boolean isSaturated = false;
         synchronized (this)
         {
-            if (queue.isEmpty())
+            if (!hasQueued())
             {
                 return;
             }
@@ -143,6 +158,8 @@ final class FutureCompleter
             if (nowNs - lastCheckNs >= CHECK_INTERVAL_NS)
             {
                 lastCheckNs = nowNs;
+                isSaturated = overdueCount > 0 && pool.size() >= MAX_THREADS_FOR_SLOW_STAGES;
+                deferredSinceNs = isSaturated && !deferred.isEmpty() ? deferredSinceNs : nowNs;
                 checkProgress(nowNs);
             }
             worker = idle;
@@ -151,12 +168,22 @@ final class FutureCompleter
         {
             worker.signal();
         }
+        if (isSaturated)
+        {
+            deferStages();
+        }
+    }
+
+    /** Returns true if slow or blocked stages have been delaying other stages for several seconds. */
+    synchronized boolean isLagging()
+    {
+        return !deferred.isEmpty() && lastCheckNs - deferredSinceNs >= LAG_NS;
     }
 
     /** Returns true if {@link #doWork} must be called again soon, because the pool may have to grow. */
     synchronized boolean hasQueued()
     {
-        return !queue.isEmpty();
+        return waitingCount() > 0;
     }
 
     /** Returns the number of futures that are waiting for a worker thread. */
@@ -167,17 +194,16 @@ final class FutureCompleter
 
     /**
      * Returns true if all futures submitted for completion are done. Callbacks attached to those futures may still be
-     * running.
+     * running or deferred.
      */
     synchronized boolean areAllDone()
     {
-        return queue.isEmpty() &&
-            pool.stream().allMatch(worker -> worker.running == null || worker.running.future.isDone());
+        return queue.isEmpty() && pool.stream().allMatch(worker -> worker.running == null || worker.running.isDone());
     }
 
     synchronized boolean isIdle()
     {
-        return queue.isEmpty() && pool.stream().allMatch(worker -> worker.running == null);
+        return !hasQueued() && pool.stream().allMatch(worker -> worker.running == null);
     }
 
     /** Signals the worker threads to exit once all queued futures have been completed. */
@@ -187,16 +213,50 @@ final class FutureCompleter
         pool.forEach(CompletionWorker::signal);
     }
 
+    private int waitingCount()
+    {
+        return deferred.size() + queue.size();
+    }
+
+    /** Completes the queued futures without holding the lock, because their internal actions take other locks. */
+    private void deferStages()
+    {
+        deferringThread = Thread.currentThread();
+        try
+        {
+            for (NodeFuture<?> future = pollQueue(); future != null; future = pollQueue())
+            {
+                future.completeWithoutStages();
+                addDeferred(future);
+            }
+        }
+        finally
+        {
+            deferringThread = null;
+        }
+    }
+
+    private synchronized NodeFuture<?> pollQueue()
+    {
+        return queue.poll();
+    }
+
+    private synchronized void addDeferred(final NodeFuture<?> future)
+    {
+        deferred.add(future);
+        queuedCount.lazySet(waitingCount());
+    }
+
     private void checkProgress(final long nowNs)
     {
         progressNs = hasProgressed || overdueCount == 0 ? nowNs : progressNs;
         if (overdueCount > 0 && (nowNs - progressNs >= BLOCKED_NS || pool.size() < MAX_THREADS_FOR_SLOW_STAGES) &&
             pool.stream().allMatch(worker -> worker.running != null))
         {
-            grow(Math.min(Math.min(pool.size(), queue.size()), MAX_THREADS - pool.size()));
+            grow(Math.min(Math.min(pool.size(), waitingCount()), MAX_THREADS - pool.size()));
             progressNs = nowNs;
         }
-        overdueCount = queue.size();
+        overdueCount = waitingCount();
         hasProgressed = false;
     }
 
@@ -214,7 +274,7 @@ final class FutureCompleter
      * Records that the worker has finished its previous task. Returns the next future for the worker to complete, or
      * null if there is none.
      */
-    private synchronized Completion<?> next(final CompletionWorker worker, final boolean wantsMore)
+    private synchronized NodeFuture<?> next(final CompletionWorker worker, final boolean wantsMore)
     {
         hasProgressed |= worker.running != null;
         worker.running = null;
@@ -224,8 +284,8 @@ final class FutureCompleter
         }
 
         idle = idle == worker ? null : idle;
-        worker.running = queue.poll();
-        queuedCount.lazySet(queue.size());
+        worker.running = deferred.isEmpty() ? queue.poll() : deferred.poll();
+        queuedCount.lazySet(waitingCount());
         if (worker.running != null)
         {
             overdueCount = Math.max(0, overdueCount - 1);

@@ -25,6 +25,7 @@ final class HealthMonitor
     private final ConnectionReference connection;
     private final Dispatcher dispatcher;
     private final ExecutorMailboxes executors;
+    private final FutureCompleter completer;
     private final ErrorHandler errors;
     private final HeartbeatMonitor engineProgress;
     private List<String> reported = List.of();
@@ -36,12 +37,14 @@ final class HealthMonitor
         final ConnectionReference connection,
         final Dispatcher dispatcher,
         final ExecutorMailboxes executors,
+        final FutureCompleter completer,
         final ErrorHandler errors,
         final long nowNs)
     {
         this.connection = connection;
         this.executors = executors;
         this.dispatcher = dispatcher;
+        this.completer = completer;
         this.errors = errors;
         engineProgress = new HeartbeatMonitor(ENGINE_TIMEOUT_NS, 0, nowNs);
     }
@@ -104,6 +107,10 @@ final class HealthMonitor
         if (isLagging())
         {
             problems.add("slow callbacks are delaying delivery by more than five seconds");
+        }
+        if (completer.isLagging())
+        {
+            problems.add("slow or blocked stages of futures have been delaying other stages for five seconds");
         }
         if (isEngineStuck)
         {

@@ -186,11 +186,17 @@ public final class Node implements Hearsay
         return connection.isSet() && conductor.monitor.isReceiving() && conductor.operations.isAccepting();
     }
 
-    /** Publishes on a topic of this node. The future fails if the node is not running or applies back pressure. */
-    public <T> CompletableFuture<Receipt> publishWithoutBlocking(final Topic<T> topic, final T value)
+    /**
+     * Publishes on a topic of this node. The future fails if the node is not running or applies back pressure.
+     *
+     * @param onFailure is called before the future fails, and must not block.
+     */
+    public <T> CompletableFuture<Void> publishWithoutBlocking(
+        final Topic<T> topic, final T value, final Consumer<Throwable> onFailure)
     {
-        return connection.isSet() ? ((NodeTopic<T>)topic).publishWithoutBlocking(value) :
-            CompletableFuture.failedFuture(new BackPressureException("The node has not been started."));
+        final NodeFuture<Receipt> receipt = connection.isSet() ? ((NodeTopic<T>)topic).publishWithoutBlocking(value) :
+            conductor.operations.failed(new BackPressureException("The node has not been started."));
+        return conductor.operations.onFailure(receipt, onFailure);
     }
 
     /** Runs a task with the current time every 50 ms to 1 s, until it returns true. It must not block. */

@@ -75,7 +75,7 @@ final class NodeTable<V> implements Table<V>
     }
 
     @Override
-    public CompletableFuture<Receipt> put(final String key, final V value)
+    public NodeFuture<Receipt> put(final String key, final V value)
     {
         return write(key, encoding.encode(value), NodeTable::offerPut);
     }
@@ -141,7 +141,7 @@ final class NodeTable<V> implements Table<V>
         return table.remove(key, 0, key.capacity());
     }
 
-    private CompletableFuture<Receipt> write(final String key, final byte[] value, final Write write)
+    private NodeFuture<Receipt> write(final String key, final byte[] value, final Write write)
     {
         final byte[] keyBytes = keyBytes(key);
         return operations.publish(
@@ -156,11 +156,7 @@ final class NodeTable<V> implements Table<V>
         {
             throw Operations.rejection(result, () -> TableLimits.explain(keyBytes.length, value.length));
         }
-        operations.track(result).exceptionally(failure ->
-        {
-            operations.report(failure);
-            return null;
-        });
+        operations.onFailure(operations.track(result), operations::report);
     }
 
     private static byte[] keyBytes(final String key)

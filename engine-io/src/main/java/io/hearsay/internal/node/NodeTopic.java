@@ -55,12 +55,12 @@ final class NodeTopic<T> implements Topic<T>
     }
 
     /** Works like {@link #publish}, but neither waits for capacity nor reports a rejection to the error handler. */
-    CompletableFuture<Receipt> publishWithoutBlocking(final T value)
+    NodeFuture<Receipt> publishWithoutBlocking(final T value)
     {
         final DirectBuffer payload = encoding.encode(name, value);
         final long result = operations.offerWithFuture(() -> offer(payload), 0);
         return result > 0 ? operations.track(result) :
-            CompletableFuture.failedFuture(Operations.rejection(result, () -> explainTooLong(payload)));
+            operations.failed(Operations.rejection(result, () -> explainTooLong(payload)));
     }
 
     @Override

@@ -17,12 +17,12 @@ import org.agrona.ErrorHandler;
 import java.util.Iterator;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -62,7 +62,7 @@ final class Operations
     private volatile boolean isAccepting = true;
     private volatile boolean isClosed;
 
-    private record PendingReceipt(long position, long deadlineNs, CompletableFuture<Receipt> future)
+    private record PendingReceipt(long position, long deadlineNs, NodeFuture<Receipt> future)
     {
     }
 
@@ -99,7 +99,7 @@ final class Operations
      *
      * @param tooLong explains the length limit that the operation has exceeded.
      */
-    CompletableFuture<Receipt> publish(final LongSupplier action, final Supplier<String> tooLong)
+    NodeFuture<Receipt> publish(final LongSupplier action, final Supplier<String> tooLong)
     {
         final long startNs = host.nanoTime();
         final long result = offerWithFuture(action, Long.MAX_VALUE);
@@ -110,22 +110,28 @@ final class Operations
 
         final HearsayException failure = rejection(result, tooLong);
         report(failure);
-        final CompletableFuture<Receipt> future = host.newFuture();
+        return failed(failure);
+    }
+
+    /** Returns the future of an operation that was rejected. */
+    NodeFuture<Receipt> failed(final Throwable failure)
+    {
+        final NodeFuture<Receipt> future = new NodeFuture<>(host);
         future.completeExceptionally(failure);
         return future;
     }
 
     /** Returns the future of the receipt for an operation that has just been accepted. */
-    CompletableFuture<Receipt> track(final long position)
+    NodeFuture<Receipt> track(final long position)
     {
         return track(position, host.nanoTime());
     }
 
-    private CompletableFuture<Receipt> track(final long position, final long startNs)
+    private NodeFuture<Receipt> track(final long position, final long startNs)
     {
         final long excessNs = Math.max(0, host.nanoTime() - startNs - QUEUEING_TIMEOUT_NS);
         final PendingReceipt receipt =
-            new PendingReceipt(position, startNs + excessNs + receiptTimeoutNs, host.newFuture());
+            new PendingReceipt(position, startNs + excessNs + receiptTimeoutNs, new NodeFuture<>(host));
         futureLimit.onPending(1);
         added.add(receipt);
         if (connection.get().outcome(position) != ReceiptOutcome.PENDING)
@@ -141,27 +147,39 @@ final class Operations
     }
 
     /** Starts an operation for each item until one has failed. The result completes when all have succeeded. */
-    <T> CompletableFuture<Void> all(final Iterator<T> items, final Function<T, CompletionStage<?>> operation)
+    <T> CompletableFuture<Void> all(final Iterator<T> items, final Function<T, NodeFuture<?>> operation)
     {
-        final CompletableFuture<Void> result = host.newFuture();
+        final NodeFuture<Void> result = new NodeFuture<>(host);
         final AtomicInteger openCount = new AtomicInteger(1);
-        final BiConsumer<Object, Throwable> onOutcome = (value, error) ->
+        final AtomicBoolean hasFailed = new AtomicBoolean();
+        final Consumer<Throwable> onDone = failure ->
         {
-            if (error != null)
+            if (failure == null ? openCount.decrementAndGet() == 0 : hasFailed.compareAndSet(false, true))
             {
-                result.completeExceptionally(error);
-            }
-            else if (openCount.decrementAndGet() == 0)
-            {
-                result.complete(null);
+                completer.complete(result, null, failure);
             }
         };
-        while (items.hasNext() && !result.isDone())
+        while (items.hasNext() && !hasFailed.get())
         {
             openCount.incrementAndGet();
-            operation.apply(items.next()).whenComplete(onOutcome);
+            operation.apply(items.next()).whenDone(onDone);
         }
-        onOutcome.accept(null, null);
+        onDone.accept(null);
+        return result;
+    }
+
+    /** Returns a future without the receipt's value. A failure is first passed to a handler that must not block. */
+    CompletableFuture<Void> onFailure(final NodeFuture<Receipt> receipt, final Consumer<Throwable> handler)
+    {
+        final NodeFuture<Void> result = new NodeFuture<>(host);
+        receipt.whenDone(failure ->
+        {
+            if (failure != null)
+            {
+                handler.accept(failure);
+            }
+            completer.complete(result, null, failure);
+        });
         return result;
     }
 

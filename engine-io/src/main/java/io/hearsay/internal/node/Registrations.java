@@ -20,7 +20,7 @@ final class Registrations
     private final ExecutorMailboxes executors;
     private final FutureCompleter completer;
     private final Runnable wakeConductor;
-    private final Set<CompletableFuture<Void>> unready = new LinkedHashSet<>();
+    private final Set<NodeFuture<Void>> unready = new LinkedHashSet<>();
     private volatile boolean isClosed;
 
     /** The state that all kinds of subscriptions share. */
@@ -28,7 +28,7 @@ final class Registrations
     {
         private final Mailbox mailbox;
         private final AtomicBoolean isEnded = new AtomicBoolean();
-        private CompletableFuture<Void> ready;
+        private NodeFuture<Void> ready;
         private volatile Runnable remover;
 
         private Registration(final Mailbox mailbox)
@@ -57,7 +57,7 @@ final class Registrations
         /** Makes this subscription ready only once {@link #completeReady} is called. */
         Registration deferReady()
         {
-            ready = host.newFuture();
+            ready = new NodeFuture<>(host);
             synchronized (unready)
             {
                 requireOpen();
@@ -148,9 +148,9 @@ final class Registrations
     }
 
     /** Rejects further subscriptions, and uses the function to fail those that are not ready. */
-    void close(final BiConsumer<CompletableFuture<Void>, Throwable> fail)
+    void close(final BiConsumer<NodeFuture<Void>, Throwable> fail)
     {
-        final List<CompletableFuture<Void>> futures;
+        final List<NodeFuture<Void>> futures;
         synchronized (unready)
         {
             isClosed = true;

@@ -87,9 +87,9 @@ final class Requester
             .sorted(MemberSnapshot.OLDEST_FIRST).toList();
     }
 
-    <R> CompletableFuture<R> send(final Member member, final Request<R> request)
+    <R> NodeFuture<R> send(final Member member, final Request<R> request)
     {
-        final CompletableFuture<R> future = host.newFuture();
+        final NodeFuture<R> future = new NodeFuture<>(host);
         final ResponseHandler handler = (outcome, buffer, offset, length) ->
         {
             futureLimit.onSettled(FutureLimit.REQUEST_WEIGHT);
@@ -110,7 +110,7 @@ final class Requester
         final long result = operations.offerWithFuture(
             () -> connection.client().request(
                 member.nodeId(), payload, 0, payload.capacity(), request.name.number(), remainingNs(request), handler),
-            remainingNs(request));
+            completer.mayBlock() ? remainingNs(request) : 0);
         if (result >= 0)
         {
             futureLimit.onPending(FutureLimit.REQUEST_WEIGHT);
@@ -139,12 +139,12 @@ final class Requester
 
     <R> CompletableFuture<R> sendToAny(final Request<R> request)
     {
-        final CompletableFuture<R> result = host.newFuture();
+        final NodeFuture<R> result = new NodeFuture<>(host);
         sendToAny(request, new HashSet<>(), result);
         return result;
     }
 
-    private <R> void sendToAny(final Request<R> request, final Set<Member> declined, final CompletableFuture<R> result)
+    private <R> void sendToAny(final Request<R> request, final Set<Member> declined, final NodeFuture<R> result)
     {
         try
         {
@@ -153,41 +153,38 @@ final class Requester
             final Member server = operations.isAccepting() ? select(request.name, declined) : null;
             if (server != null)
             {
-                send(server, request).whenComplete((response, failure) ->
+                final NodeFuture<R> attempt = send(server, request);
+                attempt.whenDone(failure ->
                 {
                     if (failure instanceof NoResponderException && remainingNs(request) > 0)
                     {
                         declined.add(server);
                         sendToAny(request, declined, result);
                     }
-                    else if (failure != null)
-                    {
-                        result.completeExceptionally(failure);
-                    }
                     else
                     {
-                        result.complete(response);
+                        completer.complete(result, attempt::join, failure);
                     }
                 });
             }
             else if (!operations.isAccepting())
             {
-                result.completeExceptionally(new NodeClosedException("The node is closed."));
+                completer.complete(result, null, new NodeClosedException("The node is closed."));
             }
             else if (!isSynced && remainingNs(request) > 0)
             {
                 directory.whenSynced(request.startNs + request.timeoutNs)
-                    .thenRun(() -> sendToAny(request, declined, result));
+                    .whenDone(ignore -> sendToAny(request, declined, result));
             }
             else
             {
-                result.completeExceptionally(new NoResponderException("No responder is known for endpoint \"" +
+                completer.complete(result, null, new NoResponderException("No responder is known for endpoint \"" +
                     request.name + "\"" + (isSynced ? "." : ", and this node has not finished its initial sync.")));
             }
         }
         catch (final RuntimeException ex)
         {
-            result.completeExceptionally(ex);
+            completer.complete(result, null, ex);
         }
     }
 

@@ -5,8 +5,9 @@ import io.hearsay.internal.sim.Simulation;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -27,7 +28,10 @@ class FutureCompleterTest
         assertEquals(1_024, threadCount(Duration.ofHours(1)));
     }
 
-    /** Returns the number of threads after 10 s of virtual time in which every dependent stage takes the given time. */
+    /**
+     * Returns the number of threads after 10 s of virtual time in which every dependent stage takes the given time.
+     * Also checks that the stages do not delay the completion of the futures.
+     */
     private static int threadCount(final Duration stageDuration)
     {
         try (Simulation simulation = Simulation.withCoroutines(1))
@@ -42,17 +46,23 @@ class FutureCompleterTest
                     workers.start(name, worker);
                 },
                 host.nanoTime());
+            final List<NodeFuture<Void>> futures = new ArrayList<>();
             for (int i = 0; i < FUTURE_COUNT; i++)
             {
-                final CompletableFuture<Void> future = new CompletableFuture<>();
+                final NodeFuture<Void> future = new NodeFuture<>(host);
                 future.thenRun(() -> host.pause(stageDuration.toNanos()));
                 completer.submit(future, null, null);
+                futures.add(future);
             }
 
             for (int i = 0; i < 500; i++)
             {
                 completer.doWork(host.nanoTime());
                 simulation.run(Duration.ofMillis(20));
+                if (i == 10)
+                {
+                    assertEquals(FUTURE_COUNT, futures.stream().filter(NodeFuture::isDone).count());
+                }
             }
             return count.get();
         }
