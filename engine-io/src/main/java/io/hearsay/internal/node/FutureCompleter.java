@@ -13,10 +13,10 @@ import java.util.function.Supplier;
  * Completes futures on worker threads. Completing a future runs the application callbacks that are attached to it, and
  * those callbacks may block.
  * <p>
- * Normally one thread completes all futures in order. A periodic check doubles the number of threads whenever futures
- * are waiting and every thread is stuck in a callback. The extra threads end when no futures are waiting. Once the pool
- * cannot grow quickly enough, the check itself completes the waiting futures and <em>defers</em> only their stages, as
- * {@link NodeFuture} describes. This class is thread-safe.
+ * Normally one thread completes all futures in order. A periodic check adds a thread whenever futures are waiting and
+ * every thread is in a callback. It adds only one, because starting a thread blocks the conductor until that thread is
+ * scheduled. The extra threads end when no futures are waiting. If futures keep waiting, the check itself completes
+ * them and <em>defers</em> only their stages, as {@link NodeFuture} describes. This class is thread-safe.
  */
 final class FutureCompleter
 {
@@ -35,7 +35,10 @@ final class FutureCompleter
     /** The hard limit, which protects the process from exhausting its memory or its thread quota. */
     private static final int MAX_THREADS = 1_024;
 
-    /** The node is unhealthy once stages have been deferred continuously for this long. */
+    /** Stages are deferred once futures have been overdue continuously for this long. */
+    private static final long DEFER_NS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /** The node is unhealthy once futures have been overdue continuously for this long. */
     private static final long LAG_NS = TimeUnit.SECONDS.toNanos(5);
 
     private final WorkerHost workers;
@@ -43,6 +46,9 @@ final class FutureCompleter
 
     /** The completed futures whose stages have not run. They are older than all futures in {@link #queue}. */
     private final ArrayDeque<NodeFuture<?>> deferred = new ArrayDeque<>();
+
+    /** The number of futures that the conductor is moving from {@link #queue} to {@link #deferred}. */
+    private int deferringCount;
     private final List<CompletionWorker> pool = new ArrayList<>();
     private CompletionWorker idle;
 
@@ -56,7 +62,7 @@ final class FutureCompleter
     private boolean hasProgressed;
     private long lastCheckNs;
     private long progressNs;
-    private long deferredSinceNs;
+    private long overdueSinceNs;
     private boolean isClosed;
 
     /** The conductor's thread while it completes futures without their stages, and otherwise null. */
@@ -153,14 +159,13 @@ final class FutureCompleter
             }
             if (pool.isEmpty())
             {
-                grow(1);
+                addWorker();
             }
             if (nowNs - lastCheckNs >= CHECK_INTERVAL_NS)
             {
                 lastCheckNs = nowNs;
-                isSaturated = overdueCount > 0 && pool.size() >= MAX_THREADS_FOR_SLOW_STAGES;
-                deferredSinceNs = isSaturated && !deferred.isEmpty() ? deferredSinceNs : nowNs;
                 checkProgress(nowNs);
+                isSaturated = nowNs - overdueSinceNs >= DEFER_NS;
             }
             worker = idle;
         }
@@ -171,13 +176,14 @@ final class FutureCompleter
         if (isSaturated)
         {
             deferStages();
+            doWork(nowNs); // The workers may have become idle while both queues were empty.
         }
     }
 
     /** Returns true if slow or blocked stages have been delaying other stages for several seconds. */
     synchronized boolean isLagging()
     {
-        return !deferred.isEmpty() && lastCheckNs - deferredSinceNs >= LAG_NS;
+        return !deferred.isEmpty() && lastCheckNs - overdueSinceNs >= LAG_NS;
     }
 
     /** Returns true if {@link #doWork} must be called again soon, because the pool may have to grow. */
@@ -215,7 +221,7 @@ final class FutureCompleter
 
     private int waitingCount()
     {
-        return deferred.size() + queue.size();
+        return deferred.size() + deferringCount + queue.size();
     }
 
     /** Completes the queued futures without holding the lock, because their internal actions take other locks. */
@@ -224,10 +230,10 @@ final class FutureCompleter
         deferringThread = Thread.currentThread();
         try
         {
-            for (NodeFuture<?> future = pollQueue(); future != null; future = pollQueue())
+            for (List<NodeFuture<?>> futures = drainQueue(); !futures.isEmpty(); futures = drainQueue())
             {
-                future.completeWithoutStages();
-                addDeferred(future);
+                futures.forEach(NodeFuture::completeWithoutStages);
+                addDeferred(futures);
             }
         }
         finally
@@ -236,38 +242,38 @@ final class FutureCompleter
         }
     }
 
-    private synchronized NodeFuture<?> pollQueue()
+    private synchronized List<NodeFuture<?>> drainQueue()
     {
-        return queue.poll();
+        final List<NodeFuture<?>> futures = new ArrayList<>(queue);
+        deferringCount = futures.size();
+        queue.clear();
+        return futures;
     }
 
-    private synchronized void addDeferred(final NodeFuture<?> future)
+    private synchronized void addDeferred(final List<NodeFuture<?>> futures)
     {
-        deferred.add(future);
-        queuedCount.lazySet(waitingCount());
+        deferred.addAll(futures);
+        deferringCount = 0;
     }
 
     private void checkProgress(final long nowNs)
     {
         progressNs = hasProgressed || overdueCount == 0 ? nowNs : progressNs;
-        if (overdueCount > 0 && (nowNs - progressNs >= BLOCKED_NS || pool.size() < MAX_THREADS_FOR_SLOW_STAGES) &&
-            pool.stream().allMatch(worker -> worker.running != null))
+        overdueSinceNs = overdueCount == 0 ? nowNs : overdueSinceNs;
+        final int maxThreads = nowNs - progressNs >= BLOCKED_NS ? MAX_THREADS : MAX_THREADS_FOR_SLOW_STAGES;
+        if (overdueCount > 0 && pool.size() < maxThreads && pool.stream().allMatch(worker -> worker.running != null))
         {
-            grow(Math.min(Math.min(pool.size(), waitingCount()), MAX_THREADS - pool.size()));
-            progressNs = nowNs;
+            addWorker();
         }
         overdueCount = waitingCount();
         hasProgressed = false;
     }
 
-    private void grow(final int count)
+    private void addWorker()
     {
-        for (int i = 0; i < count; i++)
-        {
-            final CompletionWorker worker = new CompletionWorker();
-            workers.start("hearsay-futures", worker);
-            pool.add(worker);
-        }
+        final CompletionWorker worker = new CompletionWorker();
+        workers.start("hearsay-futures", worker);
+        pool.add(worker);
     }
 
     /**

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class FutureCompleterTest
 {
@@ -29,7 +30,7 @@ class FutureCompleterTest
     }
 
     /**
-     * Returns the number of threads after 10 s of virtual time in which every dependent stage takes the given time.
+     * Returns the number of threads after 12 s of virtual time in which every dependent stage takes the given time.
      * Also checks that the stages do not delay the completion of the futures.
      */
     private static int threadCount(final Duration stageDuration)
@@ -55,10 +56,11 @@ class FutureCompleterTest
                 futures.add(future);
             }
 
-            for (int i = 0; i < 500; i++)
+            for (int i = 0; i < 1_200; i++)
             {
                 completer.doWork(host.nanoTime());
-                simulation.run(Duration.ofMillis(20));
+                simulation.run(Duration.ofMillis(10));
+                assertTrue(count.get() <= i + 1, "one check has started several threads");
                 if (i == 10)
                 {
                     assertEquals(FUTURE_COUNT, futures.stream().filter(NodeFuture::isDone).count());
