@@ -17,16 +17,23 @@ record Comparison(Samples baseline, Samples candidate)
     private static final Pattern MEASUREMENT =
         Pattern.compile("^round .*: +(\\d+\\.\\d+) M/s, .* lost (\\S+), dup (\\S+)$", Pattern.MULTILINE);
 
-    /** Extracts the throughput from the output of a {@link HeadToHeadRig} run. Rejects invalid measurements. */
-    static double parseThroughput(final String output)
+    /**
+     * Returns the median throughput in the output of a {@link HeadToHeadRig} run, whose first measurements are a
+     * warm-up. Rejects invalid measurements, also during the warm-up.
+     */
+    static double parseThroughput(final String output, final int warmUpCount, final int measuredCount)
     {
-        final List<MatchResult> matches = MEASUREMENT.matcher(output).results().toList();
-        if (matches.size() != 1)
+        final List<Double> values = MEASUREMENT.matcher(output).results().map(Comparison::throughput).toList();
+        if (values.size() != warmUpCount + measuredCount)
         {
-            throw new IllegalStateException("Expected one measurement but found " + matches.size() + ":\n" + output);
+            throw new IllegalStateException(
+                "Expected " + (warmUpCount + measuredCount) + " measurements, not " + values.size() + ":\n" + output);
         }
+        return new Samples(values.subList(warmUpCount, values.size())).median();
+    }
 
-        final MatchResult match = matches.get(0);
+    private static double throughput(final MatchResult match)
+    {
         final double throughput = Double.parseDouble(match.group(1));
         if (throughput == 0 || !"0".equals(match.group(2)) || !"0".equals(match.group(3)))
         {

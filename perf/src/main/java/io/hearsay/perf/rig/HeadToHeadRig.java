@@ -21,8 +21,7 @@ import io.hearsay.perf.baselines.Placement;
  * <li><code>rates</code> (0,10000): messages per second and publisher, where 0 measures maximum throughput;</li>
  * <li><code>rounds</code> (1): the number of repetitions;</li>
  * <li><code>seconds</code> (2): the measurement time per rate;</li>
- * <li><code>warmup</code> (5): seconds at maximum throughput before measuring, which JGroups needs to reach full
- * speed;</li>
+ * <li><code>warmup</code> (5): seconds of load before measuring, mostly in bursts at maximum throughput;</li>
  * <li><code>processes</code> (one): <code>each</code> runs one process per node, which scalecube does not support;</li>
  * <li><code>placement</code> (app|engines): the threading within one process; also all, publisher|others or each;</li>
  * <li><code>idle</code> (spinning, or yielding with one process per node): the idle strategy; also backoff;</li>

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import io.hearsay.perf.baselines.LoadSpec;
 
 /**
- * Starts a cluster in new processes, warms it up at maximum throughput, and measures it at each rate.
+ * Starts a cluster in new processes, warms it up, and measures it at each rate.
  *
  * @param rates the publishing rates, as defined by {@link Pacing}.
  * @param measureMs the publishing time per rate, in milliseconds.
@@ -33,6 +33,7 @@ record LoadPlan(List<Integer> rates, int measureMs, int warmUpMs, int drainTimeo
     /** The extra warm-up time for each fixed rate, which uses other code paths than maximum throughput. */
     private static final int SETTLE_MS = 300;
 
+    private static final int WARM_UP_BURST_MS = 2_000;
     private static final int TIMEOUT_MS = 60_000;
 
     /** Adds one result row per rate, or an error row if the cluster fails or times out. */
@@ -45,10 +46,7 @@ record LoadPlan(List<Integer> rates, int measureMs, int warmUpMs, int drainTimeo
         {
             watchdog.schedule(cluster::close, timeoutMs(), TimeUnit.MILLISECONDS);
             cluster.start();
-            if (warmUpMs > 0)
-            {
-                cluster.measure(Math.min(rates.get(0), Pacing.UNTHROTTLED), warmUpMs, new Row());
-            }
+            warmUp(cluster);
             for (final int rate : rates)
             {
                 if (rate > 0)
@@ -71,6 +69,27 @@ record LoadPlan(List<Integer> rates, int measureMs, int warmUpMs, int drainTimeo
         finally
         {
             watchdog.shutdownNow();
+        }
+    }
+
+    /**
+     * Alternates between bursts at maximum throughput and the fixed rates. The first change of load reaches branches
+     * that the JIT compiler has omitted, so a single burst would leave their recompilation to the measurement.
+     */
+    private void warmUp(final Cluster cluster) throws IOException
+    {
+        for (int remainingMs = warmUpMs; remainingMs > 0; remainingMs -= WARM_UP_BURST_MS)
+        {
+            cluster.measure(
+                Math.min(rates.get(0), Pacing.UNTHROTTLED), Math.min(remainingMs, WARM_UP_BURST_MS), new Row());
+            for (final int rate : rates)
+            {
+                if (rate > 0)
+                {
+                    cluster.measure(rate, SETTLE_MS, new Row());
+                    remainingMs -= SETTLE_MS;
+                }
+            }
         }
     }
 

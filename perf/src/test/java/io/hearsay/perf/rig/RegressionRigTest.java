@@ -67,14 +67,22 @@ class RegressionRigTest
     }
 
     @Test
+    void shouldUseMedianOfBurstsAfterWarmUp()
+    {
+        final String slow = VALID.replace("2.9900", "1.0000");
+        final String fast = VALID.replace("2.9900", "9.0000");
+        assertEquals(2.99, Comparison.parseThroughput(slow + slow + fast + VALID + slow, 2, 3));
+    }
+
+    @Test
     void shouldParseOutputOfOlderAndCurrentRigs()
     {
-        assertEquals(2.99, Comparison.parseThroughput("header\n" + VALID + "| M/s |\n"));
+        assertEquals(2.99, Comparison.parseThroughput("header\n" + VALID + "| M/s |\n", 0, 1));
 
         final LoadSpec spec = HeadToHeadRig.specs(new RigOptions(name -> null)).get(0);
         final Row row =
             new Row().metric(LoadResult.THROUGHPUT, 2.1).metric(LoadResult.LOST, 0).metric(LoadResult.DUPLICATES, 0);
-        assertEquals(2.1, Comparison.parseThroughput(LoadPlan.progress(spec, 1, Pacing.UNTHROTTLED, row)));
+        assertEquals(2.1, Comparison.parseThroughput(LoadPlan.progress(spec, 1, Pacing.UNTHROTTLED, row), 0, 1));
     }
 
     @ParameterizedTest
@@ -86,7 +94,7 @@ class RegressionRigTest
         PREFIX + "2.9900 M/s, p50 9.0 us, lost 0, dup 1"})
     void shouldRejectInvalidMeasurement(final String output)
     {
-        assertThrows(IllegalStateException.class, () -> Comparison.parseThroughput(output));
+        assertThrows(IllegalStateException.class, () -> Comparison.parseThroughput(output, 0, 1));
     }
 
     private static Comparison compare(final double baseline, final double candidate)
