@@ -61,7 +61,7 @@ public enum EngineOption
         "Maximum number of evicted origins that are remembered for duplicate detection."),
     MAX_PEERS("maxPeers", COUNT, 65_536, 2, 1 << 24,
         "Maximum number of tracked peer addresses, including addresses that discovery did not return."),
-    PUBLISH_LIMIT("publishLimit", COUNT, 1_024, 1, 1 << 20,
+    PUBLISH_LIMIT("publishLimit", COUNT, 4_096, 1, 1 << 20,
         "Maximum number of messages read from each client in one duty cycle."),
     MAX_CLIENTS("maxClients", COUNT, 64, 1, 1_024, "Maximum number of attached clients."),
     STATUS_ROWS("statusRows", COUNT, 1_024, 1, 65_536,
