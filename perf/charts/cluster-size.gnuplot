@@ -10,7 +10,7 @@ END
 
 set terminal svg size 760,420 font "sans-serif,13" background "white"
 set output "cluster-size.svg"
-set title "Broadcast throughput, simulated at 1 Gbit/s per host (commit a838134c)"
+set title "Broadcast throughput, simulated at 1 Gbit/s per host (commit 4295cb68)"
 set xlabel "Nodes"
 set ylabel "MB/s delivered to every node"
 set logscale x 2
