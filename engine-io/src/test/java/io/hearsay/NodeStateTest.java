@@ -280,6 +280,20 @@ class NodeStateTest extends HearsayFixture
     }
 
     @Test
+    void shouldNotReportRunningMembersAsLeftWhileClosingWithAJournal(@TempDir final Path journal)
+    {
+        join("a");
+        join("b");
+        final Hearsay c = join("c", context -> context.journal(journal));
+        c.onMember((event, member) -> events.add(event.name()));
+        Await.until(() -> events.size() >= 3, "the join events");
+
+        c.close();
+
+        assertFalse(events.contains("LEFT"), events::toString);
+    }
+
+    @Test
     void shouldReportJournaledMessagesThatAListenerMissesAtClose(@TempDir final Path journal)
     {
         final Hearsay a = join("a", context -> context.journal(journal));

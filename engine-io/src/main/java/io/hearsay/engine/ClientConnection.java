@@ -434,7 +434,12 @@ final class ClientConnection
 
         try
         {
+            final long position = file.delivery().consumerPosition();
             final int count = reader.poll(handler, limit);
+            if (file.delivery().consumerPosition() != position)
+            {
+                link.onDeliveriesRead(file.delivery(), position);
+            }
             if (reader.isReplaying() && file.isLiveRequested() && file.livePosition() < 0)
             {
                 link.wakeEngine();

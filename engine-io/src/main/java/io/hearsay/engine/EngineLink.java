@@ -1,7 +1,9 @@
 package io.hearsay.engine;
 
+import java.lang.invoke.VarHandle;
 import java.util.concurrent.TimeUnit;
 
+import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Wait;
 import io.hearsay.internal.shm.CommandDescriptor;
@@ -10,9 +12,10 @@ import io.hearsay.internal.shm.EngineFile;
 import io.hearsay.internal.shm.EngineFileDescriptor;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.concurrent.ringbuffer.RingBuffer;
 
 /**
- * Sends a client's attach and detach commands to its engine. Thread-safe.
+ * Sends a client's commands and wake-ups to its engine. Thread-safe.
  */
 record EngineLink(Host host, EngineFile engine, DoorbellLink doorbell, long clientId)
 {
@@ -34,6 +37,17 @@ record EngineLink(Host host, EngineFile engine, DoorbellLink doorbell, long clie
         if (engine.takeAsleep())
         {
             doorbell.wakeEngine();
+        }
+    }
+
+    /** Wakes the engine if it may be waiting for the space that the client has freed after the given position. */
+    void onDeliveriesRead(final RingBuffer delivery, final long position)
+    {
+        VarHandle.fullFence();
+        if (engine.isAsleep() &&
+            DeliveryDescriptor.mayBlockEngine(delivery.producerPosition() - position, delivery.capacity()))
+        {
+            wakeEngine();
         }
     }
 

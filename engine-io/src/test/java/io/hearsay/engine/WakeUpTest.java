@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 import io.hearsay.internal.core.testing.Allocation;
+import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.shm.EngineFileDescriptor;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -161,6 +162,29 @@ class WakeUpTest
         }
         client.close();
         assertFalse(client.awaitSpace(NEVER_NS));
+    }
+
+    @Test
+    void shouldWakeAnEngineThatWaitsForSpaceInTheDeliveryRing()
+    {
+        final GossipEngine engine = open(GossipEngine.launch(
+            TestEngines.context(parent.resolve("a")).option("hearsay.deliveryRingLength", "64k")));
+        final GossipClient client = open(engine.newClient(new ClientContext().deliverLocal(true)));
+        final UnsafeBuffer large = new UnsafeBuffer(new byte[1_000]);
+        for (int round = 0; round < ROUND_TRIPS; round++)
+        {
+            long position = 0;
+            for (int i = 0; i < 80; i++)
+            {
+                position = client.offer(large, 0, large.capacity());
+            }
+            assertTrue(client.awaitConfirmed(position, NEVER_NS));
+            Await.until(client.attachment.current().link.engine()::isAsleep, "the engine to sleep");
+            for (int count = 0; count < 80; count += client.poll(ignore, 80))
+            {
+                assertTrue(client.awaitDelivery(NEVER_NS));
+            }
+        }
     }
 
     @ParameterizedTest

@@ -254,6 +254,12 @@ public final class EngineFile implements AutoCloseable
         asleep.clear();
     }
 
+    /** Returns true if the engine is asleep or about to sleep, and no caller has yet taken its request. */
+    public boolean isAsleep()
+    {
+        return asleep.isRequested(1);
+    }
+
     /**
      * Returns true if the caller must wake the engine, which is the case for one caller per sleep. A full fence, such
      * as the atomic update of a ring's tail, must separate the caller's input from this call.

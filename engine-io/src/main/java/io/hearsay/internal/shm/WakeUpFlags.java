@@ -33,7 +33,13 @@ public record WakeUpFlags(UnsafeBuffer buffer, int offset)
      */
     public boolean take(final int events)
     {
-        return (buffer.getIntVolatile(offset) & events) != 0 && buffer.getAndSetInt(offset, 0) != 0;
+        return isRequested(events) && buffer.getAndSetInt(offset, 0) != 0;
+    }
+
+    /** Returns true if the sleeper has requested any of the events. */
+    public boolean isRequested(final int events)
+    {
+        return (buffer.getIntVolatile(offset) & events) != 0;
     }
 
     /** Works like {@link #take} after a change that has not included a fence. */

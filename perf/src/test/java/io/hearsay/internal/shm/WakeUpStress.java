@@ -1,5 +1,7 @@
 package io.hearsay.internal.shm;
 
+import java.lang.invoke.VarHandle;
+
 import io.hearsay.internal.core.rings.RingReader;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Signal;
@@ -74,6 +76,34 @@ public final class WakeUpStress
         {
             flags.request(ClientEvents.DELIVERY);
             result.r2 = ring.buffer().getLongVolatile(0) != 0;
+        }
+    }
+
+    /** A client frees space in its delivery ring while the engine goes to sleep. */
+    @JCStressTest
+    @Outcome(id = "false, false", expect = Expect.FORBIDDEN, desc = "lost wake-up")
+    @Outcome(expect = Expect.ACCEPTABLE, desc = "the sleeper sees the change, or is woken")
+    @State
+    public static class ReadAndSleep extends Shared
+    {
+        public ReadAndSleep()
+        {
+            ring.commit(ring.tryClaim(1, 0));
+        }
+
+        @Actor
+        public void client(final ZZ_Result result)
+        {
+            ring.read((typeId, buffer, index, length) -> {});
+            VarHandle.fullFence();
+            result.r1 = flags.isRequested(1) && flags.take(1);
+        }
+
+        @Actor
+        public void engine(final ZZ_Result result)
+        {
+            flags.request(1);
+            result.r2 = ring.consumerPosition() != 0;
         }
     }
 

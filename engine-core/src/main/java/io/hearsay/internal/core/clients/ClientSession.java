@@ -16,6 +16,7 @@ import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.push.Publisher;
+import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.rings.RingReader;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.spi.MessageJournal;
@@ -44,8 +45,6 @@ final class ClientSession
      */
     private static final int MAX_LOGGED_IDS = 20;
 
-    private static final long NO_POSITION = -1;
-
     private final CycleClock clock;
     private final LocalNode localNode;
     private final MessageStore store;
@@ -58,6 +57,7 @@ final class ClientSession
     private final ClientPort port;
     private final MemberSource members;
     private final RingReader reader;
+    private final OpenClaim claim;
     private final ReceiptMarks receipts;
     private final ClientPublication publication;
     private final TopicFilter topics;
@@ -91,8 +91,6 @@ final class ClientSession
     private int detachReason;
     private boolean isAbandoned;
     private long abandonedEnd;
-    private long claimPosition = NO_POSITION;
-    private long claimDeadlineNs;
     private int closeReason = OPEN;
     private int row = CounterTable.NO_ROW;
     private long delivered;
@@ -128,6 +126,7 @@ final class ClientSession
         claimTimeoutNs = settings.get(EngineOption.CLIENT_LIVENESS_TIMEOUT);
         stall = new StallDetector(claimTimeoutNs, log.capacity());
         reader = new RingReader(port.publication());
+        claim = new OpenClaim(clock, reader);
         receipts = new ReceiptMarks(publisher.streams().broadcast(), port);
         publication = new ClientPublication(
             clock, localNode, topology, settings, counters, publisher, fragmentedPublications, port, reader, receipts);
@@ -221,7 +220,7 @@ final class ClientSession
             port.onLive(journal.position());
         }
 
-        if (memberFeed != null)
+        if (memberFeed != null && !isDetaching)
         {
             memberFeed.reconcile();
         }
@@ -252,24 +251,36 @@ final class ClientSession
         port.flush();
     }
 
-    /**
-     * Returns the current time if the client has submitted messages or commands. Otherwise returns the time at which
-     * blocked work is tried again, because a client does not wake the agent when it frees space in its delivery ring.
-     */
+    /** Returns the time at which this session has work, unless the client wakes the agent earlier. */
     long deadlineNs()
     {
-        final boolean hasUnread = !reader.isEmpty();
-        final boolean isDelivering = !isDetaching && !delivery.isIdle();
-        if (hasUnread && !reader.isAborted() && predecessors.isEmpty() && reader.isRecordCommitted() ||
-            isReplaying && !isDetaching && port.isLiveRequested())
+        return Math.min(publicationDeadlineNs(), isDetaching ? clock.retryNs() : deliveryDeadlineNs());
+    }
+
+    private long publicationDeadlineNs()
+    {
+        if (reader.isEmpty())
         {
-            return clock.nowNs();
+            return CycleClock.NEVER;
         }
-        if (hasUnread || isDelivering || isDetaching)
+        if (reader.isAborted() || !predecessors.isEmpty())
         {
             return clock.retryNs();
         }
-        return memberFeed == null ? CycleClock.NEVER : memberFeed.deadlineNs();
+        return reader.isRecordCommitted() ? clock.nowNs() : claim.nextCheckNs();
+    }
+
+    private long deliveryDeadlineNs()
+    {
+        if (isReplaying && port.isLiveRequested())
+        {
+            return clock.nowNs();
+        }
+        if (ring != null && ring.isBlocked())
+        {
+            return stall.deadlineNs();
+        }
+        return !delivery.isIdle() ? clock.retryNs() : memberFeed == null ? CycleClock.NEVER : memberFeed.deadlineNs();
     }
 
     Delivery delivery()
@@ -288,6 +299,7 @@ final class ClientSession
         {
             isDetaching = true;
             detachReason = reason;
+            claim.reset();
             delivery.close();
         }
         else if (finalDelivery != null)
@@ -316,7 +328,7 @@ final class ClientSession
             }
         }
         claimTimeoutNs = SHUTDOWN_CLAIM_TIMEOUT_NS;
-        claimPosition = NO_POSITION;
+        claim.reset();
     }
 
     /** Returns true if the session remains open only to deliver messages during the shutdown. */
@@ -483,7 +495,8 @@ final class ClientSession
 
     void onMemberChange(final MemberChange change)
     {
-        if (memberFeed != null)
+        // A node that shuts down marks each peer that has acknowledged its departure as left, which is not an event.
+        if (memberFeed != null && !(isDetaching && change.event() == DeliveryDescriptor.MEMBER_LEFT))
         {
             memberFeed.onChange(change);
         }
@@ -535,7 +548,7 @@ final class ClientSession
             closeReason = isWaiting || finalDelivery != null ? OPEN : detachReason;
             return 0;
         }
-        if (!reader.isClaimOpen() || !isClaimOverdue())
+        if (!reader.isClaimOpen() || !isAbandoned && claim.onOpen() < claimTimeoutNs)
         {
             return 0;
         }
@@ -550,16 +563,5 @@ final class ClientSession
 
         counters.add(CounterDescriptor.PUBLICATIONS_ABANDONED, skipped);
         return 1;
-    }
-
-    private boolean isClaimOverdue()
-    {
-        if (!isAbandoned && claimPosition != reader.position())
-        {
-            claimPosition = reader.position();
-            claimDeadlineNs = clock.nowNs() + claimTimeoutNs;
-        }
-
-        return isAbandoned || claimDeadlineNs - clock.nowNs() <= 0;
     }
 }

@@ -38,6 +38,9 @@ final class DeliveryRing
     private final BatchSlice slice = new BatchSlice();
     private long head;
     private long tail;
+
+    /** The head at the latest time at which the ring had too little space. */
+    private long blockedHead = -1;
     private int claimIndex;
     private int claimLength;
     private boolean isCorrupt;
@@ -75,9 +78,19 @@ final class DeliveryRing
         return (int)(tail - head);
     }
 
-    boolean isHalfFree()
+    /** Returns true if half of the ring is free. Otherwise the caller's write counts as blocked. */
+    boolean checkHalfFree()
     {
-        return used() <= capacity / 2;
+        return hasCapacity(capacity / 2);
+    }
+
+    /**
+     * Returns true if a write has found too little space, and the client has read nothing since then. The client then
+     * wakes the engine when it reads, as {@link DeliveryDescriptor#mayBlockEngine} describes.
+     */
+    boolean isBlocked()
+    {
+        return DeliveryDescriptor.mayBlockEngine(used(), capacity) && head == blockedHead;
     }
 
     MutableDirectBuffer buffer()
@@ -236,7 +249,13 @@ final class DeliveryRing
 
     private boolean hasCapacity(final int length)
     {
-        return !isCorrupt && (isFree(length) || refreshHead() && isFree(length));
+        if (!isCorrupt && (isFree(length) || refreshHead() && isFree(length)))
+        {
+            return true;
+        }
+
+        blockedHead = head;
+        return false;
     }
 
     private boolean isFree(final int length)

@@ -52,7 +52,7 @@ final class MissedMessages
      */
     boolean report()
     {
-        if (count > 0 && ring.isHalfFree() &&
+        if (count > 0 && ring.checkHalfFree() &&
             ring.writeGap(NO_ORIGIN, 1, count, DeliveryDescriptor.GAP_CAUSE_SLOW_CONSUMER))
         {
             count = 0;

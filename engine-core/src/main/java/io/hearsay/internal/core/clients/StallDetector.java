@@ -1,5 +1,7 @@
 package io.hearsay.internal.core.clients;
 
+import io.hearsay.internal.core.node.CycleClock;
+
 /**
  * Detects whether a reader consumes the message log too slowly. A timer starts when the reader's unread records prevent
  * the log from accepting new messages. The reader is too slow if it then fails to consume a quarter of the log within
@@ -51,6 +53,12 @@ final class StallDetector
         }
 
         return nowNs - sinceNs >= timeoutNs;
+    }
+
+    /** Returns the time at which the current stall times out, or {@link CycleClock#NEVER}. */
+    long deadlineNs()
+    {
+        return sinceNs == NOT_STALLED ? CycleClock.NEVER : sinceNs + timeoutNs;
     }
 
     /**

@@ -81,7 +81,7 @@ public final class CycleClock
 
     /**
      * Returns the deadline of a component that is in the middle of an operation, and waits for a condition that does
-     * not wake the agent. Examples are space in a socket buffer or in a client's ring.
+     * not wake the agent. An example is space in a socket buffer.
      */
     public long retryNs()
     {

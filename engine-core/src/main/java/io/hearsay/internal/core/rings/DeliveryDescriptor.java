@@ -162,4 +162,15 @@ public final class DeliveryDescriptor
         buffer.putLong(offset + GAP_LAST_OFFSET, last);
         buffer.putInt(offset + GAP_CAUSE_OFFSET, cause);
     }
+
+    /**
+     * Returns true if a delivery ring is so full that the engine may sleep until it has space. A client that has read
+     * from such a ring must wake the engine.
+     *
+     * @param used the unread bytes, not counting the client's latest read.
+     */
+    public static boolean mayBlockEngine(final long used, final int capacity)
+    {
+        return used > capacity / 2;
+    }
 }

@@ -3,7 +3,9 @@ package io.hearsay.internal.scenario.scale;
 import java.util.List;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.simnet.SimulatedLink;
+import io.hearsay.internal.simnet.cluster.SimulatedClient;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import io.hearsay.internal.simnet.cluster.TableClient;
@@ -67,6 +69,46 @@ class DeadlineScenarioTest
     void shouldRunFewCyclesWhenIdleInLargeCluster(final int size)
     {
         shouldRunFewCyclesWhenIdle(size);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldSleepWhileADeliveryRingIsFull(final boolean isOrdered)
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(3).auditDeadlines().start(3);
+        final SimulatedClient stalled =
+            cluster.node(0).attach(new SimulatedClient().rings(65_536, 65_536).ordered(isOrdered).rate(0));
+        for (int i = 0; i < 100; i++)
+        {
+            assertTrue(cluster.node(1).client().offer("x".repeat(1_000)));
+            cluster.run(MS_NS);
+        }
+
+        assertSleeps(cluster);
+        stalled.rate(SimulatedClient.UNLIMITED);
+        cluster.runUntil(() -> stalled.receivedCount() == 100, 10 * MS_NS);
+    }
+
+    @Test
+    void shouldSleepWhileAClaimIsOpen()
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(3).auditDeadlines().start(3);
+        final SimulatedClient client = cluster.node(0).client();
+        final int index = client.publication().tryClaim(PublicationDescriptor.MESSAGE_TYPE_ID, 64);
+        assertTrue(client.offer("after the claim"));
+
+        assertSleeps(cluster);
+        client.publication().abort(index);
+        cluster.runUntil(() -> cluster.node(1).client().receivedCount() == 1, 10 * MS_NS);
+    }
+
+    private static void assertSleeps(final SimulatedCluster cluster)
+    {
+        cluster.run(3 * SECOND_NS);
+        final long before = cluster.node(0).cycleCount();
+        cluster.run(3 * SECOND_NS);
+        final long perSecond = (cluster.node(0).cycleCount() - before) / 3;
+        assertTrue(perSecond <= 40, perSecond + " cycles per second");
     }
 
     @Test
