@@ -1,7 +1,9 @@
 package io.hearsay;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.hearsay.internal.core.testing.Await;
@@ -150,6 +152,27 @@ class EngineThreadCallbackTest extends HearsayFixture
         get(a.topic("t").publish("2"));
 
         assertEquals(List.of("1", "2"), List.of(events.take(), events.take()));
+    }
+
+    @Test
+    void shouldKeepTimeoutsAndHealthWhileACallbackBlocksTheEngine() throws InterruptedException
+    {
+        final Hearsay a = join("a");
+        final Hearsay b = join("b");
+        get(a.endpoint("e").serve(request -> new CompletableFuture<>()).ready());
+        b.topic("t").subscribe(message -> events.add(block() + " " + Thread.currentThread().getName()));
+        a.topic("t").publish("1");
+        Await.until(() -> blocked.get() == 1, "the listener to block");
+
+        assertFails(TimeoutException.class, request(b, "a", "e", "x", Duration.ofMillis(100)));
+        awaitProblem(b, "has been blocked");
+        awaitError("has blocked the engine's thread");
+
+        release.countDown();
+        awaitHealthy(b);
+        a.topic("t").publish("2");
+        assertEquals("released hearsay-b", events.take());
+        assertEquals("released hearsay-callbacks", events.take());
     }
 
     @Test

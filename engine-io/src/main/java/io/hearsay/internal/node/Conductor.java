@@ -185,9 +185,10 @@ final class Conductor
 
     private void run(final ConductorLoop loop)
     {
-        if (engineTask != null)
+        if (engineTask != null && engineTask.awaitRemoval())
         {
-            engineTask.awaitRemoval();
+            errors.onError(new IllegalStateException("A callback has blocked the engine's thread for a second, so " +
+                "callbacks now run on dedicated threads. Give the listener an executor, and restart the node."));
         }
         loop.run();
     }

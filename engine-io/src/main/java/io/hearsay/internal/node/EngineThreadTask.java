@@ -3,6 +3,7 @@ package io.hearsay.internal.node;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
@@ -11,20 +12,32 @@ import io.hearsay.internal.host.Host;
 
 /**
  * Runs a node's duty cycle and its callbacks on the engine's thread. A shutdown has to wait for the engine, so both
- * move to dedicated threads when the node begins to close or the engine stops.
+ * move to dedicated threads when the node begins to close or the engine stops. They also move if a callback blocks the
+ * engine's thread, so that timeouts, health checks and the other listeners keep working.
  * <p>
  * A callback that waits during back pressure reenters this task, because the back pressure may end only when this node
  * reads its messages. Workers that replace a waiting worker get dedicated threads, which bounds the recursion.
  */
 final class EngineThreadTask implements EngineTask, WorkerHost
 {
+    private static final long CHECK_INTERVAL_MS = 500;
+
+    /** A worker is blocked once this many checks have found it in the same call. A process pause counts only once. */
+    private static final int BLOCKED_CHECKS = 3;
+
     private final ConnectionReference connection;
     private final Workers workers;
     private final IntSupplier work;
     private final LongSupplier idleNs;
     private final List<Guest> guests = new CopyOnWriteArrayList<>();
     private final Semaphore removal = new Semaphore(0);
-    private boolean isRemoved;
+    private volatile boolean isRemoved;
+
+    /** True while the engine's thread runs a worker, rather than the duty cycle. Guarded by this object's lock. */
+    private boolean isInWorker;
+
+    /** The number of checks since {@link #isInWorker} was last written. Guarded by this object's lock. */
+    private int checkCount;
     private boolean isPolling;
     private volatile int depth;
     private long token;
@@ -83,13 +96,22 @@ final class EngineThreadTask implements EngineTask, WorkerHost
         depth = depth + 1;
         try
         {
-            final int count = poll();
+            final int count = setInWorker(false) ? poll() : Host.TERMINATED;
             return count != Host.TERMINATED ? count + runGuests() : depth > 1 ? 0 : count;
         }
         finally
         {
             depth = depth - 1;
+            setInWorker(depth > 0);
         }
+    }
+
+    /** Records what the engine's thread does next. Returns false if the duty cycle has moved to another thread. */
+    private synchronized boolean setInWorker(final boolean isWorkerNext)
+    {
+        isInWorker = isWorkerNext;
+        checkCount = 0;
+        return !isRemoved;
     }
 
     private int poll()
@@ -111,27 +133,56 @@ final class EngineThreadTask implements EngineTask, WorkerHost
         int count = 0;
         for (int i = 0; i < guests.size(); i++)
         {
-            final Guest guest = guests.get(i);
-            if (!guest.isRunning)
+            final Guest guest = enter(i);
+            if (guest != null)
             {
-                guest.isRunning = true;
-                final int guestCount = guest.worker.doWork();
-                guest.isRunning = false;
-                count += Math.abs(guestCount);
-                if (guestCount == Host.TERMINATED)
+                int guestCount = 0;
+                try
                 {
-                    guests.remove(guest);
+                    guestCount = guest.worker.doWork();
                 }
+                finally
+                {
+                    exit(guest, guestCount == Host.TERMINATED);
+                }
+                count += Math.abs(guestCount);
             }
         }
 
         return count;
     }
 
+    /** Returns the guest with an index and marks it as running, or returns null if this thread may not run it. */
+    private synchronized Guest enter(final int index)
+    {
+        if (isRemoved || guests.get(index).isRunning)
+        {
+            return null;
+        }
+
+        setInWorker(true);
+        guests.get(index).isRunning = true;
+        return guests.get(index);
+    }
+
+    private synchronized void exit(final Guest guest, final boolean isTerminated)
+    {
+        setInWorker(false);
+        guest.isRunning = false;
+        if (isTerminated)
+        {
+            guests.remove(guest);
+        }
+        else if (isRemoved)
+        {
+            handOver();
+        }
+    }
+
     @Override
     public long idleNs()
     {
-        return connection.get().signal().prepare() == token ? Math.max(0, idleNs.getAsLong()) : 0;
+        return !isRemoved && connection.get().signal().prepare() == token ? Math.max(0, idleNs.getAsLong()) : 0;
     }
 
     @Override
@@ -140,22 +191,62 @@ final class EngineThreadTask implements EngineTask, WorkerHost
         removal.release();
     }
 
-    /** Waits until the engine's thread has stopped running this task, and then gives each worker a thread. */
-    void awaitRemoval()
+    /**
+     * Waits until the engine's thread has stopped running this task or is blocked in a worker, and then gives each
+     * worker a thread. The caller must then run the duty cycle.
+     *
+     * @return true if the engine's thread is blocked.
+     */
+    boolean awaitRemoval()
     {
-        removal.acquireUninterruptibly();
+        while (!tryAcquireRemoval())
+        {
+            if (handOverIfBlocked())
+            {
+                return true;
+            }
+        }
         handOver();
+        return false;
     }
 
-    /** Gives each worker a thread. The engine's thread must not be running this task. */
+    private boolean tryAcquireRemoval()
+    {
+        try
+        {
+            return removal.tryAcquire(CHECK_INTERVAL_MS, TimeUnit.MILLISECONDS);
+        }
+        catch (final InterruptedException ignore)
+        {
+            return false; // The conductor's thread ends only when its node closes.
+        }
+    }
+
+    private synchronized boolean handOverIfBlocked()
+    {
+        final boolean isBlocked = isInWorker && ++checkCount >= BLOCKED_CHECKS;
+        if (isBlocked)
+        {
+            handOver();
+        }
+        return isBlocked;
+    }
+
+    /**
+     * Gives each worker a thread. A worker that is running on the engine's thread gets its thread when it returns. The
+     * engine's thread must not be in the node's duty cycle.
+     */
     synchronized void handOver()
     {
         isRemoved = true;
         for (final Guest guest : guests)
         {
-            guest.worker.sharedWaker = null;
-            workers.start(guest.name, guest.worker);
+            if (!guest.isRunning)
+            {
+                guest.worker.sharedWaker = null;
+                workers.start(guest.name, guest.worker);
+                guests.remove(guest);
+            }
         }
-        guests.clear();
     }
 }
