@@ -1,9 +1,9 @@
 package io.hearsay.engine;
 
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+
+import org.agrona.collections.ArrayUtil;
 
 /**
  * The daemon thread that serves all clients in this process. It sends their heartbeats and reconnects them to their
@@ -16,8 +16,10 @@ final class ClientHeartbeat implements Runnable
     private static final long MAX_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static ClientHeartbeat instance;
 
-    private final List<Attachment> clients = new CopyOnWriteArrayList<>();
     private final Thread thread;
+
+    /** Is replaced under the lock for each change, so that the thread can iterate without allocating. */
+    private volatile Attachment[] clients = {};
 
     private ClientHeartbeat()
     {
@@ -32,12 +34,12 @@ final class ClientHeartbeat implements Runnable
             if (instance == null)
             {
                 instance = new ClientHeartbeat();
-                instance.clients.add(client);
+                instance.clients = ArrayUtil.add(instance.clients, client);
                 instance.thread.start();
             }
             else
             {
-                instance.clients.add(client);
+                instance.clients = ArrayUtil.add(instance.clients, client);
                 LockSupport.unpark(instance.thread);
             }
         }
@@ -49,7 +51,13 @@ final class ClientHeartbeat implements Runnable
         final Thread stopping;
         synchronized (LOCK)
         {
-            if (instance == null || !instance.clients.remove(client) || !instance.clients.isEmpty())
+            if (instance == null)
+            {
+                return;
+            }
+
+            instance.clients = ArrayUtil.remove(instance.clients, client);
+            if (instance.clients.length > 0)
             {
                 return;
             }
@@ -75,7 +83,7 @@ final class ClientHeartbeat implements Runnable
     @Override
     public void run()
     {
-        while (!clients.isEmpty())
+        while (clients.length > 0)
         {
             long intervalNs = MAX_INTERVAL_NS;
             for (final Attachment client : clients)

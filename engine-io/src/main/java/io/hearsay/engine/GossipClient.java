@@ -642,7 +642,8 @@ public final class GossipClient implements AutoCloseable
      * each heartbeat.
      *
      * @param timeoutNs the maximum time to wait in nanoseconds.
-     * @return true if the caller should poll, or false on timeout, interrupt or close. The interrupt flag is preserved.
+     * @return true if the caller should poll, or false on timeout, interrupt or close, or if the client has lost its
+     *     engine and does not reattach. The interrupt flag is preserved.
      */
     public boolean awaitDelivery(final long timeoutNs)
     {

@@ -316,7 +316,8 @@ public final class SharedTable
      * Blocks until {@link #poll} may have something to deliver. A change to any table ends the wait.
      *
      * @param timeoutNs the maximum time to wait in nanoseconds.
-     * @return true if the caller should poll, or false on timeout, interrupt or close. The interrupt flag is preserved.
+     * @return true if the caller should poll, or false on timeout, interrupt or close, or if the client has lost its
+     *     engine and does not reattach. The interrupt flag is preserved.
      */
     public boolean awaitChange(final long timeoutNs)
     {
@@ -381,12 +382,13 @@ public final class SharedTable
         attachment.keepAlive();
         if (!enter())
         {
-            return attachment.isClosed() ? Wait.CLOSED : 0;
+            return attachment.isTerminated() ? Wait.CLOSED : 0;
         }
 
         try
         {
-            return (isForChange ? watcher.hasChanges() : reader.isComplete()) ? 1 : 0;
+            final boolean isReady = isForChange ? watcher.hasChanges() : reader.isComplete();
+            return isReady ? 1 : attachment.isTerminated() ? Wait.CLOSED : 0;
         }
         finally
         {

@@ -152,6 +152,11 @@ class EngineDeathTest
         awaitTraffic(nodeId[0], 100);
         assertFalse(nonReattaching.isConnected());
         assertEquals(GossipClient.NOT_CONNECTED, nonReattaching.offer(message, 0, 1));
+        final SharedTable table = nonReattaching.table("t");
+        while (table.awaitChange(Long.MAX_VALUE))
+        {
+            table.poll((buffer, keyOffset, keyLength, valueOffset, valueLength) -> {}, 10);
+        }
         assertEquals(List.of(), duplicates);
         // Close the peer while the other engine can still acknowledge its messages.
         peer.close();

@@ -42,6 +42,8 @@ final class Operations
 
     private static final String CLOSED =
         "Delivery was not confirmed: the node closed before every member acknowledged the message.";
+    private static final String OTHER_BACK_PRESSURE =
+        ", too many receipts and requests are pending, or the node is not attached to its engine.";
 
     private final Host host;
     private final ConnectionReference connection;
@@ -196,7 +198,7 @@ final class Operations
         }
 
         final String message = "The operation was not accepted: " + OfferResult.of(result).explanation() +
-            (result == GossipClient.BACK_PRESSURED ? ", or too many receipts and requests are pending." : ".");
+            (result == GossipClient.BACK_PRESSURED ? OTHER_BACK_PRESSURE : ".");
         if (result == GossipClient.NOT_CONNECTED)
         {
             return new NotConfirmedException(
