@@ -96,6 +96,10 @@ public record CertificateFiles(Path directory)
             {
                 crls.add(X509.crl(der));
             }
+            if (crls.isEmpty() && !blocks.isEmpty())
+            {
+                throw new CertificateException("it contains no CRL. Install a CRL, or delete the file.");
+            }
 
             return new Crls(crls.isEmpty() && bytes.length > 0 ? List.of(X509.crl(bytes)) : crls, certificates(blocks));
         }

@@ -43,6 +43,7 @@ public record Crl(
 
     private static final String CRL_NUMBER = "2.5.29.20";
     private static final int CRL_SIGN = 6;
+    private static final String REMOVAL = "remove the CRL from the file, or delete the file if it has no other CRL.";
 
     /** A CRL and the chain of its issuer, as a peer has sent them. */
     public record Unverified(X509CRL crl, List<X509Certificate> chain)
@@ -64,15 +65,17 @@ public record Crl(
             Stream.concat(bundle.authorities().stream(), intermediates.stream()).toList();
         final List<X509Certificate> chain = new ArrayList<>();
         X509Certificate next = known.stream().filter(issuer -> isSignedBy(crl, issuer))
-            .max(Comparator.comparing(X509Certificate::getNotAfter)).orElseThrow(() -> new CertificateException(
-            "the CRL of " + X509.printable(crl.getIssuerX500Principal()) + " is not signed by a known CA. " +
-            "If an intermediate CA has signed it, append that CA's certificate to the file."));
+            .max(Comparator.comparing(X509Certificate::getNotAfter)).orElseThrow(() -> unknownIssuer(crl));
         while (next != null && chain.size() < X509.MAX_CHAIN_LENGTH)
         {
             final X509Certificate last = next;
             chain.add(last);
             next = bundle.contains(last) ? null : known.stream()
                 .filter(issuer -> !chain.contains(issuer) && X509.isIssuedBy(last, issuer)).findFirst().orElse(null);
+        }
+        if (next == null && !bundle.contains(chain.get(chain.size() - 1)))
+        {
+            throw unknownIssuer(crl);
         }
 
         return verify(new Unverified(crl, chain), bundle, latestStartMs);
@@ -102,7 +105,7 @@ public record Crl(
         }
         if (bundle.expiryMs(issuerChain) < latestStartMs)
         {
-            throw new CertificateException("the CA " + name + " has expired. Remove its CRL.");
+            throw new CertificateException("the CA " + name + " has expired. Renew the CA, or " + REMOVAL);
         }
 
         final Set<? extends X509CRLEntry> entries = Objects.requireNonNullElse(crl.getRevokedCertificates(), Set.of());
@@ -117,6 +120,15 @@ public record Crl(
     public String toString()
     {
         return "CRL " + number + " of " + issuerName;
+    }
+
+    /** The CRL cannot be ignored, because a removed CA is indistinguishable from a missing intermediate CA. */
+    private static CertificateException unknownIssuer(final X509CRL crl)
+    {
+        return new CertificateException(
+            "the CRL of " + X509.printable(crl.getIssuerX500Principal()) + " is not signed by a known CA. " +
+            "If an intermediate CA that is still in use has signed it, append that CA's chain to the file. " +
+            "If the CA or its root has been removed from ca.crt, " + REMOVAL);
     }
 
     private static boolean isSignedBy(final X509CRL crl, final X509Certificate issuer)

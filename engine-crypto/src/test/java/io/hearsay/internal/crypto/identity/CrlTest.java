@@ -11,8 +11,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateFactory;
@@ -191,6 +193,54 @@ class CrlTest
                 gone.trust.local().credential().encoded(),
                 after.<byte[]>await(callback -> after.credentials.findCredential(gone.id(), callback)));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldNameRemedyForCrlOfRemovedCa(final boolean isIntermediate) throws IOException
+    {
+        final TestCa intermediate = new TestCa("intermediate", ca, TestCa.END);
+        final TestCa next = new TestCa("next");
+        final Path files = next.issue("a").writeTo(directory.resolve("replaced"), next);
+        final Path file = files.resolve("ca.crl");
+        final String obsolete = isIntermediate ? intermediate.crl(7) + intermediate.pem() : ca.crl(7);
+
+        TestCa.write(file, obsolete + next.crl(1));
+        final String message = assertThrows(UncheckedIOException.class, () -> TestNode.of(files, random)).getMessage();
+        assertTrue(message.contains("the CRL of CN=" + (isIntermediate ? "intermediate" : "root")), message);
+        assertTrue(message.contains("remove the CRL from the file, or delete the file"), message);
+
+        TestCa.write(file, next.crl(1));
+        assertEquals("1", TestNode.of(files, random).credentials.crlNumbers());
+        Files.delete(file);
+        assertEquals("", TestNode.of(files, random).credentials.crlNumbers());
+    }
+
+    @Test
+    void shouldNameRemedyForFileWithOnlyCertificates()
+    {
+        assertRefused(ca.pem(), "it contains no CRL. Install a CRL, or delete the file.");
+    }
+
+    @Test
+    void shouldIgnoreArchivedAndReceivedCrlsOfRemovedCa()
+    {
+        final TestCa next = new TestCa("next");
+        final TestCa.Issued issued = next.issue("c");
+        final Path files = issued.writeTo(directory.resolve("c"), ca, next);
+        final Supplier<TestNode> start = () -> new TestNode(
+            files, TestNode.ANY, "", directory.resolve("archive"), () -> TestNode.NOW_MS, random, new Settings());
+        a.installCertificate(next.issue("a"), ca, next);
+        install(a, ca.crl(7, revoked) + next.crl(2));
+        assertTrue(send(a, start.get()));
+
+        issued.writeTo(files, next);
+        final TestNode restarted = start.get();
+        assertEquals("2", restarted.credentials.crlNumbers());
+        assertFalse(send(a, restarted));
+
+        assertEquals("2", start.get().credentials.crlNumbers());
+        assertEquals(List.of(), restarted.errors);
     }
 
     private void assertRefused(final String crl, final String reason)
