@@ -231,7 +231,8 @@ public interface HearsayBuilder
      * same identity as this node's own are accepted, which suits the replicas of one service.
      *
      * @param patterns the URI or DNS names, which must include this node's. <code>*</code> matches within one segment
-     *     of a URI or one label of a DNS name, and <code>**</code> matches any text.
+     *     of a URI or one label of a DNS name, and <code>**</code> matches any text. A pattern without a scheme
+     *     matches only DNS names, except that the pattern <code>**</code> matches every identity.
      * @return this builder.
      */
     default HearsayBuilder allowedIdentities(final String... patterns)

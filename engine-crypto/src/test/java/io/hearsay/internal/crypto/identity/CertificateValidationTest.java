@@ -109,6 +109,12 @@ class CertificateValidationTest
         "*.Example.org, web.example.org, true",
         "*.example.org, a.web.example.org, false",
         "*.example.org, webxexample.org, false",
+        "**.example.org, a.web.example.org, true",
+        "**.example.org, spiffe://evil/a.example.org, false",
+        "spiffe**, spiffe://org/web, false",
+        "**, spiffe://org/web, true",
+        "**, web.example.org, true",
+        "spiffe://org/**, spiffe://org/.a/..b/c../..., true",
         "*.example.org, spiffe://a.example.org, false"})
     void shouldAdmitOnlyMatchingIdentities(final String pattern, final String identity, final boolean isAdmitted)
     {
@@ -120,6 +126,34 @@ class CertificateValidationTest
             assertEquals(isAdmitted, outcome.peerId() != 0);
             assertTrue(isAdmitted || outcome.rejection().contains(identity + ", but only self," + pattern));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"../adm", "./a", "a/..", "%2e%2E/a", ".%2e/a", "..%2Fa", "a%2f..%5cb", "..?a", "..;a"})
+    void shouldRejectUriWithDotSegment(final String path)
+    {
+        final String uri = "spiffe://x/ok/" + path;
+        assertRefused(ca.issue(uri).writeTo(directory, ca), "tls.crt", uri + "\" has a \".\" or \"..\" path");
+
+        final TestCa.Issued issued = ca.issue(uri, "spiffe://x/ok/a");
+        assertEquals("spiffe://x/ok/a", node(issued, List.of(), ca).trust.local().credential().identity());
+    }
+
+    @Test
+    void shouldNameUnusableAlternativeNameAndRule()
+    {
+        assertRefused(
+            ca.issue("spiffe://x/" + "a".repeat(300)).writeTo(directory, ca),
+            "tls.crt", "aaa...\" has 311 characters, but an identity must have 1 to 255");
+        assertRefused(ca.issue("spiffe://u@x/a").writeTo(directory, ca), "tls.crt", "//u@x/a\" contains \"@\"");
+        assertRefused(ca.issue("a\nb").writeTo(directory, ca), "tls.crt", "\"a?b\" contains a space or a character");
+        assertRefused(ca.issue("evil/a.x.org").writeTo(directory, ca), "tls.crt", "is a DNS name that contains");
+        assertRefused(ca.issue("spiffe://x/a b").writeTo(directory, ca), "tls.crt", "names are malformed");
+
+        final String message = assertThrows(
+            UncheckedIOException.class, () -> node(ca.issue("spiffe://x/a@b", "a"), List.of("spiffe://x/*"), ca))
+            .getMessage();
+        assertTrue(message.contains("is for a, but only") && message.contains("a@b\" contains"), message);
     }
 
     @Test
