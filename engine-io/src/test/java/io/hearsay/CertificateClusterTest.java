@@ -3,6 +3,8 @@ package io.hearsay;
 import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.core.testing.TestCa;
+import io.hearsay.internal.host.Host;
+import io.hearsay.internal.metrics.StatusPage;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -20,6 +22,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -98,6 +101,25 @@ class CertificateClusterTest
 
         ca.issue(PREFIX + "m").writeTo(files("m"), ca);
         Await.until(() -> a.members().size() == 3 && b.members().size() == 3, "the renewed node to return");
+    }
+
+    @Test
+    void shouldBeDegradedUntilRevokedCertificateIsReplaced()
+    {
+        final TestCa.Issued revoked = ca.issue(PREFIX + "a");
+        final Hearsay a = start("a", revoked);
+        final StatusPage page = new StatusPage(a.engine().directory(), Host.REAL);
+        Await.until(() -> a.state() == Hearsay.State.RUNNING, "the node to run");
+
+        TestCa.write(files("a").resolve("ca.crl"), ca.crl(1, revoked));
+        Await.until(() -> a.state() == Hearsay.State.DEGRADED, "the node to be degraded");
+        final String problem = "the node's certificate or its CA has expired or is revoked";
+        assertEquals(List.of(problem), a.health().problems());
+        assertTrue(page.status().text().startsWith(problem), page.status()::text);
+
+        ca.issue(PREFIX + "a").writeTo(files("a"), ca);
+        Await.until(() -> a.state() == Hearsay.State.RUNNING, "the node to recover");
+        assertFalse(page.status().text().contains(problem), page.status()::text);
     }
 
     @Test

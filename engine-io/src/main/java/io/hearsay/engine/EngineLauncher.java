@@ -145,7 +145,9 @@ final class EngineLauncher
 
         if (certificates != null)
         {
-            certificates.start(resources.errors());
+            certificates.start(
+                resources.errors(),
+                value -> resources.counterReader().set(CounterDescriptor.CERTIFICATE_INVALID, value));
         }
         final MemberEntry self = newMemberEntry();
         final GossipAgent gossip = new GossipAgent(new GossipContext(

@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 
 /**
  * Runs the background threads of a node that uses certificates. The handshake thread also watches the certificate
@@ -42,6 +43,7 @@ public final class NodeCredentials implements CertificateCredentials.Workers
     private ScheduledExecutorService handshakeThread;
     private ExecutorService signatureThread;
     private CertificateCredentials credentials;
+    private LongConsumer invalidGauge;
 
     /**
      * Reads the certificates, and creates this node's keys.
@@ -81,9 +83,14 @@ public final class NodeCredentials implements CertificateCredentials.Workers
         return credentials;
     }
 
-    /** Starts the threads. The journal, if there is one, must have been opened. */
-    public void start(final ErrorHandler engineErrors)
+    /**
+     * Starts the threads. The journal, if there is one, must have been opened.
+     *
+     * @param invalidGauge periodically receives 1 if this node's certificate has expired or is revoked, otherwise 0.
+     */
+    public void start(final ErrorHandler engineErrors, final LongConsumer invalidGauge)
     {
+        this.invalidGauge = invalidGauge;
         errorHandler = engineErrors;
         earlyErrors.forEach(engineErrors::onError);
         credentials.start();
@@ -157,7 +164,7 @@ public final class NodeCredentials implements CertificateCredentials.Workers
             crlFile.invalidate(); // The new bundle may have the issuer of a CRL that was rejected.
         }
         crlFile.poll(nowNs, credentials::reloadCrls, this::onReloadFailure);
-        credentials.checkExpiry();
+        invalidGauge.accept(credentials.checkExpiry() ? 0 : 1);
     }
 
     private void onReloadFailure(final IOException ex)

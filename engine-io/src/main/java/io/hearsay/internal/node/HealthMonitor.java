@@ -84,7 +84,7 @@ final class HealthMonitor
     Health health()
     {
         final List<String> problems = deliveryProblems();
-        problems.addAll(HealthLine.storageProblems(connection.get()::counter));
+        problems.addAll(HealthLine.engineProblems(connection.get()::counter));
         if (problems.isEmpty() && !connection.client().isConnected())
         {
             problems.add("the client is not attached to the engine");

@@ -18,7 +18,8 @@ public final class HealthLine
 {
     private static final int MAX_LISTED_MEMBERS = 3;
     private static final long UNKNOWN_COUNT = -1;
-    private static final Map<CounterDescriptor, String> STORAGE_PROBLEMS = new EnumMap<>(Map.of(
+    private static final Map<CounterDescriptor, String> ENGINE_PROBLEMS = new EnumMap<>(Map.of(
+        CounterDescriptor.CERTIFICATE_INVALID, "the node's certificate or its CA has expired or is revoked",
         CounterDescriptor.DIRECTORY_LOST, "the engine directory was deleted or replaced",
         CounterDescriptor.TABLE_DEGRADED, "the table has no space for some entries",
         CounterDescriptor.JOURNAL_FAILED, "the journal has failed",
@@ -40,10 +41,10 @@ public final class HealthLine
         return String.join("; ", parts);
     }
 
-    /** Lists the current delivery and storage problems that an engine's counters show. */
+    /** Lists the current delivery, certificate and storage problems that an engine's counters show. */
     public static List<String> problems(final ToLongFunction<CounterDescriptor> counters)
     {
-        final List<String> problems = storageProblems(counters);
+        final List<String> problems = engineProblems(counters);
         if (counters.applyAsLong(CounterDescriptor.DELIVERY_PROBLEMS) > 0)
         {
             problems.add("delivery to the application is impaired");
@@ -51,11 +52,11 @@ public final class HealthLine
         return problems;
     }
 
-    /** Checks an engine's counters for current storage problems, and returns a description of each problem. */
-    public static List<String> storageProblems(final ToLongFunction<CounterDescriptor> counters)
+    /** Checks an engine's counters for certificate and storage problems, and returns a description of each problem. */
+    public static List<String> engineProblems(final ToLongFunction<CounterDescriptor> counters)
     {
         final List<String> problems = new ArrayList<>();
-        STORAGE_PROBLEMS.forEach((gauge, problem) ->
+        ENGINE_PROBLEMS.forEach((gauge, problem) ->
         {
             if (counters.applyAsLong(gauge) != 0)
             {

@@ -61,6 +61,8 @@ public enum CounterDescriptor
         "Handshakes rejected because authentication failed or too many arrived concurrently."),
     CERTIFICATE_EXPIRY(GAUGE, 192, "certificate-expiry", "ms",
         "Unix time at which this node's certificate or one of its CAs expires, or 0 without certificates."),
+    CERTIFICATE_INVALID(GAUGE, 193, "certificate-invalid", "boolean",
+        "1 if this node's certificate or one of its CAs has expired or is revoked, otherwise 0."),
     REFLECTED(22, "reflected", "datagrams", "Datagrams dropped because this node sent them."),
     ID_CONFLICTS(24, "id-conflicts", "datagrams",
         "Datagrams dropped because another node sent them with this node's ID."),

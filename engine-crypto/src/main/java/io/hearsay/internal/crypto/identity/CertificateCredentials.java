@@ -106,11 +106,16 @@ public final class CertificateCredentials implements Credentials
         }
     }
 
-    /** Reports certificates and CRLs that need to be renewed. Only the handshake thread may call this method. */
-    public void checkExpiry()
+    /**
+     * Reports certificates and CRLs that need to be renewed. Only the handshake thread may call this method.
+     *
+     * @return false if this node's certificate or one of its CAs has expired or is revoked.
+     */
+    public boolean checkExpiry()
     {
-        trust.checkExpiry();
+        final boolean isValid = trust.checkExpiry();
         publish(false);
+        return isValid;
     }
 
     @Override

@@ -183,8 +183,12 @@ public final class TrustManager
         return failuresLeft == Revocations.MAX_INTERMEDIATES;
     }
 
-    /** Drops obsolete CRLs, and reports each problem that needs an operator once. */
-    void checkExpiry()
+    /**
+     * Drops obsolete CRLs, and reports each problem that needs an operator once.
+     *
+     * @return true if this node's certificate is still trusted.
+     */
+    boolean checkExpiry()
     {
         final long nowMs = context.clock().time();
         final Revocations revocations = policy.revocations().retain(policy.bundle(), nowMs);
@@ -220,6 +224,8 @@ public final class TrustManager
         }
         current.stream().filter(warning -> !warnings.contains(warning)).forEach(context::report);
         warnings = current;
+
+        return rejection == null;
     }
 
     private void adopt(final Crl crl) throws CertificateException

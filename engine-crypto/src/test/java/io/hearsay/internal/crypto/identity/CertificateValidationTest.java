@@ -229,6 +229,21 @@ class CertificateValidationTest
     }
 
     @Test
+    void shouldReportCertificateAsInvalidFromExpiryUntilRenewal()
+    {
+        final TestNode a = node(expiring(10));
+        nowMs.addAndGet(10_000);
+        assertTrue(a.credentials.checkExpiry());
+
+        nowMs.increment();
+        assertFalse(a.credentials.checkExpiry());
+        assertFalse(a.credentials.checkExpiry());
+
+        a.installCertificate(ca.issue("a"), ca);
+        assertTrue(a.credentials.checkExpiry());
+    }
+
+    @Test
     void shouldVerifyOnlyDataFromBeforeExpiry()
     {
         final byte[] credential = node(expiring(10)).trust.local().credential().encoded();
