@@ -61,7 +61,7 @@ public final class NodeComponents
         final long nodeId = credentials == null ? context.nodeId() : credentials.nodeId();
         store = new MessageStore(clock, context.journal(), settings, counters, context.logMemory());
         localNode = new LocalNode(store.origins().add(nodeId, CycleClock.START_NS));
-        localNode.origin().startNew(CycleClock.START_NS);
+        localNode.origin().start(0, CycleClock.START_NS);
         final TableClock tableClock = new TableClock(clock.readNs(), context.epochClock().microTime());
         clock.listener(tableClock::update);
         table = new TableReplica(

@@ -17,7 +17,7 @@ public final class Origin
     /** The sentinel value for an index or address handle that is not set. */
     public static final int NONE = -1;
 
-    /** The creation time of a stream that is known only from a journal or a tombstone. */
+    /** The creation time of a stream that has not begun, or that is known only from a journal or a tombstone. */
     public static final long UNKNOWN_TIME = Long.MAX_VALUE;
 
     /**
@@ -39,7 +39,7 @@ public final class Origin
     /** The sending positions if this node currently publishes the stream to other nodes, otherwise null. */
     private SendWindow sendWindow;
 
-    /** The estimated time at which the publisher started the stream, or {@link #UNKNOWN_TIME}. */
+    /** The estimated time at which the stream {@linkplain #onBegun began}, or {@link #UNKNOWN_TIME}. */
     private long createdNs;
 
     /** The estimated time at which the highest message was published. It is never earlier than the true time. */
@@ -138,10 +138,19 @@ public final class Origin
         }
     }
 
+    /**
+     * Records that the stream has begun, which happens when its publisher first has a member or settles a message.
+     * Until then, every new member starts at the first message, regardless of how long the publisher has been running.
+     */
+    public void onBegun(final long nowNs)
+    {
+        createdNs = Math.min(createdNs, nowNs);
+    }
+
     /** Starts a stream that is known to have just begun at its first message. */
     public void startNew(final long nowNs)
     {
-        createdNs = Math.min(createdNs, nowNs);
+        onBegun(nowNs);
         window.start(0);
     }
 

@@ -24,7 +24,8 @@ import org.agrona.collections.Int2ObjectHashMap;
  * after the messages that were first advertised by a peer in contact with the publisher, or else by any peer.</li>
  * </ol>
  * A stream that ended before this node started matches no rule, and none of its messages are received. If a start skips
- * messages that may have been published while this node was a member, clients are notified of a gap.
+ * messages that may have been published while this node was a member, clients are notified of a gap. A stream that
+ * began after this node started has no history to exclude, so it starts at its first message instead of with that gap.
  */
 public final class StartPositions implements OriginHandler
 {
@@ -132,11 +133,19 @@ public final class StartPositions implements OriginHandler
         start(origin, 0, 0);
     }
 
-    /** Starts a stream after {@code position}, and reports the messages above {@code predating} as a gap. */
+    /**
+     * Starts a stream after {@code position}, and reports the messages above {@code predating} as a gap, unless this
+     * node may request the whole stream instead.
+     */
     private void start(final Origin origin, final long position, final long predating)
     {
         // Message 1 is only the member entry, which applications never receive.
         final boolean isGap = position > Math.max(1, predating);
+        if (isGap && hasBegunSinceStartup(origin))
+        {
+            start(origin, 0, 0);
+            return;
+        }
         if (isGap && !store.appendReport(RecordDescriptor.ALL_CLIENTS, origin.publisher(), predating + 1,
             position, DeliveryDescriptor.GAP_CAUSE_LOST))
         {
@@ -147,6 +156,13 @@ public final class StartPositions implements OriginHandler
         // A provisional position in the journal must be replaced. The journal cannot store 0.
         journal(origin, pendingByIndex.remove(origin.index()) != null ? Math.max(1, position) : position);
         ackSender.onProgress(origin);
+    }
+
+    /** Returns true if no message of a stream was confirmed before this node started, or has been received since. */
+    private boolean hasBegunSinceStartup(final Origin origin)
+    {
+        return origin.createdNs() != Origin.UNKNOWN_TIME && origin.createdNs() - clock.receiveDelayNs() >=
+            Math.max(store.origins().tombstoneEvictedNs(), CycleClock.START_NS);
     }
 
     /**

@@ -109,6 +109,7 @@ public final class OutboundStreams implements PeerHandler
         peer.onLive(clock.nowNs());
         peer.broadcastProgress().onLive(broadcast.startPosition(), clock.nowNs());
         broadcast.members().add(peer);
+        broadcast.origin().onBegun(clock.nowNs());
         isChanged = true;
     }
 
@@ -183,6 +184,10 @@ public final class OutboundStreams implements PeerHandler
         isChanged = false;
         updatedNs = clock.nowNs();
         int work = wasChanged || !broadcast.isDrained() ? broadcast.update() : 0;
+        if (broadcast.settled() > 0)
+        {
+            broadcast.origin().onBegun(clock.nowNs());
+        }
         for (int i = streams.size() - 1; i > 0; i--)
         {
             final OutboundStream stream = streams.get(i);

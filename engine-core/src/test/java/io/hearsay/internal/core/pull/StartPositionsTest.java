@@ -103,6 +103,22 @@ class StartPositionsTest
     }
 
     @Test
+    void shouldReportGapInsteadOfRestartingStreamWhoseTombstoneMayHaveBeenDiscarded()
+    {
+        fixture.advance(MINUTE_NS);
+        for (int id = 100; id <= 116; id++)
+        {
+            node.store.origins().addTombstone(id, 1, fixture.nowNs());
+        }
+        fixture.advance(MINUTE_NS);
+        node.clock.onReceiveQueueDrained();
+
+        status(CycleClock.START_NS, 50, 40, fixture.nowNs());
+
+        assertStart(40, "1-40");
+    }
+
+    @Test
     void shouldJournalAndAcknowledgePositionThatPublisherAssigns()
     {
         fixture.addPeer(9);

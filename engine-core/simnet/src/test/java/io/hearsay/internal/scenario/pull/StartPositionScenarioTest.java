@@ -1,5 +1,6 @@
 package io.hearsay.internal.scenario.pull;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 
@@ -35,6 +36,11 @@ class StartPositionScenarioTest
     private static final int PAYLOAD_LENGTH = 200;
     /** Longer than the gap timeout, so that a false gap would have been reported. */
     private static final long QUIET_NS = 15 * SECOND_NS;
+
+    enum Role
+    {
+        RECEIVER, PUBLISHER
+    }
 
     @ParameterizedTest
     @CsvSource({"1, 2, 0", "2, 3, 0.05", "3, 3, 0.2", "4, 12, 0.05"})
@@ -219,6 +225,53 @@ class StartPositionScenarioTest
             joiner.gaps().stream().map(ReceivedGap::last).toList());
         assertTrue(received.containsAll(later), "The new node should receive the messages through other nodes.");
         assertTrue(received.get(0) > history.get(history.size() - 1), "First message: " + received.get(0));
+    }
+
+    /**
+     * Two nodes start together, and reach each other more than the peer timeout after the receiver has reached the
+     * seed. The receiver learns of the skipped messages from the publisher, or from the seed if contact takes longer.
+     */
+    @ParameterizedTest
+    @CsvSource({
+        "RECEIVER, RECEIVER, 3", "RECEIVER, PUBLISHER, 4", "PUBLISHER, RECEIVER, 3", "PUBLISHER, PUBLISHER, 4",
+        "RECEIVER, RECEIVER, 15", "RECEIVER, PUBLISHER, 15", "PUBLISHER, RECEIVER, 15", "PUBLISHER, PUBLISHER, 15"})
+    void shouldReceiveWholeStreamAfterSlowColdStart(
+        final Role firstToStart, final Role firstToJoin, final long contactDelaySeconds)
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(43).start(1);
+        final SimulatedNode seed = cluster.node(0);
+        final SimulatedNode older = startIsolated(cluster);
+        final SimulatedNode younger = startIsolated(cluster);
+        final SimulatedNode receiver = firstToStart == Role.RECEIVER ? older : younger;
+        final SimulatedNode publisher = firstToStart == Role.RECEIVER ? younger : older;
+        connect(cluster, seed, firstToJoin == Role.RECEIVER ? receiver : publisher);
+        cluster.runIdle(2 * SECOND_NS);
+        final List<Long> expected = new ArrayList<>(publish(cluster, publisher.index(), COUNT));
+        connect(cluster, seed, firstToJoin == Role.RECEIVER ? publisher : receiver);
+        cluster.runIdle(2 * SECOND_NS);
+        expected.addAll(publishConfirmed(cluster, publisher.index()));
+        cluster.runIdle(contactDelaySeconds * SECOND_NS);
+
+        connect(cluster, receiver, publisher);
+        cluster.runIdle(QUIET_NS);
+
+        assertReceived(expected, receiver.client());
+    }
+
+    private static SimulatedNode startIsolated(final SimulatedCluster cluster)
+    {
+        final List<String> others = cluster.nodes().stream().map(SimulatedNode::address).toList();
+        final SimulatedNode node = join(cluster).node();
+        cluster.network().partition(others, List.of(node.address()));
+        cluster.runIdle(500 * MS_NS);
+
+        return node;
+    }
+
+    private static void connect(final SimulatedCluster cluster, final SimulatedNode left, final SimulatedNode right)
+    {
+        cluster.network().unblock(left.address(), right.address());
+        cluster.network().unblock(right.address(), left.address());
     }
 
     /** Isolates node 1, and publishes from a node that starts afterwards. */
