@@ -434,12 +434,7 @@ final class ClientConnection
 
         try
         {
-            final long position = file.delivery().consumerPosition();
-            final int count = reader.poll(handler, limit);
-            if (file.delivery().consumerPosition() != position)
-            {
-                link.onDeliveriesRead(file.delivery(), position);
-            }
+            final int count = read(handler, limit);
             if (reader.isReplaying() && file.isLiveRequested() && file.livePosition() < 0)
             {
                 link.wakeEngine();
@@ -449,6 +444,23 @@ final class ClientConnection
         finally
         {
             exit();
+        }
+    }
+
+    /** Reads messages, and reports any freed space to the engine, even if the handler throws. */
+    private int read(final ControlledMessageHandler handler, final int limit)
+    {
+        final long position = file.delivery().consumerPosition();
+        try
+        {
+            return reader.poll(handler, limit);
+        }
+        finally
+        {
+            if (file.delivery().consumerPosition() != position)
+            {
+                link.onDeliveriesRead(file.delivery(), position);
+            }
         }
     }
 
