@@ -11,9 +11,10 @@ import io.hearsay.engine.GossipEngine;
 
 /**
  * Configures a {@link Hearsay} node. Each setter overrides the corresponding <code>hearsay.*</code> system property. A
- * node needs a {@linkplain #keyFile key} or a {@linkplain #passphrase passphrase}, and all but the first node of a
- * cluster need {@linkplain #seeds seeds}. An invalid value causes an {@link IllegalArgumentException} in its setter or
- * in {@link #build()}. A builder creates one node and is not thread-safe.
+ * node needs a {@linkplain #keyFile key}, a {@linkplain #passphrase passphrase} or
+ * {@linkplain #certificates certificates}, and all but the first node of a cluster need {@linkplain #seeds seeds}. An
+ * invalid value causes an {@link IllegalArgumentException} in its setter or in {@link #build()}. A builder creates one
+ * node and is not thread-safe.
  */
 public interface HearsayBuilder
 {
@@ -26,7 +27,7 @@ public interface HearsayBuilder
         /** Flushes periodically in the background. */
         INTERVAL,
 
-        /** Flushes after each batch of messages. */
+        /** Flushes continuously in the background. Deliveries and receipts do not wait for a flush. */
         BATCH
     }
 

@@ -116,8 +116,8 @@ public enum CounterDescriptor
     PUBLISH_BACK_PRESSURED(45, "publish-back-pressured", "cycles",
         "Duty cycles in which local publishers had to wait for log space or ACKs."),
     DELIVERY_TIMEOUTS(46, "delivery-timeouts", "messages",
-        "Locally published messages that were not confirmed within deliveryTimeout. Counts each fragment and " +
-        "internal member or table record."),
+        "Locally published messages that were not confirmed, because deliveryTimeout passed, a member skipped " +
+        "them or no member was reachable. Counts each fragment and internal member or table record."),
     MESSAGES_CONFIRMED(47, "messages-confirmed", "messages",
         "Locally published reliable messages that the required peers have acknowledged. Counts each fragment and " +
         "internal member or table record."),

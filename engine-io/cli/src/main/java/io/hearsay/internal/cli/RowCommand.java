@@ -65,7 +65,7 @@ final class RowCommand
             "missing: messages that are being requested.",
             "retained: messages in the log.",
             "lost: messages that no peer supplied.",
-            "hot: whether additional syncs are advertising recent messages.",
+            "repair: whether this node is requesting missing messages from peers.",
             "seen: time since the last message or sync record for the origin.",
             "Use --json for all counters. This command also works after a crash."})
     static final class Origins implements Callable<Integer>
