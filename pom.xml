@@ -68,6 +68,9 @@
         <hearsay.test.long>false</hearsay.test.long>
         <!-- Most tests finish before the optimizing compiler pays off. The "long" profile enables it. -->
         <hearsay.test.flags>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</hearsay.test.flags>
+        <!-- The number of test JVMs. Modules whose tests mostly wait for real timeouts use the second value. -->
+        <hearsay.test.forks>2</hearsay.test.forks>
+        <hearsay.test.realtime.forks>4</hearsay.test.realtime.forks>
         <checkstyle.skip>${hearsay.checks.skip}</checkstyle.skip>
         <enforcer.skip>${hearsay.checks.skip}</enforcer.skip>
         <forbiddenapis.skip>${hearsay.checks.skip}</forbiddenapis.skip>
@@ -421,7 +424,7 @@
                         <argLine>${hearsay.jvm.flags} ${hearsay.journal.flags} ${hearsay.test.flags}</argLine>
                         <useModulePath>false</useModulePath>
                         <trimStackTrace>false</trimStackTrace>
-                        <forkCount>2</forkCount>
+                        <forkCount>${hearsay.test.forks}</forkCount>
                         <excludedGroups>${hearsay.excluded.groups}</excludedGroups>
                         <systemPropertyVariables>
                             <!-- Randomized tests run more iterations in the "long" profile. -->
@@ -667,6 +670,7 @@
             <properties>
                 <hearsay.excluded.groups/>
                 <hearsay.test.flags/>
+                <hearsay.test.realtime.forks>2</hearsay.test.realtime.forks>
                 <hearsay.test.long>true</hearsay.test.long>
             </properties>
         </profile>
@@ -677,6 +681,7 @@
             <properties>
                 <fuzz.seconds>60</fuzz.seconds>
                 <fuzz.target>*Fuzzer</fuzz.target>
+                <hearsay.test.realtime.forks>2</hearsay.test.realtime.forks>
                 <hearsay.checks.skip>true</hearsay.checks.skip>
             </properties>
             <build>

@@ -14,6 +14,7 @@
     <properties>
         <hearsay.module>io.hearsay</hearsay.module>
         <hearsay.javadoc.classpath>false</hearsay.javadoc.classpath>
+        <hearsay.test.forks>${hearsay.test.realtime.forks}</hearsay.test.forks>
     </properties>
 
     <dependencies>
