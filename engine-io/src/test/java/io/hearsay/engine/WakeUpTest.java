@@ -164,8 +164,9 @@ class WakeUpTest
         assertFalse(client.awaitSpace(NEVER_NS));
     }
 
-    @Test
-    void shouldWakeAnEngineThatWaitsForSpaceInTheDeliveryRing()
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldWakeAnEngineThatWaitsForSpaceInTheDeliveryRing(final boolean handlerThrows)
     {
         final GossipEngine engine = open(GossipEngine.launch(
             TestEngines.context(parent.resolve("a")).option("hearsay.deliveryRingLength", "64k")));
@@ -180,10 +181,26 @@ class WakeUpTest
             }
             assertTrue(client.awaitConfirmed(position, NEVER_NS));
             Await.until(client.attachment.current().link.engine()::isAsleep, "the engine to sleep");
-            for (int count = 0; count < 80; count += client.poll(ignore, 80))
+            for (int count = 0; count < 80; count += handlerThrows ? pollAndThrow(client) : client.poll(ignore, 80))
             {
                 assertTrue(client.awaitDelivery(NEVER_NS));
             }
+        }
+    }
+
+    /** Polls with a handler that throws, and returns the number of messages that were consumed. */
+    private static int pollAndThrow(final GossipClient client)
+    {
+        try
+        {
+            return client.poll((buffer, offset, length, header) ->
+            {
+                throw new ArithmeticException();
+            }, 1);
+        }
+        catch (final ArithmeticException expected)
+        {
+            return 1;
         }
     }
 
