@@ -51,7 +51,7 @@ class PendingFuturesTest
     }
 
     @Test
-    void shouldRejectRequestWhileTooManyAreUnanswered()
+    void shouldRejectRequestWhileTooManyArePending()
     {
         TestCluster.test(1, cluster ->
         {

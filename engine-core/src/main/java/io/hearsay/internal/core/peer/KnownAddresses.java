@@ -20,7 +20,6 @@ final class KnownAddresses
 {
     private static final int MIN_LENGTH = 16;
     private static final int GROWTH_SHIFT = 3;
-    private static final int BYTES_PER_HANDLE = Integer.BYTES + Byte.BYTES;
 
     /** The addresses that discovery currently lists. */
     final BitSet discovered = new BitSet();
@@ -52,12 +51,6 @@ final class KnownAddresses
     int limit()
     {
         return peerByAddress.length;
-    }
-
-    /** Returns the memory used by the per-address arrays, in bytes. */
-    long sizeInBytes()
-    {
-        return (long)BYTES_PER_HANDLE * peerByAddress.length + (discovered.size() + candidates.size()) / Byte.SIZE;
     }
 
     void ensureLimit(final int limit)

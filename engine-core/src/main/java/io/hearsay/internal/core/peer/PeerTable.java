@@ -278,12 +278,6 @@ public final class PeerTable
         return addresses.limit();
     }
 
-    /** Returns the memory used by the per-address arrays, in bytes. */
-    public long addressBytes()
-    {
-        return addresses.sizeInBytes();
-    }
-
     /**
      * Records the arrival of an authenticated packet, and creates a peer if the sender is new.
      *

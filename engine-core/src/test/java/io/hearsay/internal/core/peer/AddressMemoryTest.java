@@ -40,7 +40,6 @@ class AddressMemoryTest
         assertEquals(0, node.agent().state().peers.candidateCount(), "All addresses must have timed out");
         assertTrue(
             allocated <= (long)MAX_BYTES_PER_ADDRESS * COUNT, (double)allocated / COUNT + " bytes for each address");
-        assertTrue(node.agent().state().peers.addressBytes() <= allocated);
     }
 
     @Test

@@ -93,21 +93,6 @@ class KnownAddressesTest
         }
     }
 
-    @Test
-    void shouldUseAtMostSixteenBytesPerAddress()
-    {
-        final KnownAddresses tested = new KnownAddresses();
-        for (int address = 0; address < 100_000; address++)
-        {
-            tested.ensureLimit(address + 1);
-            tested.addCandidate(address);
-            if (address >= 100)
-            {
-                assertTrue(tested.sizeInBytes() <= 16L * (address + 1), "for " + (address + 1) + " addresses");
-            }
-        }
-    }
-
     private static void assertSelected(
         final KnownAddresses tested,
         final TreeSet<Integer> live,

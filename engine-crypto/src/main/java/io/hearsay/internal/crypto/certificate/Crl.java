@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * A complete CRL whose signature and issuer have been verified.
  *
  * @param issuer the key ID of the CA that signed the CRL.
- * @param issuerChain the path from that CA to the bundle, which tells when the CRL is no longer needed.
+ * @param issuerChain the path from that CA to the bundle, which determines when the CRL is no longer needed.
  * @param number the CRL number, which orders the CRLs of one issuer.
  * @param nextUpdateMs the time by which a newer CRL is due, or {@link Long#MAX_VALUE}.
  * @param serials the serial numbers of the revoked certificates.

@@ -27,7 +27,7 @@ public final class Revocations
     /** The number of CAs outside the bundle whose CRLs are kept. */
     public static final int MAX_INTERMEDIATES = 16;
 
-    /** The number of serials per CA above which those that only older CRLs have listed are forgotten. */
+    /** The number of serials per CA above which those that only older CRLs have listed are evicted. */
     private static final int MAX_SERIALS = 100_000;
     private static final int KEY_ID_LENGTH = 32;
     private static final int STATUS_LENGTH = KEY_ID_LENGTH + Crl.NUMBER_LENGTH;
@@ -81,7 +81,7 @@ public final class Revocations
     /**
      * Returns a copy that includes a CRL, or this instance if the CRL is not newer than that of the same issuer.
      *
-     * @throws CertificateException if there is no room for the CRL of another intermediate CA.
+     * @throws CertificateException if the limit on the CRLs of intermediate CAs has been reached.
      */
     public Revocations with(final Crl crl) throws CertificateException
     {

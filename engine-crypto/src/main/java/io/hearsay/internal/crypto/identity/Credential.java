@@ -36,7 +36,7 @@ record Credential(
     ValidatedChain chain,
     byte[] encoded)
 {
-    /** The maximum length in bytes, which leaves room for the other fields of a handshake message. */
+    /** The maximum length in bytes, which leaves space for the other fields of a handshake message. */
     static final int MAX_LENGTH = 16_000;
 
     private static final int KEYS_LENGTH = SigningKey.KEY_LENGTH + DhKeyPair.KEY_LENGTH;

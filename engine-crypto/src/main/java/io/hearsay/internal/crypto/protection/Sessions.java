@@ -259,7 +259,7 @@ public final class Sessions implements AutoCloseable
         return new SessionKey(secret, peerId, ciphers, new ReplayWindow(replayWindow));
     }
 
-    /** The MACs cover a hash of the whole packet, because whoever knows the sender key can find colliding tags. */
+    /** The MACs cover a hash of the whole packet, because a node with the sender key can find colliding tags. */
     private void hash(final DirectBuffer packet, final int offset, final int length)
     {
         packet.getBytes(offset, hashed, 0, length);

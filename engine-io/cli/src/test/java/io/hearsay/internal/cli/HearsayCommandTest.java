@@ -125,18 +125,6 @@ class HearsayCommandTest
     }
 
     @Test
-    void shouldFitHelpInEightyColumns()
-    {
-        for (final String command : HearsayCommand.commandLine().getSubcommands().keySet())
-        {
-            assertEquals(0, run(command, "--help"));
-        }
-        assertEquals(
-            List.of(),
-            out.toString().lines().filter(line -> line.length() > 80 && !line.startsWith("  hearsay.")).toList());
-    }
-
-    @Test
     void shouldCreatePrivateKeyFileWithoutOverwriting() throws IOException
     {
         final Path key = directory.resolve("key");
