@@ -168,6 +168,16 @@ class CertificateClusterTest
         assertEquals(1, a.members().size());
     }
 
+    @Test
+    void shouldReportNodeWithCertificateOnSeedWithoutCertificate()
+    {
+        final Hearsay seed = start(builder("seed").keyFile(TestEngines.keyFile(parent, "cluster.key")));
+        start("a", ca.issue(PREFIX + "a"));
+
+        Await.until(() -> errors.toString().contains("the sender uses certificates"), "the report");
+        assertEquals(1, seed.members().size());
+    }
+
     private void awaitMembers(final int count)
     {
         nodes.forEach(node -> assertTrue(node.awaitMembers(count, TIMEOUT)));

@@ -71,8 +71,9 @@ final class ClusterSecret
         {
             throw new IllegalArgumentException(
                 "No cluster key is configured. Provide a key file (--key-file, " + EngineProperty.KEY_FILE.key() +
-                "; create it with 'keygen FILE') or a passphrase (--passphrase-file, " +
-                EngineProperty.PASSPHRASE_FILE.key() + "), or disable encryption (--insecure, " +
+                "; create it with 'keygen FILE'), a passphrase (--passphrase-file, " +
+                EngineProperty.PASSPHRASE_FILE.key() + ") or certificates (--certificates, " +
+                EngineProperty.CERTIFICATES.key() + "), or disable encryption (--insecure, " +
                 EngineProperty.INSECURE.key() + "=true).");
         }
         if (count() > 1)

@@ -112,6 +112,10 @@ class EngineContextTest
         assertEquals(5, inputs.settings.get(EngineOption.FANOUT));
         assertEquals(20_000_000, inputs.settings.get(EngineOption.ACK_TIMEOUT));
         assertEquals("blue", inputs.get(EngineProperty.CLUSTER));
+        assertEquals("hearsay.seeds is not a known option. Did you mean hearsay.discovery?", assertThrows(
+            IllegalArgumentException.class, () -> context(Map.of()).option("hearsay.seeds", "a:1")).getMessage());
+        assertEquals("hearsay.name is not a known option. Did you mean hearsay.nodeName?", assertThrows(
+            IllegalArgumentException.class, () -> context(Map.of()).option("hearsay.name", "a")).getMessage());
         assertEquals("fanout is not a known option. Did you mean hearsay.fanout?", assertThrows(
             IllegalArgumentException.class, () -> context(Map.of()).option("fanout", 5)).getMessage());
         assertThrows(IllegalArgumentException.class, () -> context(Map.of()).option("hearsay.fanout", "many"));

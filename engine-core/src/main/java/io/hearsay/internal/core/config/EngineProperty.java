@@ -128,8 +128,15 @@ public enum EngineProperty
             Arrays.stream(EngineOption.values()).map(EngineOption::key)).toList();
         if (!known.contains(key))
         {
+            // Two builder methods are not named after their properties.
+            final String intended = switch (key)
+            {
+                case "hearsay.seeds" -> DISCOVERY.key();
+                case "hearsay.name" -> NODE_NAME.key();
+                default -> key;
+            };
             throw new IllegalArgumentException(key + " is not a known option. " + known.stream()
-                .filter(other -> isSimilar(other, key) || isSimilar(other, EngineOption.PREFIX + key))
+                .filter(other -> isSimilar(other, intended) || isSimilar(other, EngineOption.PREFIX + intended))
                 .findFirst().map(similar -> "Did you mean " + similar + "?")
                 .orElse("Run 'hearsay node --help-options' to list the options."));
         }

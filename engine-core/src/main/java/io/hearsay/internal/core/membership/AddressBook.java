@@ -231,7 +231,8 @@ public final class AddressBook
         {
             errorHandler.onError(new IllegalStateException(
                 "No other node responded in the first 10 s. Check that other nodes are running, that " +
-                "hearsay.discovery lists their addresses, and that UDP is allowed in both directions."));
+                "hearsay.discovery lists their addresses, and that UDP is allowed in both directions. Nodes also " +
+                "ignore each other if their keys or cluster names differ, or if only one uses certificates."));
         }
     }
 

@@ -61,7 +61,7 @@ public final class Rejections
             report(address, "the sender uses protocol version " + PacketFlyweight.version(packet, offset) +
                 ", but this node uses version " + PacketFlyweight.VERSION + ". Run the same Hearsay release on both.");
         }
-        else if (cause == CounterDescriptor.MALFORMED_TYPE && peers.isDiscovered(address) &&
+        else if (cause == CounterDescriptor.MALFORMED_TYPE &&
             PacketFlyweight.type(packet, offset) == PacketFlyweight.KEY_EXCHANGE && shouldReport(address, CERTIFICATES))
         {
             report(address, "the sender uses certificates, but this node does not. Set hearsay.certificates on both.");

@@ -129,7 +129,8 @@ final class SuiteRing implements AutoCloseable
             "the sender uses algorithm " + label(algorithm) + ", but this node accepts only " + accepted +
                 ". Compare hearsay.algorithm and hearsay.acceptedAlgorithms on both nodes." :
             "the sender uses key " + ClusterKey.format(keyId) + ", but this node accepts only " + accepted +
-                ". Compare the cluster names and the output of 'hearsay keys id FILE' on both nodes.";
+                ". The key ID depends on the cluster name, so compare hearsay.cluster on both nodes. If they use " +
+                "key files, also compare the output of 'hearsay keys id FILE'.";
     }
 
     private static String label(final int number)

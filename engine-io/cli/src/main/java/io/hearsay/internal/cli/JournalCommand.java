@@ -74,6 +74,11 @@ final class JournalCommand implements Runnable
                 (inspector.damageCount() == 1 ? " place" : " places") +
                 ". Run 'hearsay journal print' to read the intact records.");
         }
+        if (!isJson)
+        {
+            spec.commandLine().getOut().println("No damage was found.");
+            spec.commandLine().getOut().flush();
+        }
 
         return 0;
     }

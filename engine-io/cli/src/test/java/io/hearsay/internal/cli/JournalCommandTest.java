@@ -147,7 +147,7 @@ class JournalCommandTest
     @Test
     void shouldDetectCorruptSegments() throws IOException
     {
-        assertEquals(3, run(0, "journal", "verify", dir()).size());
+        assertEquals("No damage was found.", run(0, "journal", "verify", dir()).get(3));
         flip(directory.resolve(FIRST), 136 + 100);
         final List<String> lines = run(1, "journal", "verify", dir());
         assertTrue(lines.get(1).endsWith("2 damaged"), lines.get(1));
