@@ -22,6 +22,9 @@ final class TopicSampler
     static final long INTERVAL_NS = 50 * CycleClock.MS_NS;
     static final int RECORDS_PER_PASS = 128;
 
+    /** Bounds the cost of a batch. A batch with more entries consists mostly of small, unfragmented messages. */
+    private static final int MAX_EXAMINED_ENTRIES = 32;
+
     private final MessageLog log;
     private final TopicTable topics;
     private final CRC32 crc = new CRC32();
@@ -73,12 +76,32 @@ final class TopicSampler
         // The lowest topic numbers carry requests, responses and the engine's internal records.
         if (topic > BatchFlyweight.TABLE_SYNC_TOPIC && count > 0)
         {
-            final int slot = topics.add(topic, Math.round(count * weight), nowMs);
+            final int slot = topics.add(topic, messageCount(batch, count) * weight, nowMs);
             if (!topics.hasName(slot))
             {
                 readName(slot, topic, batch + BatchFlyweight.HEADER_LENGTH);
             }
         }
+    }
+
+    /** Counts each fragment as its share of a message, so that the extrapolation is also valid for large messages. */
+    private double messageCount(final int batch, final int entryCount)
+    {
+        if (entryCount > MAX_EXAMINED_ENTRIES)
+        {
+            return entryCount;
+        }
+        final DirectBuffer buffer = log.buffer();
+        double count = 0;
+        int entry = batch + BatchFlyweight.HEADER_LENGTH;
+        for (int i = 0; i < entryCount; i++)
+        {
+            count += !BatchFlyweight.isFragment(buffer, entry) ? 1 :
+                (double)(BatchFlyweight.entryLength(buffer, entry) - FragmentFlyweight.HEADER_LENGTH) /
+                FragmentFlyweight.messageLength(buffer, entry + BatchFlyweight.ENTRY_HEADER_LENGTH);
+            entry = BatchFlyweight.skipEntries(buffer, entry, 1);
+        }
+        return count;
     }
 
     private void readName(final int slot, final int topic, final int entry)

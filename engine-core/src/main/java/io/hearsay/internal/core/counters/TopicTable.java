@@ -40,10 +40,14 @@ public final class TopicTable
     private static final int NAME_LENGTH_OFFSET = NUMBER_OFFSET + Integer.BYTES;
     private static final int HEADER_LENGTH = NAME_LENGTH_OFFSET + Integer.BYTES;
     private static final int MAX_READ_ATTEMPTS = 1_000;
+    private static final double ROUNDING_TOLERANCE = 1e-9;
 
     private final AtomicBuffer buffer;
     private final int offset;
     private final int slotCount;
+
+    /** The fraction of a message by which each slot's count has been rounded up. Only the writer uses it. */
+    private final double[] excess = new double[MAX_TOPICS];
 
     /**
      * A copy of one slot.
@@ -83,8 +87,11 @@ public final class TopicTable
         return slotCount;
     }
 
-    /** Adds a positive number of messages to a topic, and returns its slot. The table must have at least one slot. */
-    public int add(final int topic, final long messageCount, final long nowMs)
+    /**
+     * Adds a positive, possibly fractional number of messages to a topic, and returns its slot. The table must have at
+     * least one slot.
+     */
+    public int add(final int topic, final double messageCount, final long nowMs)
     {
         final int slot = slotFor(topic);
         final int header = headerOffset(slot);
@@ -94,8 +101,11 @@ public final class TopicTable
             buffer.putInt(header + NUMBER_OFFSET, topic);
             buffer.putInt(header + NAME_LENGTH_OFFSET, 0);
             buffer.putLong(header + COUNT_OFFSET, 0);
+            excess[slot] = 0;
         }
-        buffer.putLong(header + COUNT_OFFSET, buffer.getLong(header + COUNT_OFFSET) + messageCount);
+        final long rounded = (long)Math.ceil(messageCount - excess[slot] - ROUNDING_TOLERANCE);
+        excess[slot] += rounded - messageCount;
+        buffer.putLong(header + COUNT_OFFSET, buffer.getLong(header + COUNT_OFFSET) + rounded);
         buffer.putLong(header + LAST_SEEN_OFFSET, nowMs);
         buffer.putLongRelease(header + LOCK_OFFSET, lock + 1);
         return slot;

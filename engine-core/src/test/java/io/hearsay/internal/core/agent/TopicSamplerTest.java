@@ -11,6 +11,7 @@ import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.testing.Allocation;
 import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.FragmentFlyweight;
 import io.hearsay.internal.core.wire.TopicPrefix;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -19,7 +20,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 class TopicSamplerTest
 {
-    private static final byte[] PAYLOAD = "\u0006ordersvalue".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] PAYLOAD = "\u0006ordersvalues".getBytes(StandardCharsets.US_ASCII);
     private static final int ORDERS = TopicPrefix.number(new CRC32(), "orders".getBytes(StandardCharsets.US_ASCII), 6);
 
     private final MessageLog log = new MessageLog(MessageLog.MIN_CAPACITY, new EvictAll());
@@ -42,6 +43,28 @@ class TopicSamplerTest
         pass();
         pass();
         assertEquals(List.of(new TopicTable.Row(ORDERS, "orders", 2, 2)), topics.read());
+    }
+
+    @Test
+    void shouldCountFragmentedMessageOnce()
+    {
+        final int fragmentCount = 300;
+        final int length = PAYLOAD.length - FragmentFlyweight.HEADER_LENGTH;
+        for (int i = 0; i < 2 * fragmentCount; i++)
+        {
+            final int entry = append(7, 0);
+            final int distance = i % fragmentCount;
+            BatchFlyweight.markFragment(log.buffer(), entry);
+            FragmentFlyweight.putHeader(log.buffer(), entry + BatchFlyweight.ENTRY_HEADER_LENGTH, distance,
+                distance * length, fragmentCount * length);
+            if (i == 70)
+            {
+                pass();
+            }
+        }
+        pass();
+
+        assertEquals(2, topics.read().get(0).messageCount());
     }
 
     @Test
@@ -99,7 +122,8 @@ class TopicSamplerTest
         sampler.onCycle(passCount * TopicSampler.INTERVAL_NS, passCount);
     }
 
-    private void append(final int topic, final int flags)
+    /** Appends a batch with one message, and returns the offset of its entry. */
+    private int append(final int topic, final int flags)
     {
         final int entry = RecordDescriptor.BODY_OFFSET + BatchFlyweight.HEADER_LENGTH;
         final int length = entry + BatchFlyweight.ENTRY_HEADER_LENGTH + PAYLOAD.length;
@@ -108,6 +132,7 @@ class TopicSamplerTest
         BatchFlyweight.entryLength(log.buffer(), record + entry, PAYLOAD.length);
         log.buffer().putBytes(record + entry + BatchFlyweight.ENTRY_HEADER_LENGTH, PAYLOAD);
         log.append(record, length, RecordDescriptor.BATCH, flags, 0, 0);
+        return record + entry;
     }
 
     private static final class EvictAll implements EvictionHandler
