@@ -437,6 +437,10 @@ public final class Members
             notifyListener(member, isPresent);
         }
         classify(member);
+        if (peers.expected().contains(member.id()) && hasActiveSuccessor(member))
+        {
+            peers.expected().add(member.id(), clock.nowNs()); // Expires the presumption that the member is live.
+        }
 
         final boolean isListed = member.absenceNs(clock.nowNs()) < LISTED_NS;
         if (!member.isCurrent() && (isReplaced(member) || !isListed && hasLeft(member)))
@@ -503,6 +507,13 @@ public final class Members
         final KnownMember successor = member.address().isEmpty() ? null : presentByAddress.get(member.address());
         final Peer peer = successor == null ? null : peers.find(successor.id());
         return successor != null && (peer == null || member.address().equals(transport.describe(peer.address())));
+    }
+
+    /** Returns true if another peer has sent from a member's address since this node learned of the member. */
+    private boolean hasActiveSuccessor(final KnownMember member)
+    {
+        final Peer successor = isReplaced(member) ? peers.find(presentByAddress.get(member.address()).id()) : null;
+        return successor != null && successor.lastSeenNs() > member.learnedNs();
     }
 
     private void notifyListener(final KnownMember member, final boolean isPresent)

@@ -21,6 +21,26 @@ final class MembershipScripts
     {
     }
 
+    /** A node catches up on the messages of a process that has started and been replaced while the node was down. */
+    static void catchUpOnReplacedMember(final Cluster cluster)
+    {
+        cluster.useJournal(2).start(3).stop(2);
+        for (int i = 0; i < 2; i++)
+        {
+            cluster.stop(1);
+            cluster.run(ofSeconds(1));
+            cluster.restart(1);
+            cluster.run(ofSeconds(3));
+            cluster.node(1).publish(i == 0 ? 5 : 0, 100);
+            cluster.run(ofSeconds(3));
+        }
+
+        cluster.restart(2);
+        cluster.run(ofSeconds(3));
+
+        assertEquals(cluster.node(0).hearsay().members(), cluster.node(2).hearsay().members());
+    }
+
     static void singleNode(final Cluster cluster)
     {
         final Application node = cluster.start(1).node(0);

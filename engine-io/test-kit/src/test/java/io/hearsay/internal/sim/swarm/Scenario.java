@@ -22,6 +22,7 @@ enum Scenario
     OUTAGE_OUTLASTS_LOG(DeliveryScripts::outageOutlastsLog),
     PAUSE_OUTLASTS_CLIENT_TIMEOUT(DeliveryScripts::pauseOutlastsClientTimeout),
     RESTART_WITH_JOURNAL(DeliveryScripts::restartWithJournal),
+    CATCH_UP_ON_REPLACED_MEMBER(MembershipScripts::catchUpOnReplacedMember),
     CLOCK_STEP_AFTER_ORIGIN_EXPIRES(DeliveryScripts::clockStepAfterOriginExpires),
     PUBLISH_AFTER_MTU_RECOVERS(DeliveryScripts::publishAfterMtuRecovers),
     SLOW_HOST(DeliveryScripts::slowHost),
