@@ -303,7 +303,7 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
         {
             if (cause == DeliveryDescriptor.GAP_CAUSE_INCOMPLETE && !assembler.abandon(origin, first))
             {
-                return Action.CONTINUE; // This client has replayed the earlier fragments, or has reported the gap.
+                return Action.CONTINUE; // This client has replayed the other fragments, or has reported the gap.
             }
             if (cause == GAP_CAUSE_UNDELIVERABLE && requests != null)
             {

@@ -60,6 +60,7 @@ final class MessageReader implements AutoCloseable
         if (replay != null && walker == replay.walker && !replay.read(file))
         {
             walker = deliveryWalker;
+            walker.assembler.onLive();
         }
 
         return walker;

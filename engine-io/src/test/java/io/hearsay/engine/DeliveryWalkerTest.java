@@ -191,10 +191,14 @@ class DeliveryWalkerTest
     }
 
     @Test
-    void shouldIgnoreIncompleteReportIfFirstFragmentWasReplayed()
+    void shouldIgnoreIncompleteReportOnlyIfFragmentsWereReplayed()
     {
         final String text = "0123456789".repeat(100);
+        walker.assembler.mark(0);
         writeFragment(5, 5, 0, text);
+        assertEquals(0, poll(this::record, 100));
+        walker.assembler.onLive();
+        writeFragment(2, 2, 0, text);
         for (final long first : new long[]{2, 5})
         {
             DeliveryDescriptor.putGap(scratch, 0, ORIGIN, first, 6, DeliveryDescriptor.GAP_CAUSE_INCOMPLETE);

@@ -68,7 +68,7 @@ final class RangeSet
     }
 
     /** Returns the index of the first range that ends at or after the given sequence number. */
-    private int indexFrom(final long sequence)
+    int indexFrom(final long sequence)
     {
         final int at = Arrays.binarySearch(lasts, 0, count, sequence);
         return at < 0 ? -at - 1 : at;

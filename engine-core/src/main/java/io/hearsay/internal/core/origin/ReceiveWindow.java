@@ -21,7 +21,7 @@ public final class ReceiveWindow
     private final int originIndex;
 
     /** The messages above {@code contiguous} that are only in the journal, or null if none were restored. */
-    private RangeSet restored;
+    private RestoredRanges restored;
     private boolean isStarted;
     private long base;
     private long contiguous;
@@ -114,6 +114,19 @@ public final class ReceiveWindow
         return restoredContiguous;
     }
 
+    /** Returns the restored ranges that follow a hole, or null if no such hole remains. */
+    public RestoredRanges restored()
+    {
+        return restored;
+    }
+
+    /** Returns true if a range, which must end above {@link #contiguous()}, includes a message from the journal. */
+    public boolean isAnyRestored(final long first, final long last)
+    {
+        return restored == null ?
+            first <= restoredEnd : first <= restoredContiguous || restored.ranges.next(first) <= last;
+    }
+
     public boolean hasHoles()
     {
         return contiguous < highest;
@@ -151,9 +164,9 @@ public final class ReceiveWindow
             return Math.max(from, contiguous + 1);
         }
         long sequence = index.nextAbsent(originIndex, from);
-        while (restored != null && restored.next(sequence) == sequence)
+        while (restored != null && restored.ranges.next(sequence) == sequence)
         {
-            sequence = index.nextAbsent(originIndex, restored.nextAbsent(sequence));
+            sequence = index.nextAbsent(originIndex, restored.ranges.nextAbsent(sequence));
         }
         return sequence;
     }
@@ -163,7 +176,7 @@ public final class ReceiveWindow
     {
         final long end = Math.min(limit, highest);
         final long received = Math.min(index.next(originIndex, missing, end), restored == null ?
-            RangeSet.NOTHING : restored.next(missing));
+            RangeSet.NOTHING : restored.ranges.next(missing));
         return received > end ? limit : received - 1;
     }
 
@@ -197,8 +210,8 @@ public final class ReceiveWindow
     {
         if (first > contiguous + 1)
         {
-            restored = restored == null ? new RangeSet() : restored;
-            restored.add(first, last);
+            restored = restored == null ? new RestoredRanges() : restored;
+            restored.ranges.add(first, last);
         }
         restoredEnd = last;
         accept(first, last);

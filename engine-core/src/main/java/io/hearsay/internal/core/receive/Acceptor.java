@@ -17,9 +17,7 @@ import io.hearsay.internal.core.pull.StartPositions;
 import io.hearsay.internal.core.reliability.AckSender;
 import io.hearsay.internal.core.replication.EntryReceiver;
 import io.hearsay.internal.core.replication.TableSync;
-import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.wire.BatchFlyweight;
-import io.hearsay.internal.core.wire.FragmentFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -43,6 +41,7 @@ public final class Acceptor
     private final AckSender ackSender;
     private final MessageLog log;
     private final OriginTable origins;
+    private final InterruptedMessages interrupted;
     private Packet packet;
     private int recordFlags;
     private int acceptedCount;
@@ -73,6 +72,7 @@ public final class Acceptor
         this.ackSender = ackSender;
         log = store.log();
         origins = store.origins();
+        interrupted = new InterruptedMessages(store, counters);
     }
 
     /** Appends the new messages of a PushMessage or PullResponse to the log. */
@@ -197,8 +197,8 @@ public final class Acceptor
         final boolean isNext = first == origin.window.contiguous() + 1;
         // Relays do not know the push window, and keep pushing to a node that is catching up.
         final boolean isOverWindow = !isNext && packet.isRouted() && length > store.budget().pushReorderSpace();
-        final int offset = isOverWindow || !reportInterrupted(origin, first, count, batch, entries) ? MessageLog.FULL :
-            isNext ? store.claim(length, count) : store.claimReordered(length, count);
+        final int offset = isOverWindow || !interrupted.report(origin, first, count, packet.buffer, batch, entries) ?
+            MessageLog.FULL : isNext ? store.claim(length, count) : store.claimReordered(length, count);
         if (offset == MessageLog.FULL)
         {
             origin.extendTo(first + count - 1, clock.nowNs());
@@ -234,39 +234,6 @@ public final class Acceptor
         {
             tableSync.onMessages(origin, first, count, logBuffer, body + BatchFlyweight.HEADER_LENGTH);
         }
-    }
-
-    /**
-     * Notifies clients of fragmented messages that began before this node restarted. The journaled fragments are not
-     * delivered again, so clients cannot reassemble such a message. Returns false if the log is full.
-     */
-    private boolean reportInterrupted(
-        final Origin origin, final long first, final int count, final int batch, final int entries)
-    {
-        final DirectBuffer buffer = packet.buffer;
-        final long restoredEnd = origin.window.restoredEnd();
-        if (restoredEnd == 0 || BatchFlyweight.isInternalTopic(BatchFlyweight.topic(buffer, batch)))
-        {
-            return true;
-        }
-        int entry = entries;
-        for (long sequence = first; sequence < first + count; sequence++)
-        {
-            final long firstFragment = !BatchFlyweight.isFragment(buffer, entry) ? Long.MAX_VALUE :
-                sequence - FragmentFlyweight.distance(buffer, entry + BatchFlyweight.ENTRY_HEADER_LENGTH);
-            if (firstFragment <= restoredEnd && firstFragment != origin.reportedMessage())
-            {
-                if (!store.appendReport(RecordDescriptor.ALL_CLIENTS, origin.publisher(), firstFragment, sequence,
-                    DeliveryDescriptor.GAP_CAUSE_INCOMPLETE))
-                {
-                    return false;
-                }
-                origin.markReported(firstFragment);
-                counters.increment(CounterDescriptor.GAPS_DECLARED);
-            }
-            entry = BatchFlyweight.skipEntries(buffer, entry, 1);
-        }
-        return true;
     }
 
     private Origin reject(final CounterDescriptor cause, final int count)

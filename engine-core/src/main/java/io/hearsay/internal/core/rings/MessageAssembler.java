@@ -62,6 +62,7 @@ public final class MessageAssembler
     private long sweptNs;
     private long startMark = NO_MARK;
     private long mark = NO_MARK;
+    private boolean isReplaying;
     private PartialMessage complete;
 
     /** Callback for messages that could not be reassembled. */
@@ -130,6 +131,7 @@ public final class MessageAssembler
         message.latestSequence = sequence;
         message.highestSequence = Math.max(message.highestSequence, sequence);
         message.hasFirst |= offset == 0;
+        message.isReplayed |= isReplaying;
         if (!message.isDropped)
         {
             if (messageLength == message.length && FragmentFlyweight.isWithin(offset, bytesLength, messageLength) &&
@@ -157,6 +159,13 @@ public final class MessageAssembler
     {
         startMark = startMark == NO_MARK ? position : startMark;
         mark = position;
+        isReplaying = true;
+    }
+
+    /** Records that further fragments arrive live, instead of from the input that {@link #mark} refers to. */
+    public void onLive()
+    {
+        isReplaying = false;
     }
 
     /**
@@ -183,7 +192,7 @@ public final class MessageAssembler
     }
 
     /**
-     * Drops a message whose earlier fragments will not arrive, unless its first fragment has already been added. The
+     * Drops a message whose journaled fragments will not arrive, unless the caller has replayed those fragments. The
      * remaining fragments are then neither stored nor reported to the {@link GapConsumer}.
      *
      * @return true if the caller must report the message.
@@ -195,7 +204,7 @@ public final class MessageAssembler
         {
             return true;
         }
-        if (message.hasFirst || message.isDropped)
+        if (message.isReplayed && message.hasFirst || message.isDropped)
         {
             return false;
         }
@@ -342,6 +351,7 @@ public final class MessageAssembler
         message.length = length;
         message.receivedLength = 0;
         message.hasFirst = false;
+        message.isReplayed = false;
         message.isDropped = false;
         message.index = open.size();
         message.older = usage.newest;

@@ -27,6 +27,7 @@ final class PartialMessage
     int length;
     int receivedLength;
     boolean hasFirst;
+    boolean isReplayed;
 
     /**
      * True if reassembly of this message was abandoned. The message's state is kept so that its remaining fragments can

@@ -69,6 +69,12 @@ public final class FragmentFlyweight
         return buffer.getInt(fragment + MESSAGE_LENGTH_OFFSET, BIG_ENDIAN);
     }
 
+    /** Returns true if a fragment ends its message. The length includes the fragment's header. */
+    public static boolean isLast(final DirectBuffer buffer, final int fragment, final int length)
+    {
+        return offsetInMessage(buffer, fragment) + length - HEADER_LENGTH == messageLength(buffer, fragment);
+    }
+
     /**
      * Returns true if a message fragment is well formed. Its payload must be nonempty and lie within the bounds of the
      * whole message. Its header must also point back to a possible sequence number for the message's first fragment.

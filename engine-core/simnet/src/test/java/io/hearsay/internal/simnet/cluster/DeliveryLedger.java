@@ -281,7 +281,8 @@ public final class DeliveryLedger
         if (gap.cause() == DeliveryDescriptor.GAP_CAUSE_INCOMPLETE)
         {
             // The gap identifies a message whose remaining fragments are still delivered.
-            require(!account.received.overlaps(first, first), client, "has the first fragment of a gap", origin, first);
+            require(!account.received.overlaps(first, first) || client.incomplete(gap.origin()).contains(gap.first()),
+                client, "received a gap for a reassembled message", origin, first);
             return;
         }
         require(
