@@ -1,6 +1,7 @@
 package io.hearsay.internal.crypto.certificate;
 
 import java.security.cert.CertificateException;
+import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
@@ -15,6 +16,8 @@ record AlternativeName(String text, boolean isUri)
     private static final int DNS_NAME = 2;
     private static final int URI = 6;
     private static final int MAX_LENGTH = 255;
+    private static final String MALFORMED_ERROR = "the certificate's subject alternative names are malformed. " +
+        "Issue it with valid DNS names or absolute URIs (RFC 3986).";
     private static final Pattern VISIBLE_ASCII = Pattern.compile("[!-~]*");
 
     /** Normalizing a dot segment (RFC 3986, section 5.2.4) could move a URI out of the path that a pattern allows. */
@@ -24,11 +27,19 @@ record AlternativeName(String text, boolean isUri)
     /** Returns the names of a certificate, URIs first. */
     static List<AlternativeName> of(final X509Certificate certificate) throws CertificateException
     {
-        final Collection<List<?>> names = certificate.getSubjectAlternativeNames();
+        final Collection<List<?>> names;
+        try
+        {
+            names = certificate.getSubjectAlternativeNames();
+        }
+        catch (final CertificateParsingException ex)
+        {
+            throw new CertificateException(MALFORMED_ERROR, ex);
+        }
+        // JDK 17 returns null for a malformed extension, whereas JDK 25 throws.
         if (names == null && certificate.getExtensionValue(EXTENSION) != null)
         {
-            throw new CertificateException("the certificate's subject alternative names are malformed. " +
-                "Issue it with valid DNS names or absolute URIs (RFC 3986).");
+            throw new CertificateException(MALFORMED_ERROR);
         }
 
         return names == null ? List.of() : Stream.concat(
