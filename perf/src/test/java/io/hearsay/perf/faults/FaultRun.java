@@ -32,7 +32,7 @@ final class FaultRun
     /** The time limit for conditions that normally hold within seconds. */
     static final Duration TIMEOUT = ofSeconds(240);
 
-    /** The time limit for publishing enough messages to fill a journal, which a busy machine does slowly. */
+    /** The time limit for transferring enough messages to fill a journal, which a busy machine does slowly. */
     static final Duration BULK_TIMEOUT = ofSeconds(600);
 
     /** Exceeds the sum of the peer, delivery and gap timeouts. Later gaps and failures are violations. */
@@ -146,13 +146,14 @@ final class FaultRun
     private void awaitConvergence()
     {
         final String expected = "RUNNING \\[], " + Deployment.SIZE + " members, 0 unfinished operations, " +
-            "table (-?\\d+), watched \\1";
+            "0 missing messages, table (-?\\d+), watched \\1";
         final BooleanSupplier hasConverged = () ->
         {
             final List<String> states = callAll("state");
             return states.get(0).matches(expected) && Set.copyOf(states).size() == 1;
         };
-        assertTrue(RealTime.await(hasConverged, TIMEOUT), () -> "The cluster did not converge: " + callAll("state"));
+        assertTrue(
+            RealTime.await(hasConverged, BULK_TIMEOUT), () -> "The cluster did not converge: " + callAll("state"));
     }
 
     private History.Performance measurePerformance() throws IOException

@@ -4,13 +4,17 @@ import io.hearsay.Hearsay;
 import io.hearsay.Member;
 import io.hearsay.Table;
 import io.hearsay.Topic;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.sim.check.History;
 import io.hearsay.internal.sim.check.Operation;
 import io.hearsay.internal.sim.check.Responder;
+import io.hearsay.internal.status.EngineStatus;
 
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -135,8 +139,8 @@ final class Workload
             case "entries" -> watched.size();
             case "counter" -> hearsay.engine().counter(words[1]);
             case "state" -> hearsay.state() + " " + hearsay.health().problems() + ", " + hearsay.members().size() +
-                " members, " + unfinished + " unfinished operations, table " + replica().hashCode() + ", watched " +
-                watched.hashCode();
+                " members, " + unfinished + " unfinished operations, " + missingCount() + " missing messages, table " +
+                replica().hashCode() + ", watched " + watched.hashCode();
             case "heap" ->
             {
                 System.gc();
@@ -144,6 +148,20 @@ final class Workload
             }
             default -> throw new IllegalArgumentException("Unknown command " + words[0] + ".");
         };
+    }
+
+    /** Returns the number of messages that the node is still fetching. No receipt covers them if they are old. */
+    private long missingCount()
+    {
+        try (EngineStatus status = EngineStatus.open(hearsay.engine().directory()))
+        {
+            return status.rows(CounterScope.ORIGIN).stream()
+                .mapToLong(row -> row.get(CounterDescriptor.ORIGIN_MISSING)).sum();
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
     }
 
     private void run() throws InterruptedException
