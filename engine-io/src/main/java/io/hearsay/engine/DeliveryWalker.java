@@ -301,9 +301,9 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
         final int cause = buffer.getInt(index + GAP_CAUSE_OFFSET);
         try
         {
-            if (cause == DeliveryDescriptor.GAP_CAUSE_INCOMPLETE && !assembler.abandon(origin, first))
+            if (cause == DeliveryDescriptor.GAP_CAUSE_INCOMPLETE && !assembler.onInterrupted(origin, first))
             {
-                return Action.CONTINUE; // This client has replayed the other fragments, or has reported the gap.
+                return Action.CONTINUE; // This client replays the other fragments, or has reported the gap.
             }
             if (cause == GAP_CAUSE_UNDELIVERABLE && requests != null)
             {

@@ -671,6 +671,9 @@ public final class GossipClient implements AutoCloseable
      * Returns a journal position from which {@link History#inJournalFrom} can resume without missing a message.
      * Resuming may repeat some messages. The position stops advancing once {@link #isReplaying()} is false. Only the
      * polling thread may call this method.
+     * <p>
+     * An incomplete fragmented message holds the position back by at most 128 MiB. For each such message at the start
+     * of the replay, this method once searches that much of the preceding journal for the first fragment.
      *
      * @return the journal position, or -1 if the client does not read a journal.
      */

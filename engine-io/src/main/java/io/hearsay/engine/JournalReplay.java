@@ -10,6 +10,7 @@ import io.hearsay.internal.core.rings.MessageAssembler;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.journal.JournalHandler;
 import io.hearsay.internal.journal.JournalReader;
+import io.hearsay.internal.journal.MessageSearch;
 import io.hearsay.internal.journal.SkipCause;
 import io.hearsay.internal.shm.ClientFile;
 import io.hearsay.internal.shm.FileFailure;
@@ -43,6 +44,9 @@ final class JournalReplay implements JournalHandler, AutoCloseable
      */
     private static final int MAX_READS_PER_POLL = 64;
     private static final long UNDECIDED = -1;
+
+    /** The number of journal bytes by which an incomplete message can hold back the position for resuming. */
+    private static final long MAX_RESUME_DISTANCE = MessageAssembler.MAX_CAPACITY;
     /**
      * The maximum number of buffered records whose journal positions are tracked individually. The limit covers the
      * records returned by one read from the journal, plus an equal number of loss notifications. Records beyond the
@@ -55,7 +59,9 @@ final class JournalReplay implements JournalHandler, AutoCloseable
         RING_LENGTH + RingBufferDescriptor.TRAILER_LENGTH, BitUtil.CACHE_LINE_LENGTH)));
     final DeliveryWalker walker;
     private final ReassemblyBudget reassemblyBudget = new ReassemblyBudget();
+    private final Path journal;
     private final JournalReader reader;
+    private final MessageAssembler.EarlierInput earlierInput = this::precedesStart;
     private final int[] topics;
     private final boolean deliversLocal;
     final boolean isTailing;
@@ -71,6 +77,7 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     private final long[] ringEnds = new long[MAX_WRITTEN];
     private final long[] positions = new long[MAX_WRITTEN];
     private int writtenCount;
+    private long firstBatchPosition = UNDECIDED;
     private long livePosition = UNDECIDED;
     private boolean isLiveRequested;
     private boolean isFinished;
@@ -86,11 +93,13 @@ final class JournalReplay implements JournalHandler, AutoCloseable
         topics = context.topics;
         deliversLocal = context.deliversLocal;
         isTailing = context.tailsJournal();
+        this.journal = journal;
         reader = JournalReader.open(journal);
         try
         {
             historyEnd = reader.endPosition();
             context.history.seek(reader);
+            assembler.mark(reader.position());
         }
         catch (final IOException | RuntimeException ex)
         {
@@ -106,7 +115,20 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     long position()
     {
         final long position = deliveredPosition();
-        return Math.min(position, walker.assembler.firstMark(position - MessageAssembler.MAX_CAPACITY, position));
+        return Math.min(position, walker.assembler.firstMark(position - MAX_RESUME_DISTANCE, position, earlierInput));
+    }
+
+    private boolean precedesStart(final long origin, final long sequence)
+    {
+        try
+        {
+            return MessageSearch.mayContain(
+                journal, firstBatchPosition - MAX_RESUME_DISTANCE, firstBatchPosition, origin, sequence);
+        }
+        catch (final IOException ignore)
+        {
+            return false; // Resuming before the message can repeat other messages, but skips none.
+        }
     }
 
     private long deliveredPosition()
@@ -222,6 +244,7 @@ final class JournalReplay implements JournalHandler, AutoCloseable
         final int offset,
         final int length)
     {
+        firstBatchPosition = firstBatchPosition == UNDECIDED ? position : firstBatchPosition;
         final int topic = BatchFlyweight.topic(buffer, offset);
         final boolean isWanted = (deliversLocal || !isLocal) && !BatchFlyweight.isInternalTopic(topic) &&
             (topics == null || Arrays.binarySearch(topics, topic) >= 0);

@@ -212,6 +212,36 @@ class DeliveryWalkerTest
     }
 
     @Test
+    void shouldReassembleInterruptedMessageWhoseReportOvertakesTheJournal()
+    {
+        final String text = "0123456789".repeat(100);
+        walker.assembler.mark(0);
+        gap(5, 7, DeliveryDescriptor.GAP_CAUSE_INCOMPLETE);
+        writeFragment(5, 5, 0, text);
+        writeFragment(5, 6, 300, text);
+        writeFragment(5, 7, 600, text);
+
+        assertEquals(1, poll(this::record, 100));
+        assertEquals(List.of(), gaps);
+    }
+
+    @Test
+    void shouldReassembleInterruptedMessageWhoseFirstFragmentFollowsTheReplay()
+    {
+        final String text = "0123456789".repeat(100);
+        walker.assembler.mark(0);
+        writeFragment(5, 6, 300, text);
+        writeFragment(5, 7, 600, text);
+        assertEquals(0, poll(this::record, 100));
+        walker.assembler.onLive();
+        gap(5, 5, DeliveryDescriptor.GAP_CAUSE_INCOMPLETE);
+        writeFragment(5, 5, 0, text);
+
+        assertEquals(1, poll(this::record, 100));
+        assertEquals(List.of(), gaps);
+    }
+
+    @Test
     void shouldDeliverFragmentedMessageOnceComplete()
     {
         final String text = "0123456789".repeat(100);

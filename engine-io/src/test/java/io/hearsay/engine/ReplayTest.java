@@ -14,8 +14,10 @@ import java.util.stream.Stream;
 import io.hearsay.GapCause;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.FragmentFlyweight;
 import io.hearsay.internal.journal.Journal;
 import io.hearsay.internal.journal.JournalContext;
+import io.hearsay.internal.journal.MessageSearch;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -156,10 +159,7 @@ class ReplayTest
     {
         final Path directory = this.directory.resolve("journal");
         writeSegments(directory);
-        try (Stream<Path> segments = Files.list(directory))
-        {
-            Files.delete(segments.filter((file) -> file.toString().endsWith(".journal")).sorted().findFirst().get());
-        }
+        deleteOldestSegment(directory);
         launch();
         final GossipClient client =
             connect(new ClientContext().history(History.inJournalFrom(0)).gapHandler(this::onGap));
@@ -242,6 +242,41 @@ class ReplayTest
     }
 
     @Test
+    void shouldResumeBeforeMessageWhoseFirstFragmentArrivesLater() throws IOException
+    {
+        appendFragment(1);
+        final long position = replayFrom(replayFrom(0));
+        appendFragment(0);
+
+        replayFrom(position);
+
+        assertEquals(1, received);
+    }
+
+    @Test
+    void shouldResumeAfterMessageThatBeganBeforeTheReplay() throws IOException
+    {
+        final long start = appendFragment(0);
+        final long end = appendFragment(1);
+
+        assertTrue(replayFrom(start) >= end);
+        assertEquals(0, received);
+    }
+
+    @Test
+    void shouldAssumeThatOnlyACompletelyRemovedRangeContainsAMissingFragment() throws IOException
+    {
+        final Path journal = directory.resolve("journal");
+        writeSegments(journal);
+        deleteOldestSegment(journal);
+
+        assertTrue(MessageSearch.mayContain(journal, 0, 1 << 20, 99, 1));
+        assertFalse(MessageSearch.mayContain(journal, 0, 2 << 20, 99, 1));
+        assertFalse(MessageSearch.mayContain(journal, 0, 2 << 20, 99, COUNT));
+        assertTrue(MessageSearch.mayContain(journal, 0, 8 << 20, 99, COUNT));
+    }
+
+    @Test
     void shouldContinueReplayAcrossEngineRestarts()
     {
         launch();
@@ -318,6 +353,37 @@ class ReplayTest
         receive(client, 2 * COUNT);
     }
 
+    /** Runs an engine until a client has replayed its journal, and returns the position for resuming. */
+    private long replayFrom(final long position)
+    {
+        try (GossipEngine node = GossipEngine.launch(context().journal(directory.resolve("journal")));
+            GossipClient client = node.newClient(new ClientContext().history(History.inJournalFrom(position))))
+        {
+            Await.until(() -> client.poll(this::onMessage, 1) == 0 && !client.isReplaying(), "live delivery");
+            return client.replayedPosition();
+        }
+    }
+
+    /** Appends one of the two fragments of a message with the value 0, and returns the position after the record. */
+    private long appendFragment(final int index) throws IOException
+    {
+        final int entry = BatchFlyweight.HEADER_LENGTH;
+        final int fragment = entry + BatchFlyweight.ENTRY_HEADER_LENGTH;
+        final int length = FragmentFlyweight.HEADER_LENGTH + Integer.BYTES;
+        final UnsafeBuffer batch = new UnsafeBuffer(new byte[fragment + length]);
+        BatchFlyweight.putHeader(batch, 0, 99, 1 + index, 0, 1, 1);
+        BatchFlyweight.entryLength(batch, entry, length);
+        BatchFlyweight.markFragment(batch, entry);
+        FragmentFlyweight.putHeader(batch, fragment, index, index * Integer.BYTES, Long.BYTES);
+        try (Journal journal = Journal.open(new JournalContext(directory.resolve("journal"))))
+        {
+            Await.until(
+                () -> journal.append(batch, 0, batch.capacity(), false, System.currentTimeMillis()) > 0,
+                "free capacity");
+            return journal.position();
+        }
+    }
+
     private void awaitJournaled(final int count)
     {
         Await.until(
@@ -340,6 +406,14 @@ class ReplayTest
         catch (final IOException ex)
         {
             throw new UncheckedIOException(ex);
+        }
+    }
+
+    private static void deleteOldestSegment(final Path directory) throws IOException
+    {
+        try (Stream<Path> segments = Files.list(directory))
+        {
+            Files.delete(segments.filter((file) -> file.toString().endsWith(".journal")).sorted().findFirst().get());
         }
     }
 

@@ -79,6 +79,14 @@ public final class MessageAssembler
         void onIncomplete(long origin, long first, long last);
     }
 
+    /** The part of the caller's input that precedes the position at which the caller started to read. */
+    @FunctionalInterface
+    public interface EarlierInput
+    {
+        /** Returns true if a fragment precedes the start position. This is called at most once per message. */
+        boolean contains(long origin, long sequence);
+    }
+
     /**
      * Creates an assembler that buffers fragments in a pool of fixed-size pages, which are allocated on demand.
      *
@@ -170,19 +178,19 @@ public final class MessageAssembler
 
     /**
      * Returns the position in the caller's input at which the oldest incomplete message began. The caller supplies
-     * these positions through {@link #mark}. A message is ignored if the caller apparently started reading in the
-     * middle of that message.
+     * these positions through {@link #mark}. A message is ignored if the caller started reading after its first
+     * fragment, but not if that fragment has yet to arrive.
      *
      * @param limit the lowest position to consider. Messages that began earlier are ignored.
      * @param otherwise the value to return if no message qualifies.
      */
-    public long firstMark(final long limit, final long otherwise)
+    public long firstMark(final long limit, final long otherwise, final EarlierInput earlierInput)
     {
         long lowest = Long.MAX_VALUE;
         for (int i = 0; i < open.size(); i++)
         {
             final PartialMessage message = open.get(i);
-            if (!message.isDropped && message.mark >= limit && (message.hasFirst || message.mark > startMark))
+            if (!message.isDropped && message.mark >= limit && !beganEarlier(message, earlierInput))
             {
                 lowest = Math.min(lowest, message.mark);
             }
@@ -191,20 +199,37 @@ public final class MessageAssembler
         return lowest == Long.MAX_VALUE ? otherwise : lowest;
     }
 
+    private boolean beganEarlier(final PartialMessage message, final EarlierInput earlierInput)
+    {
+        if (!message.hasFirst && message.mark == startMark && !message.isStartChecked)
+        {
+            message.beganEarlier = earlierInput.contains(message.origin, message.firstSequence);
+            message.isStartChecked = true;
+        }
+
+        return message.beganEarlier;
+    }
+
     /**
-     * Drops a message whose journaled fragments will not arrive, unless the caller has replayed those fragments. The
-     * remaining fragments are then neither stored nor reported to the {@link GapConsumer}.
+     * Handles the engine's report that it will not deliver the journaled fragments of a message. If the caller reads
+     * the journal, reassembly continues. Otherwise, the message is dropped, and its remaining fragments are neither
+     * stored nor reported to the {@link GapConsumer}.
      *
      * @return true if the caller must report the message.
      */
-    public boolean abandon(final long origin, final long first)
+    public boolean onInterrupted(final long origin, final long first)
     {
+        if (mark != NO_MARK)
+        {
+            return !isReplaying && !isReplayedOrDropped(origin, first);
+        }
+
         final PartialMessage message = findOrOpen(origin, first, FragmentFlyweight.MAX_MESSAGE_LENGTH);
         if (message == null)
         {
             return true;
         }
-        if (message.isReplayed && message.hasFirst || message.isDropped)
+        if (message.isDropped)
         {
             return false;
         }
@@ -213,6 +238,18 @@ public final class MessageAssembler
         message.isDropped = true;
         message.activeNs = clock.nanoTime();
         return true;
+    }
+
+    private boolean isReplayedOrDropped(final long origin, final long first)
+    {
+        final OriginUsage usage = usage(origin);
+        PartialMessage message = usage == null ? null : usage.newest;
+        while (message != null && message.firstSequence != first)
+        {
+            message = message.older;
+        }
+
+        return message != null && (message.isReplayed || message.isDropped);
     }
 
     /** Returns the reassembled message. The capacity of the buffer equals the message length. */
@@ -352,6 +389,8 @@ public final class MessageAssembler
         message.receivedLength = 0;
         message.hasFirst = false;
         message.isReplayed = false;
+        message.isStartChecked = false;
+        message.beganEarlier = false;
         message.isDropped = false;
         message.index = open.size();
         message.older = usage.newest;

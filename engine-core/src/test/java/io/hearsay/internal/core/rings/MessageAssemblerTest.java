@@ -92,9 +92,9 @@ class MessageAssemblerTest
     @Test
     void shouldNotReportAbandonedMessageAgain()
     {
-        assertTrue(assembler.abandon(1, 5));
+        assertTrue(assembler.onInterrupted(1, 5));
         assertFalse(add(1, 5, 6, 100, LENGTH - 100, (byte)0));
-        assertFalse(assembler.abandon(1, 5));
+        assertFalse(assembler.onInterrupted(1, 5));
 
         assembler.dropIncomplete();
 
@@ -119,14 +119,14 @@ class MessageAssemblerTest
         assembler.mark(20);
         add(1, 8, 8, 0, 100, (byte)0);
 
-        assertEquals(10, assembler.firstMark(0, 99));
-        assertEquals(20, assembler.firstMark(11, 99));
+        assertEquals(10, assembler.firstMark(0, 99, (origin, sequence) -> false));
+        assertEquals(20, assembler.firstMark(11, 99, (origin, sequence) -> false));
         add(1, 8, 9, 100, LENGTH - 100, (byte)0);
         assembler.release();
-        assertEquals(99, assembler.firstMark(11, 99));
+        assertEquals(99, assembler.firstMark(11, 99, (origin, sequence) -> false));
         assembler.mark(30);
         add(1, 18, 19, 100, 100, (byte)0);
-        assertEquals(30, assembler.firstMark(11, 99));
+        assertEquals(30, assembler.firstMark(11, 99, (origin, sequence) -> false));
     }
 
     @Test
@@ -134,9 +134,10 @@ class MessageAssemblerTest
     {
         assembler.mark(10);
         add(1, 5, 6, 100, 100, (byte)0);
-        assertEquals(99, assembler.firstMark(0, 99));
-        add(1, 5, 5, 0, 100, (byte)0);
-        assertEquals(10, assembler.firstMark(0, 99), "the first fragment arrived after the mark");
+        assertEquals(99, assembler.firstMark(0, 99, (origin, sequence) -> sequence == 5));
+        assertEquals(99, assembler.firstMark(0, 99, (origin, sequence) -> false), "The result must be cached");
+        add(1, 8, 9, 100, 100, (byte)0);
+        assertEquals(10, assembler.firstMark(0, 99, (origin, sequence) -> sequence == 5));
     }
 
     private boolean add(
