@@ -2,15 +2,15 @@
 $results << END
 # nodes, then MB/s: 1 publisher, 8 publishers, and both with 1% loss
 16 81 81 70 72
-32 71 76 53 78
-64 71 62 41 66
-128 79 88 61 66
-256 74 74 54 47
+32 71 75 53 78
+64 69 61 38 60
+128 76 77 65 57
+256 74 74 63 44
 END
 
 set terminal svg size 760,420 font "sans-serif,13" background "white"
 set output "cluster-size.svg"
-set title "Broadcast throughput, simulated at 1 Gbit/s per host (commit 4295cb68)"
+set title "Broadcast throughput, simulated at 1 Gbit/s per host (commit eccae1cf)"
 set xlabel "Nodes"
 set ylabel "MB/s delivered to every node"
 set logscale x 2
