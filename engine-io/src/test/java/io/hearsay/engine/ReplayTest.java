@@ -377,9 +377,7 @@ class ReplayTest
         FragmentFlyweight.putHeader(batch, fragment, index, index * Integer.BYTES, Long.BYTES);
         try (Journal journal = Journal.open(new JournalContext(directory.resolve("journal"))))
         {
-            Await.until(
-                () -> journal.append(batch, 0, batch.capacity(), false, System.currentTimeMillis()) > 0,
-                "free capacity");
+            Await.until(() -> journal.append(batch, 0, batch.capacity(), false, 1) > 0, "free capacity");
             return journal.position();
         }
     }
