@@ -12,6 +12,12 @@ public final class Await
     /** The maximum time to wait for a condition. */
     public static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(30);
 
+    /**
+     * On a busy machine, each yield costs a time slice. A condition that performs work, such as a duty cycle, would
+     * hardly progress if the thread yielded after every poll.
+     */
+    private static final long YIELD_INTERVAL_NS = TimeUnit.MICROSECONDS.toNanos(200);
+
     private Await()
     {
     }
@@ -26,6 +32,7 @@ public final class Await
     public static void until(final BooleanSupplier condition, final String description)
     {
         final long deadlineNs = System.nanoTime() + TIMEOUT_NS;
+        long yieldedNs = System.nanoTime();
         while (!condition.getAsBoolean())
         {
             if (deadlineNs - System.nanoTime() < 0)
@@ -38,7 +45,11 @@ public final class Await
                 throw new AssertionError("Interrupted while waiting for " + description);
             }
             Thread.onSpinWait();
-            Thread.yield();
+            if (System.nanoTime() - yieldedNs >= YIELD_INTERVAL_NS)
+            {
+                Thread.yield();
+                yieldedNs = System.nanoTime();
+            }
         }
     }
 }
