@@ -33,7 +33,9 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
     private final GapHandler gapHandler;
     /** The handler for requests and responses, or null if the ring never contains them. */
     private final Requests requests;
-    final MessageAssembler assembler;
+    private final MessageAssembler assembler;
+    /** The source of the fragments that precede a replay, or null if the client does not read the journal. */
+    private final ReplayReassembly replay;
     /**
      * The member list to which this reader applies membership events. The field is null if this reader replays the
      * journal, because the journal contains no membership events.
@@ -53,7 +55,7 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
     /** Creates a delivery ring reader for tests, without a reassembly memory limit or a clock. */
     DeliveryWalker(final RingBuffer ring, final GapHandler gapHandler)
     {
-        this(ring, gapHandler, null, newAssembler(gapHandler, length -> true, () -> 0), null);
+        this(ring, gapHandler, null, newAssembler(gapHandler, length -> true, () -> 0), null, null);
     }
 
     /**
@@ -65,6 +67,7 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
         final GapHandler gapHandler,
         final Requests requests,
         final MessageAssembler assembler,
+        final ReplayReassembly replay,
         final MemberDirectory members)
     {
         this.members = members;
@@ -73,6 +76,7 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
         this.gapHandler = gapHandler;
         this.requests = requests;
         this.assembler = assembler;
+        this.replay = replay;
     }
 
     static MessageAssembler newAssembler(final GapHandler gapHandler, final IntPredicate budget, final NanoClock clock)
@@ -109,6 +113,12 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
     boolean isAborted()
     {
         return isAborted;
+    }
+
+    /** Returns the number of entries that completed polls have consumed from the batch at the head of the ring. */
+    int consumedCount()
+    {
+        return resumeCount;
     }
 
     /** Returns true if a poll has found corrupt data. Any thread may call this method. */
@@ -222,6 +232,11 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
                 }
 
                 final boolean isFragment = BatchFlyweight.isFragment(buffer, entryOffset);
+                if (isFragment && replay != null &&
+                    !replay.loadEarlier(header.origin, firstSequence + i, buffer, payloadOffset, payloadLength))
+                {
+                    break;
+                }
                 final boolean isComplete =
                     !isFragment ||
                     assembler.add(header.origin, firstSequence + i, buffer, payloadOffset, payloadLength);
@@ -301,9 +316,10 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
         final int cause = buffer.getInt(index + GAP_CAUSE_OFFSET);
         try
         {
-            if (cause == DeliveryDescriptor.GAP_CAUSE_INCOMPLETE && !assembler.onInterrupted(origin, first))
+            if (cause == DeliveryDescriptor.GAP_CAUSE_INCOMPLETE &&
+                (replay != null || !assembler.onInterrupted(origin, first)))
             {
-                return Action.CONTINUE; // This client replays the other fragments, or has reported the gap.
+                return Action.CONTINUE; // This client reads the journaled fragments, or has reported the gap.
             }
             if (cause == GAP_CAUSE_UNDELIVERABLE && requests != null)
             {

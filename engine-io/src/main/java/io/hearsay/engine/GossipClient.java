@@ -668,12 +668,10 @@ public final class GossipClient implements AutoCloseable
     }
 
     /**
-     * Returns a journal position from which {@link History#inJournalFrom} can resume without missing a message.
-     * Resuming may repeat some messages. The position stops advancing once {@link #isReplaying()} is false. Only the
-     * polling thread may call this method.
-     * <p>
-     * An incomplete fragmented message holds the position back by at most 128 MiB. For each such message at the start
-     * of the replay, this method once searches that much of the preceding journal for the first fragment.
+     * Returns the journal position from which {@link History#inJournalFrom} resumes with the next message, without
+     * skipping or repeating any. The position stops advancing once {@link #isReplaying()} is false, so resuming then
+     * repeats the live messages. Only the polling thread may call this method. Within a handler, the position does not
+     * yet reflect the current poll.
      *
      * @return the journal position, or -1 if the client does not read a journal.
      */

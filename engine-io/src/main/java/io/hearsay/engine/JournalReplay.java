@@ -6,11 +6,9 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
-import io.hearsay.internal.core.rings.MessageAssembler;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.journal.JournalHandler;
 import io.hearsay.internal.journal.JournalReader;
-import io.hearsay.internal.journal.MessageSearch;
 import io.hearsay.internal.journal.SkipCause;
 import io.hearsay.internal.shm.ClientFile;
 import io.hearsay.internal.shm.FileFailure;
@@ -45,8 +43,6 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     private static final int MAX_READS_PER_POLL = 64;
     private static final long UNDECIDED = -1;
 
-    /** The number of journal bytes by which an incomplete message can hold back the position for resuming. */
-    private static final long MAX_RESUME_DISTANCE = MessageAssembler.MAX_CAPACITY;
     /**
      * The maximum number of buffered records whose journal positions are tracked individually. The limit covers the
      * records returned by one read from the journal, plus an equal number of loss notifications. Records beyond the
@@ -58,10 +54,8 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     private final OneToOneRingBuffer ring = new OneToOneRingBuffer(new UnsafeBuffer(BufferUtil.allocateDirectAligned(
         RING_LENGTH + RingBufferDescriptor.TRAILER_LENGTH, BitUtil.CACHE_LINE_LENGTH)));
     final DeliveryWalker walker;
-    private final ReassemblyBudget reassemblyBudget = new ReassemblyBudget();
-    private final Path journal;
+    final ReplayReassembly reassembly;
     private final JournalReader reader;
-    private final MessageAssembler.EarlierInput earlierInput = this::precedesStart;
     private final int[] topics;
     private final boolean deliversLocal;
     final boolean isTailing;
@@ -77,7 +71,6 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     private final long[] ringEnds = new long[MAX_WRITTEN];
     private final long[] positions = new long[MAX_WRITTEN];
     private int writtenCount;
-    private long firstBatchPosition = UNDECIDED;
     private long livePosition = UNDECIDED;
     private boolean isLiveRequested;
     private boolean isFinished;
@@ -87,19 +80,16 @@ final class JournalReplay implements JournalHandler, AutoCloseable
 
     JournalReplay(final Path journal, final ClientContext context, final NanoClock clock) throws IOException
     {
-        final MessageAssembler assembler =
-            DeliveryWalker.newAssembler(context.gapHandler, reassemblyBudget::tryReserve, clock);
-        walker = new DeliveryWalker(ring, context.gapHandler, null, assembler, null);
+        reassembly = new ReplayReassembly(journal, context.gapHandler, clock);
+        walker = new DeliveryWalker(ring, context.gapHandler, null, reassembly.assembler, reassembly, null);
         topics = context.topics;
         deliversLocal = context.deliversLocal;
         isTailing = context.tailsJournal();
-        this.journal = journal;
         reader = JournalReader.open(journal);
         try
         {
             historyEnd = reader.endPosition();
             context.history.seek(reader);
-            assembler.mark(reader.position());
         }
         catch (final IOException | RuntimeException ex)
         {
@@ -108,37 +98,15 @@ final class JournalReplay implements JournalHandler, AutoCloseable
         }
     }
 
-    /**
-     * Returns the journal position from which a replay can safely resume. The position does not advance past the first
-     * fragment of a partially reassembled message.
-     */
+    /** Returns the journal position of the first message or fragment that the client has not consumed. */
     long position()
-    {
-        final long position = deliveredPosition();
-        return Math.min(position, walker.assembler.firstMark(position - MAX_RESUME_DISTANCE, position, earlierInput));
-    }
-
-    private boolean precedesStart(final long origin, final long sequence)
-    {
-        try
-        {
-            return MessageSearch.mayContain(
-                journal, firstBatchPosition - MAX_RESUME_DISTANCE, firstBatchPosition, origin, sequence);
-        }
-        catch (final IOException ignore)
-        {
-            return false; // Resuming before the message can repeat other messages, but skips none.
-        }
-    }
-
-    private long deliveredPosition()
     {
         final long delivered = ring.consumerPosition();
         for (int i = 0; i < writtenCount; i++)
         {
             if (ringEnds[i] > delivered)
             {
-                return positions[i];
+                return positions[i] + (i < MAX_WRITTEN - 1 ? walker.consumedCount() : 0);
             }
         }
 
@@ -172,7 +140,6 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     private boolean readNext(final ClientFile file)
     {
         writtenCount = 0;
-        walker.assembler.mark(reader.position());
         if (isTailing)
         {
             return tail();
@@ -191,8 +158,12 @@ final class JournalReplay implements JournalHandler, AutoCloseable
         // it starts live delivery.
         if (poll() == 0 || isLiveRequested && reader.position() >= livePosition)
         {
-            isFinished = isLiveRequested;
-            if (!isLiveRequested)
+            if (isLiveRequested)
+            {
+                isFinished = true;
+                reassembly.startAt(livePosition);
+            }
+            else
             {
                 isLiveRequested = true;
                 file.requestLive();
@@ -244,7 +215,7 @@ final class JournalReplay implements JournalHandler, AutoCloseable
         final int offset,
         final int length)
     {
-        firstBatchPosition = firstBatchPosition == UNDECIDED ? position : firstBatchPosition;
+        reassembly.startAt(isDeliveredLive(position) ? livePosition : position);
         final int topic = BatchFlyweight.topic(buffer, offset);
         final boolean isWanted = (deliversLocal || !isLocal) && !BatchFlyweight.isInternalTopic(topic) &&
             (topics == null || Arrays.binarySearch(topics, topic) >= 0);
@@ -344,7 +315,7 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     {
         if (--referenceCount == 0)
         {
-            reassemblyBudget.close();
+            reassembly.close();
             reader.close();
         }
     }

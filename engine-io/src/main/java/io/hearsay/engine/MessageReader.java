@@ -28,11 +28,12 @@ final class MessageReader implements AutoCloseable
         final ClientContext context = connector.context;
         this.file = file;
         this.replay = replay;
-        final MessageAssembler assembler = replay != null ? replay.walker.assembler :
+        final ReplayReassembly reassembly = replay == null ? null : replay.reassembly;
+        final MessageAssembler assembler = replay != null ? reassembly.assembler :
             DeliveryWalker.newAssembler(context.gapHandler, reassemblyBudget::tryReserve, connector.host);
         final MemberDirectory members = new MemberDirectory(connector.memberHandler, view::members);
         deliveryWalker = new DeliveryWalker(
-            file.delivery(), context.gapHandler, connector.requests, assembler, members);
+            file.delivery(), context.gapHandler, connector.requests, assembler, reassembly, members);
         walker = replay == null ? deliveryWalker : replay.walker;
         walker.header.members = members;
     }
@@ -60,7 +61,6 @@ final class MessageReader implements AutoCloseable
         if (replay != null && walker == replay.walker && !replay.read(file))
         {
             walker = deliveryWalker;
-            walker.assembler.onLive();
         }
 
         return walker;

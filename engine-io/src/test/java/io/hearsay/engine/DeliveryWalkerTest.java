@@ -1,6 +1,7 @@
 package io.hearsay.engine;
 
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -13,6 +14,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -191,53 +193,21 @@ class DeliveryWalkerTest
     }
 
     @Test
-    void shouldIgnoreIncompleteReportOnlyIfFragmentsWereReplayed()
+    void shouldReassembleInterruptedMessageIfClientReadsTheJournal(@TempDir final Path journal)
     {
         final String text = "0123456789".repeat(100);
-        walker.assembler.mark(0);
+        final GapHandler gapHandler = (origin, first, last, cause) -> gaps.add(cause.name());
         writeFragment(5, 5, 0, text);
-        assertEquals(0, poll(this::record, 100));
-        walker.assembler.onLive();
-        writeFragment(2, 2, 0, text);
-        for (final long first : new long[]{2, 5})
+        gap(5, 6, DeliveryDescriptor.GAP_CAUSE_INCOMPLETE);
+        writeFragment(5, 6, 300, text);
+        writeFragment(5, 7, 600, text);
+        try (ReplayReassembly replay = new ReplayReassembly(journal, gapHandler, () -> 0))
         {
-            DeliveryDescriptor.putGap(scratch, 0, ORIGIN, first, 6, DeliveryDescriptor.GAP_CAUSE_INCOMPLETE);
-            assertTrue(ring.write(DeliveryDescriptor.GAP_TYPE_ID, scratch, 0, DeliveryDescriptor.GAP_LENGTH));
+            replay.startAt(0);
+            assertEquals(1, new DeliveryWalker(ring, gapHandler, null, replay.assembler, replay, null)
+                .poll((payload, offset, length, header) -> ControlledMessageHandler.Action.CONTINUE, 100));
         }
-        writeFragment(5, 6, 300, text);
-        writeFragment(5, 7, 600, text);
 
-        assertEquals(1, poll(this::record, 100));
-        assertEquals(List.of("7:2-6/INCOMPLETE"), gaps);
-    }
-
-    @Test
-    void shouldReassembleInterruptedMessageWhoseReportOvertakesTheJournal()
-    {
-        final String text = "0123456789".repeat(100);
-        walker.assembler.mark(0);
-        gap(5, 7, DeliveryDescriptor.GAP_CAUSE_INCOMPLETE);
-        writeFragment(5, 5, 0, text);
-        writeFragment(5, 6, 300, text);
-        writeFragment(5, 7, 600, text);
-
-        assertEquals(1, poll(this::record, 100));
-        assertEquals(List.of(), gaps);
-    }
-
-    @Test
-    void shouldReassembleInterruptedMessageWhoseFirstFragmentFollowsTheReplay()
-    {
-        final String text = "0123456789".repeat(100);
-        walker.assembler.mark(0);
-        writeFragment(5, 6, 300, text);
-        writeFragment(5, 7, 600, text);
-        assertEquals(0, poll(this::record, 100));
-        walker.assembler.onLive();
-        gap(5, 5, DeliveryDescriptor.GAP_CAUSE_INCOMPLETE);
-        writeFragment(5, 5, 0, text);
-
-        assertEquals(1, poll(this::record, 100));
         assertEquals(List.of(), gaps);
     }
 

@@ -89,7 +89,7 @@ class FragmentationTest
     }
 
     @Test
-    void shouldResumeReplayBeforePartiallyReadMessage()
+    void shouldResumeReplayWithinPartiallyReadMessage()
     {
         final GossipEngine engine = launch(context("a").journal(directory.resolve("journal")));
         final GossipClient publisher = connect(engine, new ClientContext().publishOnly(true));
@@ -113,7 +113,7 @@ class FragmentationTest
                 position = client.replayedPosition();
             }
         }
-        assertEquals(offered, received.stream().distinct().toList());
+        assertEquals(offered, received);
     }
 
     private GossipEngine.Context context(final String name)

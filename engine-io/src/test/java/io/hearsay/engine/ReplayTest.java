@@ -14,10 +14,8 @@ import java.util.stream.Stream;
 import io.hearsay.GapCause;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.core.wire.BatchFlyweight;
-import io.hearsay.internal.core.wire.FragmentFlyweight;
 import io.hearsay.internal.journal.Journal;
 import io.hearsay.internal.journal.JournalContext;
-import io.hearsay.internal.journal.MessageSearch;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -25,7 +23,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -211,7 +208,7 @@ class ReplayTest
             message.endsWith(", which ends at " + end + "."), message);
     }
 
-    /** Verifies that a client resuming from any reported replay position misses no message. */
+    /** Verifies that a client resuming from any reported replay position neither misses nor repeats a message. */
     @Test
     void shouldReportResumablePositionAfterPartialPoll()
     {
@@ -236,44 +233,9 @@ class ReplayTest
                     return !values.isEmpty() || !other.isReplaying();
                 }, "a message or the end");
             }
-            assertTrue(values.isEmpty() ? received == COUNT : values.get(0) <= received, values + " after " + received);
+            assertTrue(values.isEmpty() ? received == COUNT : values.get(0) == received, values + " after " + received);
         }
         Await.until(() -> client.poll(this::onMessage, 7) == 0 && !client.isReplaying(), "live delivery");
-    }
-
-    @Test
-    void shouldResumeBeforeMessageWhoseFirstFragmentArrivesLater() throws IOException
-    {
-        appendFragment(1);
-        final long position = replayFrom(replayFrom(0));
-        appendFragment(0);
-
-        replayFrom(position);
-
-        assertEquals(1, received);
-    }
-
-    @Test
-    void shouldResumeAfterMessageThatBeganBeforeTheReplay() throws IOException
-    {
-        final long start = appendFragment(0);
-        final long end = appendFragment(1);
-
-        assertTrue(replayFrom(start) >= end);
-        assertEquals(0, received);
-    }
-
-    @Test
-    void shouldAssumeThatOnlyACompletelyRemovedRangeContainsAMissingFragment() throws IOException
-    {
-        final Path journal = directory.resolve("journal");
-        writeSegments(journal);
-        deleteOldestSegment(journal);
-
-        assertTrue(MessageSearch.mayContain(journal, 0, 1 << 20, 99, 1));
-        assertFalse(MessageSearch.mayContain(journal, 0, 2 << 20, 99, 1));
-        assertFalse(MessageSearch.mayContain(journal, 0, 2 << 20, 99, COUNT));
-        assertTrue(MessageSearch.mayContain(journal, 0, 8 << 20, 99, COUNT));
     }
 
     @Test
@@ -351,35 +313,6 @@ class ReplayTest
         Await.until(client::isConnected, "the client to reattach");
         publish(COUNT);
         receive(client, 2 * COUNT);
-    }
-
-    /** Runs an engine until a client has replayed its journal, and returns the position for resuming. */
-    private long replayFrom(final long position)
-    {
-        try (GossipEngine node = GossipEngine.launch(context().journal(directory.resolve("journal")));
-            GossipClient client = node.newClient(new ClientContext().history(History.inJournalFrom(position))))
-        {
-            Await.until(() -> client.poll(this::onMessage, 1) == 0 && !client.isReplaying(), "live delivery");
-            return client.replayedPosition();
-        }
-    }
-
-    /** Appends one of the two fragments of a message with the value 0, and returns the position after the record. */
-    private long appendFragment(final int index) throws IOException
-    {
-        final int entry = BatchFlyweight.HEADER_LENGTH;
-        final int fragment = entry + BatchFlyweight.ENTRY_HEADER_LENGTH;
-        final int length = FragmentFlyweight.HEADER_LENGTH + Integer.BYTES;
-        final UnsafeBuffer batch = new UnsafeBuffer(new byte[fragment + length]);
-        BatchFlyweight.putHeader(batch, 0, 99, 1 + index, 0, 1, 1);
-        BatchFlyweight.entryLength(batch, entry, length);
-        BatchFlyweight.markFragment(batch, entry);
-        FragmentFlyweight.putHeader(batch, fragment, index, index * Integer.BYTES, Long.BYTES);
-        try (Journal journal = Journal.open(new JournalContext(directory.resolve("journal"))))
-        {
-            Await.until(() -> journal.append(batch, 0, batch.capacity(), false, 1) > 0, "free capacity");
-            return journal.position();
-        }
     }
 
     private void awaitJournaled(final int count)

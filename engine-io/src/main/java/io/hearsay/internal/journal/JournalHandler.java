@@ -11,7 +11,7 @@ public interface JournalHandler
      * Called with a validated message batch, encoded as in {@link io.hearsay.internal.core.wire.BatchFlyweight}. The
      * buffer is valid only during the call.
      *
-     * @param position the start of the record. {@link JournalReader#position()} returns its end.
+     * @param position the position of the first entry. {@link JournalReader#position()} returns the end of the record.
      * @param isLocal true if the messages were published on the node that wrote the journal.
      * @param timeMs the time of the append, in milliseconds since the epoch.
      */

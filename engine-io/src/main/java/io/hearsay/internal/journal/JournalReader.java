@@ -11,7 +11,10 @@ import io.hearsay.internal.shm.InvalidFileException;
 /**
  * Reads a journal from any process, even while it is being written. The reader takes no locks, modifies no files and
  * maps one segment at a time. It skips corrupt and removed records. After reaching the end, it can be polled again for
- * new records. Not thread-safe.
+ * new records.
+ * <p>
+ * The position of an entry in a batch is the position of its record plus its index. A record has more bytes than
+ * entries, so these positions are unique. Not thread-safe.
  */
 public final class JournalReader implements AutoCloseable
 {
@@ -22,6 +25,7 @@ public final class JournalReader implements AutoCloseable
     private SegmentFile segment;
     private SegmentMemory memory;
     private long position;
+    private boolean isAtRecord;
     private long fromMs = Long.MIN_VALUE;
 
     private JournalReader(final Path directory)
@@ -44,12 +48,20 @@ public final class JournalReader implements AutoCloseable
         seek(files.isEmpty() ? 0 : files.firstKey());
     }
 
-    /** Moves to the first record that starts at or after the given position. */
+    /** Moves to the first record or batch entry at or after the given position. */
     public void seek(final long newPosition)
     {
         unmap();
         position = Math.max(0, Math.min(SegmentDescriptor.MAX_POSITION, newPosition));
+        isAtRecord = false;
         fromMs = Long.MIN_VALUE;
+    }
+
+    /** Moves to a position at which a segment or record is known to start, without reading the preceding records. */
+    void seekToRecord(final long recordPosition)
+    {
+        seek(recordPosition);
+        isAtRecord = true;
     }
 
     /**
@@ -189,8 +201,9 @@ public final class JournalReader implements AutoCloseable
             else if (result == RecordCursor.RECORD || result == RecordCursor.CORRUPT)
             {
                 count++;
+                final int skippedCount = (int)(position - cursor.position());
                 position = cursor.nextPosition();
-                onRecord(result, handler);
+                onRecord(result, skippedCount, handler);
             }
             else if (isOpen(result))
             {
@@ -225,7 +238,7 @@ public final class JournalReader implements AutoCloseable
         return result == RecordCursor.OPEN || result == RecordCursor.TORN;
     }
 
-    private void onRecord(final int result, final JournalHandler handler)
+    private void onRecord(final int result, final int skippedCount, final JournalHandler handler)
     {
         if (result == RecordCursor.CORRUPT)
         {
@@ -236,19 +249,28 @@ public final class JournalReader implements AutoCloseable
             fromMs = Long.MIN_VALUE;
             if (cursor.kind() == RecordDescriptor.BATCH)
             {
-                handler.onBatch(
-                    cursor.position(),
-                    cursor.isLocal(),
-                    cursor.timeMs(),
-                    cursor.buffer(),
-                    cursor.bodyOffset(),
-                    cursor.bodyLength());
+                onBatch(cursor.hasEntry(skippedCount) ? skippedCount : 0, handler);
             }
             else
             {
                 handler.onGap(cursor.position(), cursor.gapCount(), cursor.timeMs());
             }
         }
+    }
+
+    private void onBatch(final int skippedCount, final JournalHandler handler)
+    {
+        if (skippedCount > 0)
+        {
+            cursor.removeEntries(skippedCount);
+        }
+        handler.onBatch(
+            cursor.position() + skippedCount,
+            cursor.isLocal(),
+            cursor.timeMs(),
+            cursor.buffer(),
+            cursor.bodyOffset(),
+            cursor.bodyLength());
     }
 
     /**
@@ -349,9 +371,19 @@ public final class JournalReader implements AutoCloseable
             handler.onSkip(position, found.firstPosition(), SkipCause.REMOVED);
             position = found.firstPosition();
         }
+        if (isAtRecord && position > cursor.nextPosition())
+        {
+            cursor.moveTo((int)(position - found.firstPosition()));
+        }
         while (cursor.nextPosition() < position)
         {
             final int result = cursor.next();
+            if (result == RecordCursor.RECORD && cursor.hasEntry(position - cursor.position()) ||
+                result == RecordCursor.CORRUPT && cursor.nextPosition() > position)
+            {
+                cursor.moveTo(cursor.offset()); // The rest of this record has yet to be read or reported.
+                return;
+            }
             if (result != RecordCursor.RECORD && result != RecordCursor.CORRUPT)
             {
                 break;

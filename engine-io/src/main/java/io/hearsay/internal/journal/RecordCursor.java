@@ -285,6 +285,26 @@ final class RecordCursor
         return length - RecordDescriptor.BODY_OFFSET;
     }
 
+    /** Returns true if the current record is a batch that has an entry with the given zero-based index. */
+    boolean hasEntry(final long index)
+    {
+        return kind() == RecordDescriptor.BATCH && index >= 0 && index < BatchFlyweight.count(record, bodyOffset());
+    }
+
+    /** Removes some of the leading entries, and any authenticator, from the copy of the current batch. */
+    void removeEntries(final int count)
+    {
+        final int batch = bodyOffset();
+        final int entries = batch + BatchFlyweight.HEADER_LENGTH;
+        final int remaining = BatchFlyweight.count(record, batch) - count;
+        final int from = BatchFlyweight.skipEntries(record, entries, count);
+        final int remainingLength = BatchFlyweight.skipEntries(record, from, remaining) - from;
+        record.putBytes(entries, record, from, remainingLength);
+        BatchFlyweight.copyHeader(record, batch, record, batch, origin(), firstSequence() + count, remaining);
+        BatchFlyweight.hasAuthenticator(record, batch, false);
+        length = entries + remainingLength;
+    }
+
     long gapCount()
     {
         return record.getLong(bodyOffset());

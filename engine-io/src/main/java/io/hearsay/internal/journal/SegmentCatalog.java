@@ -5,12 +5,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Tracks the journal segments on disk, writes their indexes and applies the retention policy. The newest index is kept
- * even if its segment is removed. That index lists the sequence numbers received so far, which are needed to detect
- * duplicates after a restart.
+ * Tracks the journal segments on disk, writes their indexes and applies the retention policy. The index of the most
+ * recently removed segment is kept. It tells a reader which messages may have been removed, and it may be the only
+ * record of the sequence numbers received so far, which are needed to detect duplicates after a restart.
  */
 final class SegmentCatalog
 {
@@ -112,11 +113,6 @@ final class SegmentCatalog
         {
             segment.indexed(SegmentIndex.write(segment, history, context.isForced()));
             isIndexFailing = false;
-            for (final Path orphan : orphanedIndexes.headMap(segment.firstPosition).values())
-            {
-                Files.deleteIfExists(orphan);
-            }
-            orphanedIndexes.headMap(segment.firstPosition).clear();
             return true;
         }
         catch (final IOException ex)
@@ -175,15 +171,16 @@ final class SegmentCatalog
             {
                 Files.deleteIfExists(segment.path);
             }
-            final Path index = context.directory().resolve(SegmentDescriptor.indexName(segment.firstPosition));
-            final StoredSegment next = segments.peekFirst();
-            if (next != null && next.isIndexed() && next.isReadable())
+            orphanedIndexes.put(
+                segment.firstPosition, context.directory().resolve(SegmentDescriptor.indexName(segment.firstPosition)));
+            if (segment.isReadable())
             {
-                Files.deleteIfExists(index);
-            }
-            else
-            {
-                orphanedIndexes.put(segment.firstPosition, index);
+                final Map<Long, Path> indexes = orphanedIndexes.headMap(segment.firstPosition);
+                for (final Path index : indexes.values())
+                {
+                    Files.deleteIfExists(index);
+                }
+                indexes.clear();
             }
         }
         catch (final IOException ex)

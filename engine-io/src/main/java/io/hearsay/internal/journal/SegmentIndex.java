@@ -357,6 +357,19 @@ final class SegmentIndex
         return from + low;
     }
 
+    /** Returns a publisher's highest sequence number in the deduplication history, or 0 if it has none. */
+    long highestReceived(final long origin) throws IOException
+    {
+        for (int i = storedCount + historyCount - 1; i >= storedCount; i--)
+        {
+            if (origin(i) == origin && first(i) != START_MARKER)
+            {
+                return last(i);
+            }
+        }
+        return 0;
+    }
+
     /** Visits the sequence ranges stored in the segment, in order of origin ID. */
     void forEach(final RangeHandler handler) throws IOException
     {

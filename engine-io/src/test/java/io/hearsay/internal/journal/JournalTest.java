@@ -277,7 +277,7 @@ class JournalTest
         fixture.fill(5, 1, 1_000);
         assertEquals(4, fixture.names(".journal").size());
         assertEquals(4L * JournalFixture.SEGMENT_LENGTH, fixture.journal.totalLength());
-        assertEquals(2, fixture.names(".index").size());
+        assertEquals(3, fixture.names(".index").size());
         final long storedFrom = fixture.journal.storedFrom(5);
         assertEquals(5 * 130 + 1, storedFrom);
         assertEquals(range(storedFrom, 1_000), fixture.readRange(5, 1, 1_000));
@@ -331,7 +331,7 @@ class JournalTest
         assertEquals("5:1-300", fixture.restored());
         assertEquals(1, fixture.names(".index").size());
         fixture.fill(5, 301, 500);
-        assertEquals(List.of("0000000000200000.index"), fixture.names(".index"));
+        assertEquals(List.of("0000000000100000.index", "0000000000200000.index"), fixture.names(".index"));
         assertEquals("5:1-500", fixture.restored());
     }
 

@@ -43,7 +43,6 @@ public final class MessageAssembler
     /** The number of bytes needed to reassemble one message of the maximum length, including storage overhead. */
     private static final int MIN_QUOTA = FragmentFlyweight.MAX_MESSAGE_LENGTH / 16 * 17;
     private static final long SWEEP_INTERVAL_NS = 1_000_000_000L;
-    private static final long NO_MARK = -1;
 
     private final int maxPages;
     private final int maxPagesPerOrigin;
@@ -60,9 +59,6 @@ public final class MessageAssembler
     private BitSet covered;
     private int allocatedPages;
     private long sweptNs;
-    private long startMark = NO_MARK;
-    private long mark = NO_MARK;
-    private boolean isReplaying;
     private PartialMessage complete;
 
     /** Callback for messages that could not be reassembled. */
@@ -77,14 +73,6 @@ public final class MessageAssembler
          * @param last the highest sequence number among the received fragments.
          */
         void onIncomplete(long origin, long first, long last);
-    }
-
-    /** The part of the caller's input that precedes the position at which the caller started to read. */
-    @FunctionalInterface
-    public interface EarlierInput
-    {
-        /** Returns true if a fragment precedes the start position. This is called at most once per message. */
-        boolean contains(long origin, long sequence);
     }
 
     /**
@@ -138,8 +126,6 @@ public final class MessageAssembler
 
         message.latestSequence = sequence;
         message.highestSequence = Math.max(message.highestSequence, sequence);
-        message.hasFirst |= offset == 0;
-        message.isReplayed |= isReplaying;
         if (!message.isDropped)
         {
             if (messageLength == message.length && FragmentFlyweight.isWithin(offset, bytesLength, messageLength) &&
@@ -159,71 +145,13 @@ public final class MessageAssembler
     }
 
     /**
-     * Sets the position from which the caller is currently reading fragments, such as a journal position. The assembler
-     * remembers the position at which each message began, so that {@link #firstMark} can report it. Positions must not
-     * decrease.
-     */
-    public void mark(final long position)
-    {
-        startMark = startMark == NO_MARK ? position : startMark;
-        mark = position;
-        isReplaying = true;
-    }
-
-    /** Records that further fragments arrive live, instead of from the input that {@link #mark} refers to. */
-    public void onLive()
-    {
-        isReplaying = false;
-    }
-
-    /**
-     * Returns the position in the caller's input at which the oldest incomplete message began. The caller supplies
-     * these positions through {@link #mark}. A message is ignored if the caller started reading after its first
-     * fragment, but not if that fragment has yet to arrive.
-     *
-     * @param limit the lowest position to consider. Messages that began earlier are ignored.
-     * @param otherwise the value to return if no message qualifies.
-     */
-    public long firstMark(final long limit, final long otherwise, final EarlierInput earlierInput)
-    {
-        long lowest = Long.MAX_VALUE;
-        for (int i = 0; i < open.size(); i++)
-        {
-            final PartialMessage message = open.get(i);
-            if (!message.isDropped && message.mark >= limit && !beganEarlier(message, earlierInput))
-            {
-                lowest = Math.min(lowest, message.mark);
-            }
-        }
-
-        return lowest == Long.MAX_VALUE ? otherwise : lowest;
-    }
-
-    private boolean beganEarlier(final PartialMessage message, final EarlierInput earlierInput)
-    {
-        if (!message.hasFirst && message.mark == startMark && !message.isStartChecked)
-        {
-            message.beganEarlier = earlierInput.contains(message.origin, message.firstSequence);
-            message.isStartChecked = true;
-        }
-
-        return message.beganEarlier;
-    }
-
-    /**
-     * Handles the engine's report that it will not deliver the journaled fragments of a message. If the caller reads
-     * the journal, reassembly continues. Otherwise, the message is dropped, and its remaining fragments are neither
-     * stored nor reported to the {@link GapConsumer}.
+     * Handles the engine's report that it will not deliver the journaled fragments of a message. The message is
+     * dropped, and its remaining fragments are neither stored nor reported to the {@link GapConsumer}.
      *
      * @return true if the caller must report the message.
      */
     public boolean onInterrupted(final long origin, final long first)
     {
-        if (mark != NO_MARK)
-        {
-            return !isReplaying && !isReplayedOrDropped(origin, first);
-        }
-
         final PartialMessage message = findOrOpen(origin, first, FragmentFlyweight.MAX_MESSAGE_LENGTH);
         if (message == null)
         {
@@ -238,18 +166,6 @@ public final class MessageAssembler
         message.isDropped = true;
         message.activeNs = clock.nanoTime();
         return true;
-    }
-
-    private boolean isReplayedOrDropped(final long origin, final long first)
-    {
-        final OriginUsage usage = usage(origin);
-        PartialMessage message = usage == null ? null : usage.newest;
-        while (message != null && message.firstSequence != first)
-        {
-            message = message.older;
-        }
-
-        return message != null && (message.isReplayed || message.isDropped);
     }
 
     /** Returns the reassembled message. The capacity of the buffer equals the message length. */
@@ -274,12 +190,6 @@ public final class MessageAssembler
     public void release()
     {
         remove(complete);
-    }
-
-    /** Returns the input position (see {@link #mark}) at which the reassembled message began. */
-    public long messageMark()
-    {
-        return complete.mark;
     }
 
     /** Drops and reports all partially received messages. Call this method at the end of the input. */
@@ -384,13 +294,8 @@ public final class MessageAssembler
         message.origin = origin;
         message.firstSequence = first;
         message.highestSequence = first;
-        message.mark = mark;
         message.length = length;
         message.receivedLength = 0;
-        message.hasFirst = false;
-        message.isReplayed = false;
-        message.isStartChecked = false;
-        message.beganEarlier = false;
         message.isDropped = false;
         message.index = open.size();
         message.older = usage.newest;

@@ -22,16 +22,9 @@ final class PartialMessage
     long firstSequence;
     long highestSequence;
     long latestSequence;
-    long mark;
     long activeNs;
     int length;
     int receivedLength;
-    boolean hasFirst;
-    boolean isReplayed;
-    boolean isStartChecked;
-
-    /** True if the first fragment precedes the position at which a replay started. */
-    boolean beganEarlier;
 
     /**
      * True if reassembly of this message was abandoned. The message's state is kept so that its remaining fragments can

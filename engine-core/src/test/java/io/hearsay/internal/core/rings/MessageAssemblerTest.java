@@ -111,35 +111,6 @@ class MessageAssemblerTest
         assertTrue(add(1, 5, 7, 100, LENGTH - 100, (byte)0));
     }
 
-    @Test
-    void shouldReportStartPositionOfIncompleteMessages()
-    {
-        assembler.mark(10);
-        add(1, 5, 5, 0, 100, (byte)0);
-        assembler.mark(20);
-        add(1, 8, 8, 0, 100, (byte)0);
-
-        assertEquals(10, assembler.firstMark(0, 99, (origin, sequence) -> false));
-        assertEquals(20, assembler.firstMark(11, 99, (origin, sequence) -> false));
-        add(1, 8, 9, 100, LENGTH - 100, (byte)0);
-        assembler.release();
-        assertEquals(99, assembler.firstMark(11, 99, (origin, sequence) -> false));
-        assembler.mark(30);
-        add(1, 18, 19, 100, 100, (byte)0);
-        assertEquals(30, assembler.firstMark(11, 99, (origin, sequence) -> false));
-    }
-
-    @Test
-    void shouldIgnoreMessagesThatBeganBeforeTheFirstMark()
-    {
-        assembler.mark(10);
-        add(1, 5, 6, 100, 100, (byte)0);
-        assertEquals(99, assembler.firstMark(0, 99, (origin, sequence) -> sequence == 5));
-        assertEquals(99, assembler.firstMark(0, 99, (origin, sequence) -> false), "The result must be cached");
-        add(1, 8, 9, 100, 100, (byte)0);
-        assertEquals(10, assembler.firstMark(0, 99, (origin, sequence) -> sequence == 5));
-    }
-
     private boolean add(
         final long origin, final long first, final long sequence, final int offset, final int length, final byte value)
     {

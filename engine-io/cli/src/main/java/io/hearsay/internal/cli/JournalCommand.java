@@ -112,7 +112,7 @@ final class JournalCommand implements Runnable
         }
 
         final PrintWriter out = spec.commandLine().getOut();
-        final JournalPrinter printer = new JournalPrinter(out, isJson);
+        final JournalPrinter printer = new JournalPrinter(directory, out, isJson);
         JournalInspector.requireJournal(directory);
         try (JournalReader reader = JournalReader.open(directory))
         {

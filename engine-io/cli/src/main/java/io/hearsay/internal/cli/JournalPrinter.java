@@ -1,6 +1,9 @@
 package io.hearsay.internal.cli;
 
+import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -8,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import io.hearsay.engine.TopicName;
 import io.hearsay.internal.core.rings.MessageAssembler;
 import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.journal.EarlierFragments;
 import io.hearsay.internal.journal.JournalHandler;
 import io.hearsay.internal.journal.SkipCause;
 import io.hearsay.internal.status.Amounts;
@@ -18,21 +22,24 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Prints one journal message per line, as JSON or as text with control characters escaped. Fragmented messages are
  * reassembled, and internal records for tables and membership are omitted.
  */
-final class JournalPrinter implements JournalHandler
+final class JournalPrinter implements JournalHandler, EarlierFragments.Listener
 {
+    private final Path directory;
     private final PrintWriter out;
     private final boolean isJson;
     private final MessageAssembler assembler;
+    private EarlierFragments earlier;
     private long messageCount;
     private long recordTimeMs;
 
-    JournalPrinter(final PrintWriter out, final boolean isJson)
+    JournalPrinter(final Path directory, final PrintWriter out, final boolean isJson)
     {
+        this.directory = directory;
         this.out = out;
         this.isJson = isJson;
         final int capacity = (int)Math.min(MessageAssembler.MAX_CAPACITY, Runtime.getRuntime().maxMemory() / 4);
         assembler = new MessageAssembler(
-            capacity, length -> true, () -> TimeUnit.MILLISECONDS.toNanos(recordTimeMs), this::onIncomplete);
+            capacity, length -> true, () -> TimeUnit.MILLISECONDS.toNanos(recordTimeMs), this);
     }
 
     long messageCount()
@@ -56,7 +63,7 @@ final class JournalPrinter implements JournalHandler
         }
 
         recordTimeMs = timeMs;
-        assembler.mark(position);
+        earlier = earlier == null ? new EarlierFragments(directory, position, assembler, this) : earlier;
         final long origin = BatchFlyweight.origin(buffer, offset);
         final int count = BatchFlyweight.count(buffer, offset);
         int entry = offset + BatchFlyweight.HEADER_LENGTH;
@@ -67,16 +74,33 @@ final class JournalPrinter implements JournalHandler
             final int payloadLength = BatchFlyweight.entryLength(buffer, entry);
             if (!BatchFlyweight.isFragment(buffer, entry))
             {
-                print(position, isLocal, origin, sequence, topic, new UnsafeBuffer(buffer, payload, payloadLength));
+                print(position + i, isLocal, origin, sequence, topic, new UnsafeBuffer(buffer, payload, payloadLength));
             }
-            else if (assembler.add(origin, sequence, buffer, payload, payloadLength))
+            else if (addFragment(origin, sequence, buffer, payload, payloadLength))
             {
                 final DirectBuffer message = new UnsafeBuffer(assembler.message(), 0, assembler.length());
-                print(assembler.messageMark(), isLocal, origin, assembler.sequence(), topic, message);
+                print(position + i, isLocal, origin, assembler.sequence(), topic, message);
                 assembler.release();
             }
             entry = payload + payloadLength;
         }
+    }
+
+    private boolean addFragment(
+        final long origin, final long sequence, final DirectBuffer buffer, final int fragment, final int length)
+    {
+        try
+        {
+            while (!earlier.load(origin, sequence, buffer, fragment, length))
+            {
+                // Each call scans another segment.
+            }
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+        return assembler.add(origin, sequence, buffer, fragment, length);
     }
 
     /** Reports the messages that are still incomplete at the end of the journal. */
@@ -107,7 +131,8 @@ final class JournalPrinter implements JournalHandler
         messageCount++;
     }
 
-    private void onIncomplete(final long origin, final long first, final long last)
+    @Override
+    public void onIncomplete(final long origin, final long first, final long last)
     {
         final String node = Amounts.nodeId(origin);
         out.println(isJson ?

@@ -114,7 +114,7 @@ class JournalCommandTest
         assertEquals(153, lines.size());
         assertEquals("64 2026-01-01T12:00:00Z 00000000000000ab/1 local topic 7: one", lines.get(0));
         assertEquals(
-            "64 2026-01-01T12:00:00Z 00000000000000ab/2 local topic 7: w\u00f6r\\u001bld\"", lines.get(1));
+            "65 2026-01-01T12:00:00Z 00000000000000ab/2 local topic 7: w\u00f6r\\u001bld\"", lines.get(1));
         assertTrue(lines.get(2).startsWith("136 2026-01-01T12:00:01Z 00000000000000cd/1 topic 7: "), lines.get(2));
         assertTrue(lines.get(152).endsWith(
             " 2026-01-01T12:03:20Z 17 messages are missing because the journal was blocked"), lines.get(152));
@@ -122,7 +122,7 @@ class JournalCommandTest
         assertEquals(List.of(
             "{\"position\":64,\"timeMs\":" + NOON_MS + ",\"local\":true,\"origin\":\"00000000000000ab\"," +
             "\"sequence\":1,\"topic\":7,\"text\":\"one\"}",
-            "{\"position\":64,\"timeMs\":" + NOON_MS + ",\"local\":true,\"origin\":\"00000000000000ab\"," +
+            "{\"position\":65,\"timeMs\":" + NOON_MS + ",\"local\":true,\"origin\":\"00000000000000ab\"," +
             "\"sequence\":2,\"topic\":7,\"text\":\"w\u00f6r\\u001bld\\\"\"}"),
             run(0, "journal", "print", "--json", "--count", "1", dir()));
     }
@@ -241,11 +241,12 @@ class JournalCommandTest
             appendHalf(journal, 7, 4, 3, "def");
         }
 
-        final String message = "64 2026-01-01T12:00:00Z 00000000000000ab/4 topic 7: abcdef";
+        final String message = "280 2026-01-01T12:00:00Z 00000000000000ab/4 topic 7: abcdef";
         assertEquals(
             List.of(message, "Skipped an incomplete message from 00000000000000ab (sequence numbers 3 to 3)."),
             run(0, "journal", "print", other.toString()));
         assertEquals(List.of(message), run(0, "journal", "print", "--count", "1", other.toString()));
+        assertEquals(List.of(message), run(0, "journal", "print", "--from", "280", other.toString()));
         final List<String> json = run(0, "journal", "print", "--json", other.toString());
         assertTrue(json.get(0).endsWith("\"text\":\"abcdef\"}"), json.get(0));
         assertTrue(json.get(1).endsWith("\"skipped\":\"incomplete\"}"), json.get(1));
