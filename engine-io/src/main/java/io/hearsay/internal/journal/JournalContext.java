@@ -5,6 +5,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.host.Host;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.EpochClock;
@@ -19,7 +20,7 @@ public final class JournalContext
 {
     private static final int DEFAULT_SEGMENT_LENGTH = 64 * 1024 * 1024;
     private static final int DEFAULT_MAX_ORIGINS = 65_536;
-    private static final int DEFAULT_MAX_RANGES = 64;
+    private static final int DEFAULT_MAX_RANGES = MessageJournal.MAX_RESTORED_RANGES;
     private static final int MAX_MAX_ORIGINS = 1024 * 1024;
     private static final int MAX_MAX_RANGES = 64 * 1024;
 
@@ -205,9 +206,8 @@ public final class JournalContext
 
     /**
      * Sets how many ranges of received sequence numbers the journal remembers per origin (publishing node). The default
-     * is 64. Beyond this limit, the two lowest ranges are merged, which marks the missing messages between them as
-     * received. After a restart, those messages are rejected as duplicates. Merging can therefore lose messages, but
-     * never causes a message to be accepted twice.
+     * is 1,024. Beyond this limit, the two lowest ranges are merged, which marks the missing messages between them as
+     * received. The engine keeps fewer holes open than the default, so those messages have been declared lost.
      */
     public JournalContext maxRanges(final int count)
     {

@@ -89,7 +89,7 @@ public enum CounterDescriptor
     REJECTED_LOG_FULL(35, "rejected-log-full", "messages",
         "Received messages rejected because the message log was full of undelivered or unacknowledged messages."),
     REJECTED_BEYOND_WINDOW(36, "rejected-beyond-window", "messages",
-        "Received messages rejected because of an implausible sequence number or a wrong destination."),
+        "Received messages rejected because of an implausible sequence number, a wrong destination or too many holes."),
     REJECTED_ORIGINS_FULL(37, "rejected-origins-full", "messages",
         "Received messages rejected because the origin table was full."),
     REJECTED_NOT_STARTED(38, "rejected-not-started", "messages",

@@ -30,6 +30,8 @@ public final class Origin
     /** The highest valid sequence number in a point-to-point stream. */
     public static final long MAX_POINT_TO_POINT_SEQUENCE = MAX_SEQUENCE + MAX_SEQUENCE / 2;
 
+    private static final int MAX_UNSTORED_RANGES = 64;
+
     public final ReceiveWindow window;
     public final SyncState sync = new SyncState();
 
@@ -78,7 +80,7 @@ public final class Origin
     {
         this.index = index;
         window = new ReceiveWindow(retainedIndex, index);
-        unstored = isJournaled ? new RangeSet() : null;
+        unstored = isJournaled ? new RangeSet(MAX_UNSTORED_RANGES) : null;
     }
 
     void init(final long originId, final long nowNs)

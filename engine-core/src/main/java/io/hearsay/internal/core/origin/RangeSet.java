@@ -3,18 +3,23 @@ package io.hearsay.internal.core.origin;
 import java.util.Arrays;
 
 /**
- * A set of sequence numbers, stored as up to {@link #MAX_RANGES} disjoint ranges in ascending order. If there are more
+ * A set of sequence numbers, stored as a limited number of disjoint ranges in ascending order. If there are more
  * ranges, the lowest range is discarded.
  */
 final class RangeSet
 {
-    static final int MAX_RANGES = 64;
     static final long NOTHING = Long.MAX_VALUE;
 
+    private final int maxRanges;
     private long[] firsts = new long[2];
     private long[] lasts = new long[2];
     private int count;
     private long floor;
+
+    RangeSet(final int maxRanges)
+    {
+        this.maxRanges = maxRanges;
+    }
 
     void clear()
     {
@@ -44,7 +49,7 @@ final class RangeSet
         replace(from, to);
         firsts[from] = joinedFirst;
         lasts[from] = joinedLast;
-        if (count > MAX_RANGES)
+        if (count > maxRanges)
         {
             floor = Math.max(floor, lasts[0]);
             count--;
@@ -82,7 +87,7 @@ final class RangeSet
         final int newCount = count - (to - from) + 1;
         if (newCount > firsts.length)
         {
-            firsts = Arrays.copyOf(firsts, Math.min(MAX_RANGES + 1, 2 * newCount));
+            firsts = Arrays.copyOf(firsts, Math.min(maxRanges + 1, 2 * newCount));
             lasts = Arrays.copyOf(lasts, firsts.length);
         }
         System.arraycopy(firsts, to, firsts, from + 1, count - to);

@@ -1,5 +1,7 @@
 package io.hearsay.internal.core.origin;
 
+import io.hearsay.internal.core.spi.MessageJournal;
+
 /**
  * Tracks which messages of one stream have been received.
  * <pre>
@@ -13,7 +15,7 @@ package io.hearsay.internal.core.origin;
 public final class ReceiveWindow
 {
     /** The number of separate ranges that can be restored from the journal. */
-    public static final int MAX_RESTORED_RANGES = RangeSet.MAX_RANGES;
+    public static final int MAX_RESTORED_RANGES = MessageJournal.MAX_RESTORED_RANGES;
 
     private static final long MAX_DISTANCE = 1L << 40;
 
@@ -32,6 +34,9 @@ public final class ReceiveWindow
     private long lostCount;
     private long restoredEnd;
     private long restoredContiguous;
+
+    /** The number of separate ranges of received messages above {@code contiguous}. */
+    private int rangeCount;
 
     ReceiveWindow(final RetainedIndex index, final int originIndex)
     {
@@ -59,6 +64,7 @@ public final class ReceiveWindow
         restored = null;
         restoredEnd = 0;
         restoredContiguous = 0;
+        rangeCount = 0;
     }
 
     /** Returns false while the start position is unknown. No message may be accepted until then. */
@@ -125,6 +131,30 @@ public final class ReceiveWindow
     {
         return restored == null ?
             first <= restoredEnd : first <= restoredContiguous || restored.ranges.next(first) <= last;
+    }
+
+    /**
+     * Returns true if the journal could still restore every hole after some missing messages were accepted. One of the
+     * journal's ranges is reserved for the messages up to {@link #contiguous()}.
+     */
+    public boolean isRestorableWith(final long first, final long last)
+    {
+        return rangeCount < MAX_RESTORED_RANGES - 1 || adjacentRanges(first, last) > 0;
+    }
+
+    int rangeCount()
+    {
+        return rangeCount;
+    }
+
+    private int adjacentRanges(final long first, final long last)
+    {
+        return (isMissing(first - 1) ? 0 : 1) + (isMissing(last + 1) ? 0 : 1);
+    }
+
+    private boolean isMissing(final long sequence)
+    {
+        return sequence > contiguous && endOfHole(sequence, sequence) == sequence;
     }
 
     public boolean hasHoles()
@@ -195,6 +225,10 @@ public final class ReceiveWindow
         {
             advanceTo(last);
         }
+        else
+        {
+            rangeCount += 1 - adjacentRanges(first, last);
+        }
     }
 
     /** Stops waiting for the start of the first hole, up to the given sequence number. */
@@ -221,6 +255,7 @@ public final class ReceiveWindow
     private void advanceTo(final long last)
     {
         contiguous = last < highest ? nextMissing(last + 1) - 1 : last;
+        rangeCount -= contiguous > last ? 1 : 0;
         restored = contiguous >= restoredEnd ? null : restored;
     }
 }

@@ -7,13 +7,13 @@ package io.hearsay.internal.core.origin;
  */
 public final class RestoredRanges
 {
-    final RangeSet ranges = new RangeSet();
+    final RangeSet ranges = new RangeSet(ReceiveWindow.MAX_RESTORED_RANGES);
 
     /** For each range, the highest fragment that has arrived in the hole before that range. */
-    private final long[] highestFragments = new long[RangeSet.MAX_RANGES];
+    private final long[] highestFragments = new long[ReceiveWindow.MAX_RESTORED_RANGES];
 
     /** For each range, the message that continues after that fragment, or 0. */
-    private final long[] openMessages = new long[RangeSet.MAX_RANGES];
+    private final long[] openMessages = new long[ReceiveWindow.MAX_RESTORED_RANGES];
 
     /**
      * Records a fragment that has arrived.

@@ -195,6 +195,12 @@ public final class Acceptor
     {
         final int length = RecordDescriptor.BODY_OFFSET + BatchFlyweight.HEADER_LENGTH + entriesLength;
         final boolean isNext = first == origin.window.contiguous() + 1;
+        if (!isNext && store.journal() != null && !origin.window.isRestorableWith(first, first + count - 1))
+        {
+            origin.extendTo(first + count - 1, clock.nowNs());
+            reject(CounterDescriptor.REJECTED_BEYOND_WINDOW, count);
+            return;
+        }
         // Relays do not know the push window, and keep pushing to a node that is catching up.
         final boolean isOverWindow = !isNext && packet.isRouted() && length > store.budget().pushReorderSpace();
         final int offset = isOverWindow || !interrupted.report(origin, first, count, packet.buffer, batch, entries) ?

@@ -14,6 +14,9 @@ import org.agrona.DirectBuffer;
  */
 public interface MessageJournal
 {
+    /** The number of separate ranges of each stream that a journal must be able to restore exactly. */
+    int MAX_RESTORED_RANGES = 1_024;
+
     /** Result of {@link #append}: nothing was written, because the disk is full or cannot keep up. */
     long FULL = -1;
 

@@ -131,7 +131,7 @@ class JournalRestoreTest
     @Test
     void shouldSkipOldestHolesWhenThereAreTooMany()
     {
-        for (int i = 0; i < 1_000; i++)
+        for (int i = 0; i < 2_000; i++)
         {
             add(7, 10 * i + 1, 10 * i + 9);
         }
@@ -140,10 +140,10 @@ class JournalRestoreTest
 
         final Origin origin = node.store.origins().find(7);
         assertTrue(origin.window.base() > 0);
-        assertEquals(9_999, origin.window.highest());
+        assertEquals(19_999, origin.window.highest());
         assertEquals(ReceiveWindow.MAX_RESTORED_RANGES, origin.window.missingCount());
         assertEquals(
-            1_000 - ReceiveWindow.MAX_RESTORED_RANGES, fixture.count(CounterDescriptor.JOURNAL_RANGES_IGNORED));
+            2_000 - ReceiveWindow.MAX_RESTORED_RANGES, fixture.count(CounterDescriptor.JOURNAL_RANGES_IGNORED));
     }
 
     @Test

@@ -11,13 +11,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class RangeSetTest
 {
     private static final int SPAN = 400;
+    private static final int MAX_RANGES = 64;
 
     @Test
     void shouldBehaveLikeASet()
     {
         Seeded.run(20, (random) ->
         {
-            final RangeSet ranges = new RangeSet();
+            final RangeSet ranges = new RangeSet(MAX_RANGES);
             final TreeSet<Long> model = new TreeSet<>();
             for (int i = 0; i < 300; i++)
             {
@@ -36,8 +37,8 @@ class RangeSetTest
     @Test
     void shouldEvictLowestRangeWhenFull()
     {
-        final RangeSet ranges = new RangeSet();
-        for (int i = 0; i < RangeSet.MAX_RANGES; i++)
+        final RangeSet ranges = new RangeSet(MAX_RANGES);
+        for (int i = 0; i < MAX_RANGES; i++)
         {
             ranges.add(10 * i + 10, 10 * i + 12);
         }

@@ -53,7 +53,7 @@ class ReceiveWindowTest
         window.start(highest);
         done.set(0, highest + 1);
         skipped.set(0, highest + 1);
-        for (int i = random.nextInt(ReceiveWindow.MAX_RESTORED_RANGES + 1); i > 0; i--)
+        for (int i = random.nextInt(65); i > 0; i--)
         {
             final int first = highest + 1 + random.nextInt(20);
             highest = first + random.nextInt(20);
@@ -101,6 +101,12 @@ class ReceiveWindowTest
         assertEquals(skipped.length() - 1, window.highestSkipped());
         assertEquals(highest + 1 - done.cardinality(), window.missingCount());
         assertEquals(window.missingCount() > 0, window.hasHoles());
+        int rangeCount = 0;
+        for (int i = done.nextSetBit(done.nextClearBit(0)); i >= 0; i = done.nextSetBit(done.nextClearBit(i)))
+        {
+            rangeCount++;
+        }
+        assertEquals(rangeCount, window.rangeCount());
 
         final int from = Math.max(1, done.nextClearBit(0) + random.nextInt(-20, 2 * SPAN));
         final int missing = done.nextClearBit(from);
