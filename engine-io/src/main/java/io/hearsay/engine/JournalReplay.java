@@ -236,7 +236,16 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     {
         if (!isDeliveredLive(position))
         {
-            writeGap(position, 1, count, DeliveryDescriptor.GAP_CAUSE_JOURNAL_FULL);
+            writeGap(position, 0, 1, count, DeliveryDescriptor.GAP_CAUSE_JOURNAL_FULL);
+        }
+    }
+
+    @Override
+    public void onLost(final long position, final long origin, final long first, final long last, final long timeMs)
+    {
+        if (!isDeliveredLive(position))
+        {
+            writeGap(position, origin, first, last, DeliveryDescriptor.GAP_CAUSE_LOST);
         }
     }
 
@@ -245,7 +254,7 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     {
         if (!isDeliveredLive(position))
         {
-            writeGap(position, position, nextPosition - 1, cause == SkipCause.REMOVED ?
+            writeGap(position, 0, position, nextPosition - 1, cause == SkipCause.REMOVED ?
                 DeliveryDescriptor.GAP_CAUSE_JOURNAL_REMOVED : DeliveryDescriptor.GAP_CAUSE_JOURNAL_CORRUPT);
         }
     }
@@ -259,12 +268,9 @@ final class JournalReplay implements JournalHandler, AutoCloseable
         return livePosition != UNDECIDED && position >= livePosition;
     }
 
-    private void writeGap(final long position, final long first, final long last, final int cause)
+    private void writeGap(final long position, final long origin, final long first, final long last, final int cause)
     {
-        gap.putLong(DeliveryDescriptor.GAP_ORIGIN_OFFSET, 0);
-        gap.putLong(DeliveryDescriptor.GAP_FIRST_OFFSET, first);
-        gap.putLong(DeliveryDescriptor.GAP_LAST_OFFSET, last);
-        gap.putInt(DeliveryDescriptor.GAP_CAUSE_OFFSET, cause);
+        DeliveryDescriptor.putGap(gap, 0, origin, first, last, cause);
         write(position, DeliveryDescriptor.GAP_TYPE_ID, gap, 0, DeliveryDescriptor.GAP_LENGTH);
     }
 

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Random;
 
 import io.hearsay.GapCause;
+import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.FragmentFlyweight;
@@ -45,12 +46,13 @@ class ReplayResumeTest
     private Path directory;
     private Journal journal;
     private GossipEngine engine;
+    private GossipEngine peer;
     private long fillerSequence;
 
     @AfterEach
     void close()
     {
-        CloseHelper.closeAll(engine, journal);
+        CloseHelper.closeAll(engine, peer, journal);
     }
 
     @ParameterizedTest
@@ -157,16 +159,39 @@ class ReplayResumeTest
         assertEquals(List.of(1L), received);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldReportLostMessagesOnceToEachClientThatReadsTheJournal(final boolean reattaches) throws IOException
+    {
+        openJournal(Long.MAX_VALUE);
+        appendFragments(0, 4);
+        appendFragments(6, 3);
+        journal.close();
+        peer = GossipEngine.launch(TestEngines.context(directory.resolve("peer")));
+        engine = GossipEngine.launch(TestEngines.context(directory.resolve("node")).discovery(peer.localAddress())
+            .journal(directory.resolve("journal")).option(EngineOption.GAP_TIMEOUT.key(), "500ms"));
+        final List<String> reports = new ArrayList<>();
+        final ClientContext context = new ClientContext().history(History.inJournal()).reattach(reattaches)
+            .gapHandler((origin, first, last, cause) -> reports.add(cause + " " + origin + ":" + first + "-" + last));
+
+        // The first client attaches right after the start, and the second one after the loss.
+        for (int i = 0; i < 2; i++)
+        {
+            try (GossipClient client = engine.newClient(context))
+            {
+                Await.until(() -> engine.counter("gaps-declared") > 0, "the loss to be declared");
+                Await.until(() -> client.poll(this::onMessage, 9) == 0 && !reports.isEmpty(), "the gap");
+                client.poll(this::onMessage, 9);
+            }
+            assertEquals(List.of("LOST 99:5-6"), reports);
+            reports.clear();
+        }
+    }
+
     private long replay(final History history, final int limit)
     {
         try (GossipClient client = engine.newClient(new ClientContext().history(history).topics(0)
-            .gapHandler((origin, first, last, cause) ->
-            {
-                if (cause != GapCause.LOST) // The engine eventually gives up on the records that never arrive.
-                {
-                    gaps.add(cause);
-                }
-            })))
+            .gapHandler((origin, first, last, cause) -> gaps.add(cause))))
         {
             poll(client, limit);
             return client.replayedPosition();

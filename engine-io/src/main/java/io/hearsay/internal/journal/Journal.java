@@ -42,7 +42,7 @@ public final class Journal implements MessageJournal, AutoCloseable
     private final JournalSync sync;
     private final JournalMaintenance maintenance;
     private final UnsafeBuffer gap = new UnsafeBuffer(new byte[RecordDescriptor.GAP_LENGTH]);
-    private final UnsafeBuffer stream = new UnsafeBuffer(new byte[RecordDescriptor.STREAM_LENGTH]);
+    private final UnsafeBuffer stream = new UnsafeBuffer(new byte[RecordDescriptor.LOST_LENGTH]);
     private final ErrorHandler errorHandler;
     /** The maintenance thread, or null if the caller or a simulation runs the journal's maintenance work instead. */
     private Thread thread;
@@ -171,6 +171,16 @@ public final class Journal implements MessageJournal, AutoCloseable
     public boolean appendStart(final long origin, final long sequence, final long timeMs)
     {
         return appendStreamPosition(RecordDescriptor.START, origin, sequence, timeMs);
+    }
+
+    @Override
+    public boolean appendLost(final long origin, final long first, final long last, final long timeMs)
+    {
+        stream.putLong(RecordDescriptor.STREAM_ORIGIN_OFFSET, origin);
+        stream.putLong(RecordDescriptor.STREAM_SEQUENCE_OFFSET, first);
+        stream.putLong(RecordDescriptor.LOST_LAST_OFFSET, last);
+        return !isFailed &&
+            writer.append(RecordDescriptor.LOST, (byte)0, timeMs, stream, 0, RecordDescriptor.LOST_LENGTH) != FULL;
     }
 
     @Override

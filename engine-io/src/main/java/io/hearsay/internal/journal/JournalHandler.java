@@ -23,6 +23,11 @@ public interface JournalHandler
      */
     void onGap(long position, long count, long timeMs);
 
+    /** Called for an inclusive range of a publisher's messages that the node could not obtain from any peer. */
+    default void onLost(final long position, final long origin, final long first, final long last, final long timeMs)
+    {
+    }
+
     /** Called when the reader skips a range of positions whose records were removed or are corrupt. */
     void onSkip(long position, long nextPosition, SkipCause cause);
 }

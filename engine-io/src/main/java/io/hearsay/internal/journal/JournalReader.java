@@ -251,6 +251,12 @@ public final class JournalReader implements AutoCloseable
             {
                 onBatch(cursor.hasEntry(skippedCount) ? skippedCount : 0, handler);
             }
+            else if (cursor.kind() == RecordDescriptor.LOST)
+            {
+                handler.onLost(
+                    cursor.position(), cursor.streamOrigin(), cursor.streamSequence(), cursor.lastLost(),
+                    cursor.timeMs());
+            }
             else
             {
                 handler.onGap(cursor.position(), cursor.gapCount(), cursor.timeMs());

@@ -15,7 +15,7 @@ final class RecordCursor
 {
     /**
      * The code that {@link #next} returns after reading a valid record. The record contains a batch of messages, the
-     * number of messages that could not be written to the journal, or the start position of a stream.
+     * number of messages that could not be written to the journal, a position in a stream, or a lost range.
      */
     static final int RECORD = 0;
 
@@ -203,6 +203,10 @@ final class RecordCursor
             case RecordDescriptor.SKIPPED:
                 return bodyLength() == RecordDescriptor.STREAM_LENGTH && streamSequence() > 0 ? RECORD : CORRUPT;
 
+            case RecordDescriptor.LOST:
+                return bodyLength() == RecordDescriptor.LOST_LENGTH && streamSequence() > 0 &&
+                    lastLost() >= streamSequence() ? RECORD : CORRUPT;
+
             case RecordDescriptor.END:
                 return bodyLength() == 0 ? END : CORRUPT;
 
@@ -318,6 +322,11 @@ final class RecordCursor
     long streamSequence()
     {
         return record.getLong(bodyOffset() + RecordDescriptor.STREAM_SEQUENCE_OFFSET);
+    }
+
+    long lastLost()
+    {
+        return record.getLong(bodyOffset() + RecordDescriptor.LOST_LAST_OFFSET);
     }
 
     long origin()

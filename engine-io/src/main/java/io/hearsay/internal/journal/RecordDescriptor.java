@@ -16,7 +16,7 @@ import io.hearsay.internal.core.wire.PacketFlyweight;
  *  +---------------+---------------+-------------------------------+
  *  |      kind     |     flags     |               0               |
  *  +---------------+---------------+-------------------------------+
- *  |  body: batch, gap count (8), stream position (16), or empty  ...
+ *  |  body: batch, gap count, stream position, lost range or none ...
  *  +---------------------------------------------------------------+
  * </pre>
  * The writer stores the negated length first, and commits the record by storing the positive length last. A process
@@ -45,6 +45,12 @@ final class RecordDescriptor
      */
     static final byte SKIPPED = 5;
 
+    /**
+     * The record kind for messages that no peer could supply. The body contains the origin and the first and last
+     * sequence numbers.
+     */
+    static final byte LOST = 6;
+
     /** Flag that marks messages as published by a client of the local engine. */
     static final byte LOCAL = 1;
 
@@ -60,6 +66,8 @@ final class RecordDescriptor
     static final int STREAM_ORIGIN_OFFSET = 0;
     static final int STREAM_SEQUENCE_OFFSET = STREAM_ORIGIN_OFFSET + Long.BYTES;
     static final int STREAM_LENGTH = STREAM_SEQUENCE_OFFSET + Long.BYTES;
+    static final int LOST_LAST_OFFSET = STREAM_LENGTH;
+    static final int LOST_LENGTH = LOST_LAST_OFFSET + Long.BYTES;
     static final int MAX_BODY_LENGTH = PacketFlyweight.MAX_PACKET_LENGTH;
     static final int MAX_LENGTH = BODY_OFFSET + MAX_BODY_LENGTH;
 

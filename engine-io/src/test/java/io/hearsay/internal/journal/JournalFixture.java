@@ -261,6 +261,14 @@ final class JournalFixture implements AutoCloseable
             }
 
             @Override
+            public void onLost(
+                final long position, final long origin, final long first, final long last, final long timeMs)
+            {
+                assertTrue(first > 0 && first <= last);
+                found.add("lost " + origin + "/" + first + "-" + last);
+            }
+
+            @Override
             public void onSkip(final long position, final long nextPosition, final SkipCause cause)
             {
                 assertTrue(nextPosition > position);

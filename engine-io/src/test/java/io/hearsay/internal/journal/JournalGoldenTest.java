@@ -42,6 +42,7 @@ class JournalGoldenTest
             fixture.append(2, 7, 1, 1_000);
             fixture.journal.appendGap(3, fixture.nowMs);
             fixture.journal.appendSkipped(4, 3, fixture.nowMs);
+            fixture.journal.appendLost(2, 8, 9, fixture.nowMs);
             fixture.fill(3, 1, 131); // This fills the first segment.
         }
 
@@ -67,8 +68,8 @@ class JournalGoldenTest
             fixture.append(1, 3, 1, 5);
 
             final List<String> found = fixture.readAll();
-            assertEquals(List.of("1/1+2 local", "2/7+1", "gap of 3", "3/1+1"), found.subList(0, 4));
-            assertEquals(List.of("3/131+1", "1/3+1 local"), found.subList(133, found.size()));
+            assertEquals(List.of("1/1+2 local", "2/7+1", "gap of 3", "lost 2/8-9", "3/1+1"), found.subList(0, 5));
+            assertEquals(List.of("3/131+1", "1/3+1 local"), found.subList(134, found.size()));
             assertEquals(List.of(), fixture.errors);
         }
     }

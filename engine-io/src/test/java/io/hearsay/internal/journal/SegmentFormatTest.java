@@ -76,7 +76,7 @@ class SegmentFormatTest
         final byte[] bytes = Files.readAllBytes(directory.resolve("0000000000000000.journal"));
         assertEquals(1 << 20, bytes.length);
         assertEquals(
-            "4a59415352414548" + "04000000" + "00001000" + "0000000000000000" + "0504030201000000" +
+            "4a59415352414548" + "05000000" + "00001000" + "0000000000000000" + "0504030201000000" +
             crc(bytes, 0, 32) + "00".repeat(28),
             hex(bytes, 0, 64));
         assertEquals(

@@ -20,6 +20,7 @@ final class ArrivalDelivery implements Delivery
     private final TopicFilter topics;
     private final long clientId;
     private final boolean deliversLocal;
+    private final boolean followsJournal;
     private final LogCursor cursor;
     private final MissedMessages missed;
     private final long attachedAt;
@@ -52,6 +53,7 @@ final class ArrivalDelivery implements Delivery
         this.members = members;
         clientId = port.id();
         this.deliversLocal = port.deliversLocal();
+        followsJournal = port.replays() && port.follows();
         this.attachedAt = attachedAt;
         missed = new MissedMessages(counters, ring);
         cursor = port.isObserver() ? new LogCursor(this::onUnreadEvicted) : new LogCursor();
@@ -134,6 +136,10 @@ final class ArrivalDelivery implements Delivery
 
     private boolean isGapForClient(final UnsafeBuffer logBuffer, final int gap)
     {
+        if (followsJournal && RecordDescriptor.isBroadcastLoss(logBuffer, gap))
+        {
+            return false;
+        }
         return !RecordDescriptor.isReport(logBuffer, gap) || RecordDescriptor.isReportFor(logBuffer, gap, clientId);
     }
 

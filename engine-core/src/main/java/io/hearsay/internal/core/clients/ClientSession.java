@@ -66,8 +66,8 @@ final class ClientSession
     private final ArrayList<ClientSession> predecessors = new ArrayList<>();
 
     /**
-     * True if the client reads all messages directly from the on-disk journal. The engine then delivers only message
-     * loss reports and membership events.
+     * True if the client reads all messages directly from the on-disk journal. The engine then delivers only
+     * membership events and the gaps that are not journaled.
      */
     private final boolean followsJournal;
 
@@ -472,8 +472,8 @@ final class ClientSession
         openRing();
         if (followsJournal)
         {
-            // This client reads messages from the journal. Deliver only message loss reports and membership events,
-            // because the journal does not contain them.
+            // This client reads messages from the journal. Deliver only the gaps and membership events that the journal
+            // does not contain.
             return new ArrivalDelivery(
                 clock, log, counters, port, ring, memberFeed, new TopicFilter(new int[0]), head, head);
         }

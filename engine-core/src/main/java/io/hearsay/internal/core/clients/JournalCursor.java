@@ -9,6 +9,7 @@ import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.MessageStore;
+import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -148,6 +149,11 @@ public final class JournalCursor
                 }
                 work++;
             }
+            else if (RecordDescriptor.isBroadcastLoss(logBuffer, record) && !appendLost(logBuffer, record))
+            {
+                counters.increment(CounterDescriptor.JOURNAL_BACK_PRESSURED);
+                break;
+            }
             cursor.position(log.next(cursor.position()));
         }
 
@@ -169,6 +175,15 @@ public final class JournalCursor
         RecordDescriptor.flags(logBuffer, record, flags | RecordDescriptor.JOURNALED);
         counters.add(CounterDescriptor.JOURNAL_APPENDED, BatchFlyweight.count(logBuffer, batch));
         return true;
+    }
+
+    private boolean appendLost(final UnsafeBuffer logBuffer, final int record)
+    {
+        return journal.appendLost(
+            logBuffer.getLong(record + RecordDescriptor.BODY_OFFSET + DeliveryDescriptor.GAP_ORIGIN_OFFSET),
+            RecordDescriptor.first(logBuffer, record),
+            RecordDescriptor.last(logBuffer, record),
+            clock.nowMs());
     }
 
     /**

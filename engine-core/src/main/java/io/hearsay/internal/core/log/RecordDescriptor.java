@@ -144,6 +144,14 @@ public final class RecordDescriptor
         return addressee == clientId || addressee == ALL_CLIENTS;
     }
 
+    /** Returns true if a record is a gap for broadcasts that no peer could supply. A journal stores these gaps. */
+    public static boolean isBroadcastLoss(final DirectBuffer buffer, final int record)
+    {
+        return kind(buffer, record) == GAP && !BatchFlyweight.isPointToPoint(first(buffer, record)) &&
+            buffer.getInt(record + BODY_OFFSET + DeliveryDescriptor.GAP_CAUSE_OFFSET) ==
+            DeliveryDescriptor.GAP_CAUSE_LOST;
+    }
+
     /** Returns the first sequence number of the messages that a record contains or reports as lost. */
     public static long first(final DirectBuffer buffer, final int offset)
     {

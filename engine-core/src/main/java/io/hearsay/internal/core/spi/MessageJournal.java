@@ -86,6 +86,12 @@ public interface MessageJournal
     boolean appendSkipped(long origin, long sequence, long timeMs);
 
     /**
+     * Appends the notification that an inclusive range of a publisher's broadcasts was lost, for clients that read the
+     * journal. Returns false if the journal is full or has failed.
+     */
+    boolean appendLost(long origin, long first, long last, long timeMs);
+
+    /**
      * Returns true if the journal has failed. A failed journal neither stores nor serves messages until the node
      * restarts.
      */

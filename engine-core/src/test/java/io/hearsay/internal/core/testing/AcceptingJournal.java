@@ -43,6 +43,12 @@ public class AcceptingJournal implements MessageJournal
     }
 
     @Override
+    public boolean appendLost(final long origin, final long first, final long last, final long timeMs)
+    {
+        return true;
+    }
+
+    @Override
     public boolean appendSkipped(final long origin, final long sequence, final long timeMs)
     {
         return true;

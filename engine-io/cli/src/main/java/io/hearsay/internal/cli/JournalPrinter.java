@@ -149,6 +149,17 @@ final class JournalPrinter implements JournalHandler, EarlierFragments.Listener
     }
 
     @Override
+    public void onLost(final long position, final long origin, final long first, final long last, final long timeMs)
+    {
+        final String node = Amounts.nodeId(origin);
+        out.println(isJson ?
+            JsonLines.object(
+                "position", position, "timeMs", timeMs, "origin", node, "first", first, "last", last,
+                "skipped", "lost") :
+            position + " " + time(timeMs) + " no peer could supply messages " + first + " to " + last + " of " + node);
+    }
+
+    @Override
     public void onSkip(final long position, final long nextPosition, final SkipCause cause)
     {
         final String name = cause.name().toLowerCase(Locale.ROOT);

@@ -252,6 +252,21 @@ class JournalCommandTest
         assertTrue(json.get(1).endsWith("\"skipped\":\"incomplete\"}"), json.get(1));
     }
 
+    @Test
+    void shouldPrintLostMessages(@TempDir final Path other) throws IOException
+    {
+        try (Journal journal = Journal.open(new JournalContext(other).segmentLength(1024 * 1024)))
+        {
+            assertTrue(journal.appendLost(0xAB, 3, 5, NOON_MS));
+        }
+
+        assertEquals(
+            List.of("64 2026-01-01T12:00:00Z no peer could supply messages 3 to 5 of 00000000000000ab"),
+            run(0, "journal", "print", other.toString()));
+        final String json = run(0, "journal", "print", "--json", other.toString()).get(0);
+        assertTrue(json.endsWith("\"first\":3,\"last\":5,\"skipped\":\"lost\"}"), json);
+    }
+
     /** Appends one fragment of a two-fragment message. A distance of 0 denotes the first fragment. */
     private void appendHalf(
         final Journal journal, final int topic, final long sequence, final int distance, final String text)

@@ -236,6 +236,12 @@ public final class SimulatedJournal implements MessageJournal
     }
 
     @Override
+    public boolean appendLost(final long origin, final long first, final long last, final long timeMs)
+    {
+        return !isFull && !isFailed;
+    }
+
+    @Override
     public boolean appendSkipped(final long origin, final long sequence, final long timeMs)
     {
         if (isFull || isFailed)
