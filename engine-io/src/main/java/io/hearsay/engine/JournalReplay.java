@@ -71,6 +71,8 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     private final long[] ringEnds = new long[MAX_WRITTEN];
     private final long[] positions = new long[MAX_WRITTEN];
     private int writtenCount;
+    /** The position at the start of the latest poll. During a poll, the ring does not show what has been consumed. */
+    private long pollPosition;
     private long livePosition = UNDECIDED;
     private boolean isLiveRequested;
     private boolean isFinished;
@@ -106,7 +108,7 @@ final class JournalReplay implements JournalHandler, AutoCloseable
         {
             if (ringEnds[i] > delivered)
             {
-                return positions[i] + (i < MAX_WRITTEN - 1 ? walker.consumedCount() : 0);
+                return Math.max(pollPosition, positions[i] + (i < MAX_WRITTEN - 1 ? walker.consumedCount() : 0));
             }
         }
 
@@ -119,6 +121,7 @@ final class JournalReplay implements JournalHandler, AutoCloseable
      */
     boolean read(final ClientFile file)
     {
+        pollPosition = position();
         for (int i = 0; i < MAX_READS_PER_POLL && ring.consumerPosition() == ring.producerPosition(); i++)
         {
             if (isFinished || !readNext(file))
@@ -254,6 +257,7 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     {
         if (!isDeliveredLive(position))
         {
+            reassembly.onSkipReported(nextPosition);
             writeGap(position, 0, position, nextPosition - 1, cause == SkipCause.REMOVED ?
                 DeliveryDescriptor.GAP_CAUSE_JOURNAL_REMOVED : DeliveryDescriptor.GAP_CAUSE_JOURNAL_CORRUPT);
         }

@@ -25,6 +25,7 @@ final class ReplayReassembly implements EarlierFragments.Listener, AutoCloseable
     private final GapHandler gapHandler;
     private EarlierFragments earlier;
     private boolean isLoading;
+    private long reportedEnd;
 
     /** The first exception of the gap handler during a load, which cannot be interrupted without losing fragments. */
     private Throwable deferred;
@@ -43,6 +44,12 @@ final class ReplayReassembly implements EarlierFragments.Listener, AutoCloseable
         {
             earlier = new EarlierFragments(journal, position, assembler, this);
         }
+    }
+
+    /** Records that the replay itself reports the unreadable range that ends at a position. */
+    void onSkipReported(final long nextPosition)
+    {
+        reportedEnd = nextPosition;
     }
 
     /** Calls {@link EarlierFragments#load}, and then throws any exception of the gap handler. */
@@ -78,9 +85,12 @@ final class ReplayReassembly implements EarlierFragments.Listener, AutoCloseable
     @Override
     public void onSkip(final long position, final long nextPosition, final SkipCause cause)
     {
-        report(
-            0, position, nextPosition - 1,
-            cause == SkipCause.REMOVED ? GapCause.JOURNAL_REMOVED : GapCause.JOURNAL_CORRUPT);
+        if (nextPosition != reportedEnd)
+        {
+            report(
+                0, position, nextPosition - 1,
+                cause == SkipCause.REMOVED ? GapCause.JOURNAL_REMOVED : GapCause.JOURNAL_CORRUPT);
+        }
     }
 
     private void report(final long origin, final long first, final long last, final GapCause cause)

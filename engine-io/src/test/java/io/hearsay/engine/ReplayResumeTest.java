@@ -126,8 +126,29 @@ class ReplayResumeTest
         launch();
 
         replay(History.inJournalSince(4), 2);
+        try (GossipClient client = engine.newClient(new ClientContext().history(History.inJournalSince(4))))
+        {
+            replay(History.inJournalFrom(client.replayedPosition()), 2);
+        }
 
-        assertEquals(List.of(1L), received);
+        assertEquals(List.of(1L, 1L), received);
+    }
+
+    @Test
+    void shouldNotMovePositionBackwardWithinHandler() throws IOException
+    {
+        openJournal(Long.MAX_VALUE);
+        appendFragments(0, 6);
+        appendFragments(6, 3);
+        launch();
+
+        try (GossipClient client = engine.newClient(new ClientContext().history(History.inJournal())))
+        {
+            poll(client, 1);
+            final long position = client.replayedPosition();
+            assertEquals(2, client.poll(
+                (buffer, offset, length, header) -> assertEquals(position, client.replayedPosition()), 2));
+        }
     }
 
     @Test
@@ -157,6 +178,10 @@ class ReplayResumeTest
 
         assertEquals(List.of(GapCause.JOURNAL_REMOVED), gaps);
         assertEquals(List.of(1L), received);
+
+        gaps.clear();
+        replay(History.inJournalFrom(0), 2);
+        assertEquals(List.of(GapCause.JOURNAL_REMOVED), gaps, "The same removal must not be reported twice");
     }
 
     @ParameterizedTest

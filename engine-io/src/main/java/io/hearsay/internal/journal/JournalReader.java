@@ -131,18 +131,41 @@ public final class JournalReader implements AutoCloseable
      */
     public void seekToTime(final long timeMs) throws IOException
     {
-        long target = -1;
+        Map.Entry<Long, Path> target = null;
         for (final Map.Entry<Long, Path> file : files().entrySet())
         {
-            if (target >= 0 && (peek(file) != RecordCursor.RECORD || peekedMs >= timeMs))
+            if (target != null && (peek(file) != RecordCursor.RECORD || peekedMs >= timeMs))
             {
                 break;
             }
-            target = file.getKey();
+            target = file;
         }
 
-        seek(target);
+        seekToRecord(target == null ? 0 : skipOlderRecords(target, timeMs));
         fromMs = timeMs;
+    }
+
+    /** Returns the position after a segment's leading records that are valid and precede a time. */
+    private long skipOlderRecords(final Map.Entry<Long, Path> file, final long timeMs) throws IOException
+    {
+        long end = file.getKey();
+        try (SegmentMemory other = SegmentFile.read(file.getValue(), file.getKey()).mapReadOnly())
+        {
+            peekCursor.wrap(other, file.getKey(), SegmentDescriptor.HEADER_LENGTH);
+            while (peekCursor.next() == RecordCursor.RECORD && peekCursor.timeMs() < timeMs)
+            {
+                end = peekCursor.nextPosition();
+            }
+        }
+        catch (final InvalidFileException | NoSuchFileException ignore)
+        {
+            // The next poll reports the segment as skipped.
+        }
+        finally
+        {
+            peekCursor.release();
+        }
+        return end;
     }
 
     /**

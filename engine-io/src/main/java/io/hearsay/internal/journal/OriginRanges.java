@@ -142,6 +142,15 @@ final class OriginRanges
         return true;
     }
 
+    /** Merges the lowest ranges until at most {@code maxCount} begin before a sequence number. */
+    void mergeBefore(final long sequence, final int maxCount)
+    {
+        while (count > maxCount && first(maxCount) < sequence)
+        {
+            replace(0, 2, first(0), last(1));
+        }
+    }
+
     private void replace(final int from, final int to, final long first, final long last)
     {
         final int newCount = count - (to - from) + 1;

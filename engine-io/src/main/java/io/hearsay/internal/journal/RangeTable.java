@@ -24,6 +24,8 @@ final class RangeTable
      */
     private static final int MAX_TOTAL = 128 * 1024;
 
+    private static final int MAX_LOST_HOLES = 64;
+
     private final int maxOrigins;
     private final int maxRanges;
     private final int maxTotal;
@@ -54,6 +56,22 @@ final class RangeTable
         }
         total += ranges.count() - before;
         evict();
+    }
+
+    /**
+     * Records that the engine has given up on every hole before a sequence number. Only the newest of these holes are
+     * kept, so that the losses of a long-lived stream do not displace other origins.
+     */
+    void onLost(final long origin, final long sequence)
+    {
+        final OriginRanges ranges = get(origin);
+        if (ranges != null)
+        {
+            final int before = ranges.count();
+            ranges.mergeBefore(sequence, MAX_LOST_HOLES);
+            total -= before - ranges.count();
+            closedHoleCount = closedHoleCount + before - ranges.count();
+        }
     }
 
     /** Sets or replaces the start position of an origin's stream. */

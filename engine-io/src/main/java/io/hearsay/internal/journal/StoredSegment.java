@@ -168,6 +168,10 @@ final class StoredSegment
             history.add(cursor.streamOrigin(), 1, cursor.streamSequence());
             history.get(cursor.streamOrigin()).onAppended(cursor.timeMs());
         }
+        else if (cursor.kind() == RecordDescriptor.LOST && history != null)
+        {
+            history.onLost(cursor.streamOrigin(), cursor.streamSequence());
+        }
         final long timeMs = cursor.timeMs();
         firstMs = recordCount == 0 ? timeMs : firstMs;
         lastMs = Math.max(lastMs, timeMs);

@@ -271,6 +271,22 @@ class JournalTest
     }
 
     @Test
+    void shouldRestoreAllOpenHolesButOnlyTheNewestLostOnes()
+    {
+        fixture.open();
+        for (int i = 0; i < 1_000; i++)
+        {
+            fixture.append(5, 2 * i + 1, 1, 1);
+        }
+        assertTrue(fixture.journal.appendLost(5, 200, 200, fixture.nowMs));
+
+        fixture.reopen();
+
+        assertTrue(fixture.restored().startsWith("5:1-73,75-75,"), fixture.restored());
+        assertEquals(64 + 900, fixture.restored().split(",").length);
+    }
+
+    @Test
     void shouldRemoveOldestSegmentsAboveSizeLimit()
     {
         fixture.open(context -> context.retainedLength(4 * JournalFixture.SEGMENT_LENGTH));

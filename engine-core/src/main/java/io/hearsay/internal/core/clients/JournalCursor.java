@@ -231,6 +231,12 @@ public final class JournalCursor
                         BatchFlyweight.origin(logBuffer, batch), RecordDescriptor.last(logBuffer, record));
                 }
             }
+            else if (RecordDescriptor.isBroadcastLoss(logBuffer, record))
+            {
+                // A peer can advertise any range, so the length is capped to keep the sum from overflowing.
+                skippedCount += 1 + Math.min(Integer.MAX_VALUE,
+                    RecordDescriptor.last(logBuffer, record) - RecordDescriptor.first(logBuffer, record));
+            }
             cursor.position(log.next(cursor.position()));
             work++;
         }

@@ -195,7 +195,8 @@ public final class Acceptor
     {
         final int length = RecordDescriptor.BODY_OFFSET + BatchFlyweight.HEADER_LENGTH + entriesLength;
         final boolean isNext = first == origin.window.contiguous() + 1;
-        if (!isNext && store.journal() != null && !origin.window.isRestorableWith(first, first + count - 1))
+        if (!isNext && store.journal() != null && !origin.isPointToPoint() &&
+            !origin.window.isRestorableWith(first, first + count - 1))
         {
             origin.extendTo(first + count - 1, clock.nowNs());
             reject(CounterDescriptor.REJECTED_BEYOND_WINDOW, count);
