@@ -278,7 +278,7 @@ public interface HearsayBuilder
     /**
      * Sets the journal size above which the oldest segments are deleted, which is 8 GiB by default.
      *
-     * @param bytes the size in bytes.
+     * @param bytes the size in bytes, at least 192 MiB. It includes up to 128 MiB of preallocated space.
      * @return this builder.
      */
     default HearsayBuilder journalLength(final long bytes)
