@@ -565,6 +565,12 @@ final class ClientConnection
         return isEngineAlive && state() == ClientFileDescriptor.STATE_ATTACHED;
     }
 
+    /** Returns true if the engine is shutting down and may still deliver messages. */
+    boolean isDraining()
+    {
+        return isEngineAlive && readField(mapped -> mapped.isDraining() ? 1 : 0, 0) != 0;
+    }
+
     /** Returns true if the engine has crashed, has shut down, or has disconnected this client. */
     boolean isLost()
     {

@@ -630,12 +630,9 @@ public final class GossipClient implements AutoCloseable
      * Blocks the polling thread until {@link #poll} may have something to do, so that an idle client uses no CPU. This
      * also works if the engine runs in another process. The method does not allocate.
      * <pre>{@code
-     * while (!client.isClosed())
+     * while (client.poll(handler, 256) > 0 || client.awaitDelivery(Long.MAX_VALUE))
      * {
-     *     if (client.poll(handler, 256) == 0)
-     *     {
-     *         client.awaitDelivery(timeoutNs);
-     *     }
+     *     // If the engine closes, the loop ends after the last message that the engine delivers.
      * }
      * }</pre>
      * If the client reads the journal, only its polling thread may call this method, which then also returns true after
@@ -652,9 +649,9 @@ public final class GossipClient implements AutoCloseable
         while (!attachment.hasDeliveries() && requests.idleNs() > 0)
         {
             final long elapsedNs = deliveryWait.host().nanoTime() - startNs;
-            if (token == Wait.EXPIRED || attachment.isTerminated())
+            if (token == Wait.EXPIRED || attachment.isTerminated() && !attachment.current().isDraining())
             {
-                return false;
+                return attachment.hasDeliveries(); // The engine may have delivered more just before it closed.
             }
             // A client that reads the journal looks for a new segment after each of its heartbeats.
             final long idleNs = Math.min(requests.idleNs(),
@@ -758,7 +755,7 @@ public final class GossipClient implements AutoCloseable
 
     /**
      * Returns whether the application or the engine has closed this client. If the engine closed the client, messages
-     * that were already delivered can still be polled.
+     * can still be polled until {@link #awaitDelivery} returns false.
      *
      * @return true if the client is closed. A client that is reattaching is not closed.
      */

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import io.hearsay.internal.core.testing.Allocation;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.shm.EngineFileDescriptor;
+import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
@@ -124,6 +125,28 @@ class WakeUpTest
             open(new AgentRunner(engine.blockingIdleStrategy(), Throwable::printStackTrace, null, engine.agent())));
 
         exchange(open(engine.newClient(new ClientContext().deliverLocal(true))), 1, ROUND_TRIPS);
+    }
+
+    @Test
+    void shouldAwaitDeliveriesUntilAClosingEngineHasDeliveredItsJournaledMessages()
+    {
+        final GossipEngine engine = open(GossipEngine.launch(
+            TestEngines.context(parent.resolve("a")).journal(journal).externalAgent(true)));
+        final AgentInvoker invoker = open(new AgentInvoker(Throwable::printStackTrace, null, engine.agent()));
+        invoker.start();
+        final GossipClient client =
+            open(engine.newClient(new ClientContext().deliverLocal(true).engineInvoker(invoker)));
+        final UnsafeBuffer large = new UnsafeBuffer(new byte[client.maxMessageLength()]);
+        assertTrue(client.offer(large, 0, large.capacity()) > 0);
+
+        engine.close();
+        int count = 0;
+        while (client.awaitDelivery(NEVER_NS))
+        {
+            count += client.poll(ignore, 1);
+        }
+
+        assertEquals(1, count);
     }
 
     @Test

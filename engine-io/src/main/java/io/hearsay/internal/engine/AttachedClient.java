@@ -182,6 +182,7 @@ final class AttachedClient implements ClientPort
     @Override
     public void onClosing(final int reason)
     {
+        file.draining(reason == ClientPort.CLOSED_BY_ENGINE);
         setClosed(isAbandoned ? ClientPort.CLOSED_TIMED_OUT : reason);
         // This fence prevents a message from being lost unnoticed when the engine closes the connection. The engine
         // marks the connection as closed and then reads the client's remaining messages. The client commits a message
@@ -194,6 +195,7 @@ final class AttachedClient implements ClientPort
     public void onClosed(final int reason)
     {
         isClosed = true;
+        file.draining(false);
         setClosed(isAbandoned ? ClientPort.CLOSED_TIMED_OUT : reason);
     }
 

@@ -279,6 +279,17 @@ public final class ClientFile implements AutoCloseable
         header.putIntRelease(STATE_OFFSET, state);
     }
 
+    /** Returns true while a closing engine accepts no offers from the client, but may still deliver messages to it. */
+    public boolean isDraining()
+    {
+        return header.getIntVolatile(ClientFileDescriptor.DRAINING_OFFSET) != 0;
+    }
+
+    public void draining(final boolean isDraining)
+    {
+        header.putIntRelease(ClientFileDescriptor.DRAINING_OFFSET, isDraining ? 1 : 0);
+    }
+
     /**
      * Returns the client's heartbeat timestamp. The client's clock may be wrong, so check whether the timestamp changes
      * instead of comparing it with the current time.

@@ -42,6 +42,8 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  *  |       1 + journal position at which live delivery starts      |
  *  |                      (0 = not chosen yet)                     |
  *  +---------------------------------------------------------------+
+ *  |    1 = closed, but the engine may still deliver messages      |
+ *  +---------------------------------------------------------------+
  *  |                              ...  to offset 256               |
  *  +---------------------------------------------------------------+
  *  |              client heartbeat, ms since the epoch             |
@@ -90,7 +92,7 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  *  |   delivery ring and its trailer, padded to whole pages       ...
  *  +---------------------------------------------------------------+
  * </pre>
- * The engine writes the state, the reason, the positions, minMembers and the fields of the {@link ReceiptHistory}. The
+ * The engine writes the fields from offset 128 to 255, the positions, minMembers and the {@link ReceiptHistory}. The
  * client writes all other fields. The system clock can jump, so the engine checks only whether the heartbeat timestamp
  * changes, not how old it is.
  */
@@ -98,7 +100,7 @@ public final class ClientFileDescriptor
 {
     /** The magic number that identifies a client's shared memory file: "HEARSAYC" in ASCII, as a big-endian long. */
     public static final long MAGIC = 0x4845_4152_5341_5943L;
-    public static final int LAYOUT_VERSION = 10;
+    public static final int LAYOUT_VERSION = 11;
     public static final int MAGIC_OFFSET = 0;
     public static final int VERSION_OFFSET = MAGIC_OFFSET + Long.BYTES;
     public static final int FLAGS_OFFSET = VERSION_OFFSET + Integer.BYTES;
@@ -110,6 +112,7 @@ public final class ClientFileDescriptor
     public static final int STATE_OFFSET = 2 * BitUtil.CACHE_LINE_LENGTH;
     public static final int REASON_OFFSET = STATE_OFFSET + Integer.BYTES;
     public static final int LIVE_POSITION_OFFSET = REASON_OFFSET + Integer.BYTES;
+    public static final int DRAINING_OFFSET = LIVE_POSITION_OFFSET + Long.BYTES;
     public static final int HEARTBEAT_OFFSET = 4 * BitUtil.CACHE_LINE_LENGTH;
     public static final int DROPPED_OFFSET = 6 * BitUtil.CACHE_LINE_LENGTH;
     public static final int LIVE_REQUESTED_OFFSET = 8 * BitUtil.CACHE_LINE_LENGTH;

@@ -195,7 +195,7 @@ final class ClientSession
     {
         receipts.onCycle();
         final long end = journalCursor == null ? log.head() : journalCursor.deliveryLimit();
-        if (finalDelivery != null && !finalDelivery.onCycle(end))
+        if (finalDelivery != null && !finalDelivery.onCycle())
         {
             detach(detachReason);
         }
@@ -324,7 +324,7 @@ final class ClientSession
             {
                 isDetaching = true;
                 detachReason = ClientPort.CLOSED_BY_ENGINE;
-                finalDelivery = new FinalDelivery(clock, log, delivery.cursor());
+                finalDelivery = new FinalDelivery(clock, delivery, ring);
             }
         }
         claimTimeoutNs = SHUTDOWN_CLAIM_TIMEOUT_NS;

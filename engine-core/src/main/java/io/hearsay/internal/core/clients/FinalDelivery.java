@@ -1,7 +1,5 @@
 package io.hearsay.internal.core.clients;
 
-import io.hearsay.internal.core.log.LogCursor;
-import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.node.CycleClock;
 import org.agrona.ErrorHandler;
 
@@ -15,30 +13,28 @@ final class FinalDelivery
     private static final long STALL_TIMEOUT_NS = 500 * CycleClock.MS_NS;
 
     private final CycleClock clock;
-    private final MessageLog log;
-    private final LogCursor cursor;
-    private long position;
+    private final Delivery delivery;
+    private final DeliveryRing ring;
     private long progressNs;
 
-    FinalDelivery(final CycleClock clock, final MessageLog log, final LogCursor cursor)
+    FinalDelivery(final CycleClock clock, final Delivery delivery, final DeliveryRing ring)
     {
         this.clock = clock;
-        this.log = log;
-        this.cursor = cursor;
+        this.delivery = delivery;
+        this.ring = ring;
         progressNs = clock.nowNs();
     }
 
     boolean hasBacklog()
     {
-        return cursor.position() < log.head();
+        return !delivery.isIdle();
     }
 
-    /** Records the client's progress toward a log position, and returns false once the client has stalled. */
-    boolean onCycle(final long end)
+    /** Records the client's progress, and returns false once the client has stalled. */
+    boolean onCycle()
     {
-        if (cursor.position() >= end || cursor.position() != position)
+        if (!hasBacklog() || !ring.isBlocked())
         {
-            position = cursor.position();
             progressNs = clock.nowNs();
         }
         return clock.nowNs() - progressNs < STALL_TIMEOUT_NS;
