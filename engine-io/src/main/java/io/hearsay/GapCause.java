@@ -11,8 +11,7 @@ public enum GapCause
 {
     /**
      * Indicates that no peer could supply the messages. If only a node other than the publisher has advertised them,
-     * the engine does not skip them, and still delivers them if they arrive later. A node with a journal
-     * can also obtain them after a restart.
+     * the engine does not skip them, and still delivers them if they arrive later.
      */
     LOST("no peer could supply the messages"),
 

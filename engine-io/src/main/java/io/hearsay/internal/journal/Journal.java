@@ -168,19 +168,28 @@ public final class Journal implements MessageJournal, AutoCloseable
     }
 
     @Override
+    public long restoreLostUpTo(final long origin)
+    {
+        final OriginRanges ranges = history.get(origin);
+        return ranges == null ? 0 : ranges.lostUpTo();
+    }
+
+    @Override
     public boolean appendStart(final long origin, final long sequence, final long timeMs)
     {
         return appendStreamPosition(RecordDescriptor.START, origin, sequence, timeMs);
     }
 
     @Override
-    public boolean appendLost(final long origin, final long first, final long last, final long timeMs)
+    public boolean appendLost(
+        final long origin, final long first, final long last, final boolean isFinal, final long timeMs)
     {
         stream.putLong(RecordDescriptor.STREAM_ORIGIN_OFFSET, origin);
         stream.putLong(RecordDescriptor.STREAM_SEQUENCE_OFFSET, first);
         stream.putLong(RecordDescriptor.LOST_LAST_OFFSET, last);
+        final byte flags = isFinal ? RecordDescriptor.FINAL : 0;
         return !isFailed &&
-            writer.append(RecordDescriptor.LOST, (byte)0, timeMs, stream, 0, RecordDescriptor.LOST_LENGTH) != FULL;
+            writer.append(RecordDescriptor.LOST, flags, timeMs, stream, 0, RecordDescriptor.LOST_LENGTH) != FULL;
     }
 
     @Override

@@ -21,6 +21,7 @@ final class OriginRanges
     private long[] bounds = new long[2];
     private int count;
     private long start;
+    private long lostUpTo;
     private long lastMs;
 
     OriginRanges(final long origin)
@@ -142,9 +143,24 @@ final class OriginRanges
         return true;
     }
 
-    /** Merges the lowest ranges until at most {@code maxCount} begin before a sequence number. */
-    void mergeBefore(final long sequence, final int maxCount)
+    /** Returns the sequence number up to which every hole has been declared lost, or 0. */
+    long lostUpTo()
     {
+        return lostUpTo;
+    }
+
+    /**
+     * Records a loss that ends at a sequence number, and merges the lowest ranges until at most {@code maxCount}
+     * precede it. A loss that precedes all messages only moves the start position.
+     */
+    void onLost(final long sequence, final int maxCount)
+    {
+        if (count == 0)
+        {
+            start = sequence;
+            return;
+        }
+        lostUpTo = Math.max(lostUpTo, sequence);
         while (count > maxCount && first(maxCount) < sequence)
         {
             replace(0, 2, first(0), last(1));

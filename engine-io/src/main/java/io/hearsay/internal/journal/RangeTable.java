@@ -59,19 +59,17 @@ final class RangeTable
     }
 
     /**
-     * Records that the engine has given up on every hole before a sequence number. Only the newest of these holes are
+     * Records that the engine has given up on every hole up to a sequence number. Only the newest of these holes are
      * kept, so that the losses of a long-lived stream do not displace other origins.
      */
     void onLost(final long origin, final long sequence)
     {
-        final OriginRanges ranges = get(origin);
-        if (ranges != null)
-        {
-            final int before = ranges.count();
-            ranges.mergeBefore(sequence, MAX_LOST_HOLES);
-            total -= before - ranges.count();
-            closedHoleCount = closedHoleCount + before - ranges.count();
-        }
+        final OriginRanges ranges = touch(origin);
+        final int before = ranges.count();
+        ranges.onLost(sequence, MAX_LOST_HOLES);
+        total -= before - ranges.count();
+        closedHoleCount = closedHoleCount + before - ranges.count();
+        evict();
     }
 
     /** Sets or replaces the start position of an origin's stream. */
@@ -144,10 +142,10 @@ final class RangeTable
         }
     }
 
-    /** Returns the number of publishers that have a start position. */
-    int startCount()
+    /** Returns the number of start positions and loss positions. */
+    int positionCount()
     {
-        return (int)byAge().stream().filter(OriginRanges::hasStart).count();
+        return byAge().stream().mapToInt(ranges -> (ranges.hasStart() ? 1 : 0) + (ranges.lostUpTo() > 0 ? 1 : 0)).sum();
     }
 
     /** Returns the sequence number ranges of all publishers, sorted by publisher ID. */

@@ -279,6 +279,12 @@ final class RecordCursor
         return (record.getByte(RecordDescriptor.FLAGS_OFFSET) & RecordDescriptor.LOCAL) != 0;
     }
 
+    boolean isFinalLoss()
+    {
+        return kind() == RecordDescriptor.LOST &&
+            (record.getByte(RecordDescriptor.FLAGS_OFFSET) & RecordDescriptor.FINAL) != 0;
+    }
+
     long timeMs()
     {
         return record.getLong(RecordDescriptor.TIME_OFFSET);

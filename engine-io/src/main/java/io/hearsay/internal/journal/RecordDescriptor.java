@@ -54,6 +54,9 @@ final class RecordDescriptor
     /** Flag that marks messages as published by a client of the local engine. */
     static final byte LOCAL = 1;
 
+    /** Flag of a {@link #LOST} record whose messages the node no longer accepts. */
+    static final byte FINAL = 2;
+
     static final int ALIGNMENT = 8;
     static final int LENGTH_OFFSET = 0;
     static final int CRC_OFFSET = LENGTH_OFFSET + Integer.BYTES;

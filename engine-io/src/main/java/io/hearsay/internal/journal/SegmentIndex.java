@@ -13,6 +13,7 @@ import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
 
 import io.hearsay.internal.core.spi.MessageJournal.RangeHandler;
+import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.wire.RangeFlyweight;
 import io.hearsay.internal.shm.InvalidFileException;
 import io.hearsay.internal.shm.MappedFiles;
@@ -38,7 +39,7 @@ final class SegmentIndex
     /** The magic number that identifies an index file: the ASCII bytes of "HEARSAYI" as a big-endian long. */
     static final long MAGIC = 0x4845_4152_5341_5949L;
 
-    static final int VERSION = 3;
+    static final int VERSION = 4;
 
     private static final int VERSION_OFFSET = Long.BYTES;
     private static final int LENGTH_OFFSET = VERSION_OFFSET + Integer.BYTES;
@@ -59,6 +60,9 @@ final class SegmentIndex
 
     /** The first sequence number of a history entry that holds a start position instead of a range. */
     private static final long START_MARKER = 0;
+
+    /** The first sequence number of a history entry that holds the end of the last final loss instead of a range. */
+    private static final long LOST_MARKER = -1;
 
     private static final int BLOCK_COUNT = 512;
 
@@ -110,7 +114,7 @@ final class SegmentIndex
             out.writeLong(segment.lastMs());
             out.writeLong(segment.recordCount());
             out.writeInt(segment.ranges().total());
-            out.writeInt(history.total() + history.startCount());
+            out.writeInt(history.total() + history.positionCount());
             for (final OriginRanges ranges : segment.ranges().sorted())
             {
                 write(out, ranges);
@@ -140,16 +144,24 @@ final class SegmentIndex
     {
         if (ranges.hasStart())
         {
-            out.writeLong(ranges.origin);
-            out.writeLong(START_MARKER);
-            out.writeLong(ranges.start());
+            write(out, ranges.origin, START_MARKER, ranges.start());
         }
         for (int i = 0; i < ranges.count(); i++)
         {
-            out.writeLong(ranges.origin);
-            out.writeLong(ranges.first(i));
-            out.writeLong(ranges.last(i));
+            write(out, ranges.origin, ranges.first(i), ranges.last(i));
         }
+        if (ranges.lostUpTo() > 0)
+        {
+            write(out, ranges.origin, LOST_MARKER, ranges.lostUpTo());
+        }
+    }
+
+    private static void write(final DataOutputStream out, final long origin, final long first, final long last)
+        throws IOException
+    {
+        out.writeLong(origin);
+        out.writeLong(first);
+        out.writeLong(last);
     }
 
     /**
@@ -209,8 +221,8 @@ final class SegmentIndex
             {
                 lastOrigins[i / BLOCK_COUNT] = origin(i);
             }
-            final boolean isStart = i >= storedCount && first(i) == START_MARKER;
-            areRanges &= isStart ? last(i) > 0 : first(i) > 0 && first(i) <= last(i);
+            final boolean isPosition = i >= storedCount && (first(i) == START_MARKER || first(i) == LOST_MARKER);
+            areRanges &= isPosition ? last(i) > 0 : first(i) > 0 && first(i) <= last(i);
         }
 
         final UnsafeBuffer trailer = new UnsafeBuffer(new byte[Integer.BYTES]);
@@ -357,17 +369,18 @@ final class SegmentIndex
         return from + low;
     }
 
-    /** Returns a publisher's highest sequence number in the deduplication history, or 0 if it has none. */
-    long highestReceived(final long origin) throws IOException
+    /** Returns a publisher's messages in the deduplication history, from a sequence number onward. */
+    OriginRanges received(final long origin, final long from) throws IOException
     {
-        for (int i = storedCount + historyCount - 1; i >= storedCount; i--)
+        final OriginRanges ranges = new OriginRanges(origin);
+        for (int i = storedCount; i < storedCount + historyCount; i++)
         {
-            if (origin(i) == origin && first(i) != START_MARKER)
+            if (origin(i) == origin && first(i) > 0 && last(i) >= from)
             {
-                return last(i);
+                ranges.add(Math.max(from, first(i)), last(i), MessageJournal.MAX_RESTORED_RANGES);
             }
         }
-        return 0;
+        return ranges;
     }
 
     /** Visits the sequence ranges stored in the segment, in order of origin ID. */
@@ -390,6 +403,10 @@ final class SegmentIndex
             if (first(i) == START_MARKER)
             {
                 history.start(origin(i), last(i));
+            }
+            else if (first(i) == LOST_MARKER)
+            {
+                history.onLost(origin(i), last(i));
             }
             else
             {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -99,13 +100,7 @@ final class SegmentSelector
                 final StoredSegment segment = SegmentIndex.read(file.getValue(), file.getKey());
                 if (segment.nextPosition() >= range.to)
                 {
-                    if (segment.index().highestReceived(origin) < sequence)
-                    {
-                        return Evidence.NOT_YET_RECEIVED;
-                    }
-                    return segment.firstPosition == range.from &&
-                        segment.countWithin(origin, sequence, Long.MAX_VALUE) == 0 ?
-                        Evidence.NOT_IN_RANGE : Evidence.NONE;
+                    return evidence(segment, indexes.tailMap(range.to), range, origin, sequence);
                 }
             }
             catch (final InvalidFileException | NoSuchFileException ignore)
@@ -115,6 +110,52 @@ final class SegmentSelector
         }
 
         return Evidence.NONE;
+    }
+
+    private static Evidence evidence(
+        final StoredSegment segment,
+        final Map<Long, Path> laterIndexes,
+        final Range range,
+        final long origin,
+        final long sequence) throws IOException
+    {
+        final OriginRanges received = segment.index().received(origin, sequence);
+        if (received.count() == 0)
+        {
+            return Evidence.NOT_YET_RECEIVED;
+        }
+        if (segment.firstPosition >= range.to || segment.countWithin(origin, sequence, Long.MAX_VALUE) > 0)
+        {
+            return Evidence.NONE;
+        }
+        // A range that starts before the segment includes removed segments that no longer have an index.
+        return segment.firstPosition == range.from || areAllStored(laterIndexes, origin, received) ?
+            Evidence.NOT_IN_RANGE : Evidence.NONE;
+    }
+
+    /**
+     * Returns true if the segments of some indexes contain all the given messages. An index is written some time after
+     * its segment is complete, so its history can include messages of the following segments.
+     */
+    private static boolean areAllStored(final Map<Long, Path> indexes, final long origin, final OriginRanges messages)
+        throws IOException
+    {
+        long remaining = messages.countWithin(1, Long.MAX_VALUE);
+        for (final Iterator<Long> positions = indexes.keySet().iterator(); remaining > 0 && positions.hasNext();)
+        {
+            final long position = positions.next();
+            final StoredSegment segment = SegmentIndex.read(indexes.get(position), position);
+            final long before = remaining;
+            for (int i = 0; i < messages.count(); i++)
+            {
+                remaining -= segment.countWithin(origin, messages.first(i), messages.last(i));
+            }
+            if (remaining == before)
+            {
+                break;
+            }
+        }
+        return remaining == 0;
     }
 
     private enum Evidence

@@ -146,7 +146,7 @@ final class StoredSegment
     /**
      * Adds the journal record at the cursor to this segment's statistics. If the record contains messages, their
      * sequence numbers are recorded for this segment, and also in <code>history</code> if that argument is not null.
-     * Start positions and skipped messages are recorded only in <code>history</code>.
+     * Start positions, skipped messages and losses are recorded only in <code>history</code>.
      */
     void onRecord(final RecordCursor cursor, final RangeTable history)
     {
@@ -168,9 +168,9 @@ final class StoredSegment
             history.add(cursor.streamOrigin(), 1, cursor.streamSequence());
             history.get(cursor.streamOrigin()).onAppended(cursor.timeMs());
         }
-        else if (cursor.kind() == RecordDescriptor.LOST && history != null)
+        else if (cursor.isFinalLoss() && history != null)
         {
-            history.onLost(cursor.streamOrigin(), cursor.streamSequence());
+            history.onLost(cursor.streamOrigin(), cursor.lastLost());
         }
         final long timeMs = cursor.timeMs();
         firstMs = recordCount == 0 ? timeMs : firstMs;

@@ -5,10 +5,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 import io.hearsay.internal.core.rings.MessageAssembler;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.FragmentFlyweight;
+import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -86,6 +88,26 @@ class EarlierFragmentsTest implements EarlierFragments.Listener
         assertEquals(List.of(), reports);
         assertFalse(completes(1));
         assertEquals(List.of("REMOVED from 0 to " + SEGMENT_LENGTH), reports);
+    }
+
+    @Test
+    void shouldNotReportRemovedSegmentWhoseIndexWasWrittenAfterLaterFragments() throws IOException
+    {
+        // A directory in place of the second index delays that index.
+        final Path index = fixture.directory.resolve(SegmentDescriptor.indexName(SEGMENT_LENGTH));
+        Files.createDirectories(index.resolve("obstacle"));
+        append(2);
+        fixture.fill(5, 1, 270);
+        append(3);
+        IoUtil.delete(index.toFile(), false);
+        fixture.errors.clear();
+        fixture.nowNs += TimeUnit.MINUTES.toNanos(1);
+        fixture.fill(5, 271, 830);
+
+        assertTrue(completes(4));
+        assertEquals(List.of(), reports);
+        assertFalse(completes(1));
+        assertEquals(List.of("REMOVED from 0 to " + 2 * SEGMENT_LENGTH), reports);
     }
 
     @Test

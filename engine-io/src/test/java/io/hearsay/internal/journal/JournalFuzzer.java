@@ -73,7 +73,7 @@ class JournalFuzzer
                     fixture.journal.appendStart(3 + sequence / 10, sequence - 1, fixture.nowMs);
                     fixture.append(3 + sequence / 10, sequence, 3, 5);
                     fixture.journal.appendSkipped(2, sequence, fixture.nowMs);
-                    fixture.journal.appendLost(1, sequence, sequence + 1, fixture.nowMs);
+                    fixture.journal.appendLost(1, sequence, sequence + 1, false, fixture.nowMs);
                 }
             }
             fixture.runMaintenance();

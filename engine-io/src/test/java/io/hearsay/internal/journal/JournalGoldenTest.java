@@ -42,7 +42,7 @@ class JournalGoldenTest
             fixture.append(2, 7, 1, 1_000);
             fixture.journal.appendGap(3, fixture.nowMs);
             fixture.journal.appendSkipped(4, 3, fixture.nowMs);
-            fixture.journal.appendLost(2, 8, 9, fixture.nowMs);
+            fixture.journal.appendLost(2, 8, 9, true, fixture.nowMs);
             fixture.fill(3, 1, 131); // This fills the first segment.
         }
 
@@ -64,6 +64,7 @@ class JournalGoldenTest
             final Map<Long, Long> starts = new HashMap<>();
             fixture.journal.restoreStarts(starts::put);
             assertEquals(Map.of(2L, 6L), starts);
+            assertEquals(9, fixture.journal.restoreLostUpTo(2));
             assertEquals(131, fixture.readRange(3, 1, 200).size());
             fixture.append(1, 3, 1, 5);
 

@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.LongStream;
@@ -278,12 +280,30 @@ class JournalTest
         {
             fixture.append(5, 2 * i + 1, 1, 1);
         }
-        assertTrue(fixture.journal.appendLost(5, 200, 200, fixture.nowMs));
+        assertTrue(fixture.journal.appendLost(5, 200, 200, true, fixture.nowMs));
 
         fixture.reopen();
 
         assertTrue(fixture.restored().startsWith("5:1-73,75-75,"), fixture.restored());
         assertEquals(64 + 900, fixture.restored().split(",").length);
+    }
+
+    @Test
+    void shouldRestoreOnlyFinalLossesEvenAfterTheirSegmentIsRemoved()
+    {
+        fixture.open(context -> context.retainedLength(3 * JournalFixture.SEGMENT_LENGTH));
+        fixture.append(5, 1, 1, 1);
+        assertTrue(fixture.journal.appendLost(5, 2, 3, true, fixture.nowMs));
+        assertTrue(fixture.journal.appendLost(5, 4, 9, false, fixture.nowMs));
+        assertTrue(fixture.journal.appendLost(6, 1, 7, true, fixture.nowMs));
+        fixture.fill(7, 1, 500);
+
+        fixture.reopen();
+
+        final Map<Long, Long> starts = new HashMap<>();
+        fixture.journal.restoreStarts(starts::put);
+        assertEquals(Map.of(6L, 7L), starts);
+        assertEquals(3, fixture.journal.restoreLostUpTo(5));
     }
 
     @Test

@@ -18,7 +18,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Rebuilds the receive window of each stream from the journal at startup. Messages between a stream's start position
- * and its last journaled message that are not in the journal count as missing, and are requested from peers.
+ * and its last journaled message that are not in the journal count as missing, and are requested from peers,
+ * unless they have already been declared lost.
  * <p>
  * A node gets a new ID at every start. Its messages from before the restart are therefore restored like those of any
  * other node.
@@ -66,7 +67,7 @@ public final class JournalRestore
             else
             {
                 counters.add(CounterDescriptor.ORIGINS_EVICTED, isStored(id) ? 1 : 0);
-                addTombstone(id, ranges.getLong(ranges.size() - 1));
+                addTombstone(id, Math.max(ranges.getLong(ranges.size() - 1), lostUpTo(id)));
             }
         }
         return !rangesById.isEmpty() || !startById.isEmpty();
@@ -123,9 +124,18 @@ public final class JournalRestore
         final int from = Math.max(0, ranges.size() - 2 * ReceiveWindow.MAX_RESTORED_RANGES);
         origin.window.start(from > 0 ? ranges.getLong(from - 1) : Math.min(start, ranges.getLong(0) - 1));
         counters.add(CounterDescriptor.JOURNAL_RANGES_IGNORED, from / 2);
+        final long lostUpTo = lostUpTo(origin.id());
         for (int i = from; i < ranges.size(); i += 2)
         {
+            origin.restoreLoss(Math.min(lostUpTo, ranges.getLong(i) - 1));
             origin.restore(ranges.getLong(i), ranges.getLong(i + 1));
         }
+        origin.restoreLoss(lostUpTo);
+    }
+
+    private long lostUpTo(final long id)
+    {
+        final long sequence = journal.restoreLostUpTo(id);
+        return isValid(id, sequence, sequence) ? sequence : 0;
     }
 }

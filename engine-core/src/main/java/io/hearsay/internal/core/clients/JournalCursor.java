@@ -180,10 +180,16 @@ public final class JournalCursor
     private boolean appendLost(final UnsafeBuffer logBuffer, final int record)
     {
         return journal.appendLost(
-            logBuffer.getLong(record + RecordDescriptor.BODY_OFFSET + DeliveryDescriptor.GAP_ORIGIN_OFFSET),
+            gapOrigin(logBuffer, record),
             RecordDescriptor.first(logBuffer, record),
             RecordDescriptor.last(logBuffer, record),
+            !RecordDescriptor.isReport(logBuffer, record),
             clock.nowMs());
+    }
+
+    private static long gapOrigin(final UnsafeBuffer logBuffer, final int record)
+    {
+        return logBuffer.getLong(record + RecordDescriptor.BODY_OFFSET + DeliveryDescriptor.GAP_ORIGIN_OFFSET);
     }
 
     /**
@@ -236,6 +242,10 @@ public final class JournalCursor
                 // A peer can advertise any range, so the length is capped to keep the sum from overflowing.
                 skippedCount += 1 + Math.min(Integer.MAX_VALUE,
                     RecordDescriptor.last(logBuffer, record) - RecordDescriptor.first(logBuffer, record));
+                if (!journal.isFailed() && !RecordDescriptor.isReport(logBuffer, record))
+                {
+                    skippedStreams.add(gapOrigin(logBuffer, record), RecordDescriptor.last(logBuffer, record));
+                }
             }
             cursor.position(log.next(cursor.position()));
             work++;

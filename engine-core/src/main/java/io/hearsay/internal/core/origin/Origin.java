@@ -323,6 +323,16 @@ public final class Origin
         sync.markChanged();
     }
 
+    /** Skips any missing messages up to a sequence number. No later message may have been restored yet. */
+    public void restoreLoss(final long last)
+    {
+        if (last > window.contiguous())
+        {
+            window.extendTo(last);
+            skipTo(last);
+        }
+    }
+
     /**
      * Records that this node cannot supply a range of messages, because they are in neither its log nor its journal.
      */

@@ -47,6 +47,16 @@ public interface MessageJournal
     }
 
     /**
+     * Returns the end of the last final loss that {@link #appendLost} recorded for a publisher before this node
+     * restarted, or 0. A loss that was appended before any message of the publisher is restored as its start position
+     * instead. Called after {@link #restore} and before any append.
+     */
+    default long restoreLostUpTo(final long origin)
+    {
+        return 0;
+    }
+
+    /**
      * Records where this node starts a publisher's stream, so that a restarted node resumes there even if no message of
      * the stream was journaled. The latest call for a publisher wins. Must not be called after a message from that
      * publisher was appended.
@@ -88,8 +98,10 @@ public interface MessageJournal
     /**
      * Appends the notification that an inclusive range of a publisher's broadcasts was lost, for clients that read the
      * journal. Returns false if the journal is full or has failed.
+     *
+     * @param isFinal true if the receive window has moved past the range, so that the messages are never delivered.
      */
-    boolean appendLost(long origin, long first, long last, long timeMs);
+    boolean appendLost(long origin, long first, long last, boolean isFinal, long timeMs);
 
     /**
      * Returns true if the journal has failed. A failed journal neither stores nor serves messages until the node

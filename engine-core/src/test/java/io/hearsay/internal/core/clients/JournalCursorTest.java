@@ -34,7 +34,7 @@ class JournalCursorTest
 
         cursor.onCycle();
 
-        assertEquals(List.of("lost 7:5-6"), records);
+        assertEquals(List.of("reported 7:5-6"), records);
     }
 
     @Test
@@ -67,9 +67,10 @@ class JournalCursorTest
     private final class RecordingJournal extends AcceptingJournal
     {
         @Override
-        public boolean appendLost(final long origin, final long first, final long last, final long timeMs)
+        public boolean appendLost(
+            final long origin, final long first, final long last, final boolean isFinal, final long timeMs)
         {
-            return !isFull && records.add("lost " + origin + ":" + first + "-" + last);
+            return !isFull && records.add((isFinal ? "lost " : "reported ") + origin + ":" + first + "-" + last);
         }
 
         @Override

@@ -43,7 +43,8 @@ public class AcceptingJournal implements MessageJournal
     }
 
     @Override
-    public boolean appendLost(final long origin, final long first, final long last, final long timeMs)
+    public boolean appendLost(
+        final long origin, final long first, final long last, final boolean isFinal, final long timeMs)
     {
         return true;
     }

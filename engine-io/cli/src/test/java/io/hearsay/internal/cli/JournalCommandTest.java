@@ -257,7 +257,7 @@ class JournalCommandTest
     {
         try (Journal journal = Journal.open(new JournalContext(other).segmentLength(1024 * 1024)))
         {
-            assertTrue(journal.appendLost(0xAB, 3, 5, NOON_MS));
+            assertTrue(journal.appendLost(0xAB, 3, 5, true, NOON_MS));
         }
 
         assertEquals(

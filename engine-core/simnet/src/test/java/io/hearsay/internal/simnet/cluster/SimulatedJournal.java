@@ -31,6 +31,7 @@ public final class SimulatedJournal implements MessageJournal
     private final List<Long> gaps = new ArrayList<>();
     private final Map<Long, Long> starts = new LinkedHashMap<>();
     private final Map<Long, Long> skipped = new LinkedHashMap<>();
+    private final Map<Long, Long> lostUpTo = new LinkedHashMap<>();
     private long maxLength = Long.MAX_VALUE;
     private long readDelayNs;
     private int maxPendingReads = 16;
@@ -236,9 +237,24 @@ public final class SimulatedJournal implements MessageJournal
     }
 
     @Override
-    public boolean appendLost(final long origin, final long first, final long last, final long timeMs)
+    public boolean appendLost(
+        final long origin, final long first, final long last, final boolean isFinal, final long timeMs)
     {
-        return !isFull && !isFailed;
+        if (isFull || isFailed)
+        {
+            return false;
+        }
+        if (isFinal)
+        {
+            (accepted.containsKey(origin) ? lostUpTo : starts).put(origin, last);
+        }
+        return true;
+    }
+
+    @Override
+    public long restoreLostUpTo(final long origin)
+    {
+        return lostUpTo.getOrDefault(origin, 0L);
     }
 
     @Override
