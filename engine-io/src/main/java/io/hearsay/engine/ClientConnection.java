@@ -580,7 +580,8 @@ final class ClientConnection
     /** Returns true if a running engine disconnected this client. */
     boolean isEvicted()
     {
-        return state() == ClientFileDescriptor.STATE_CLOSED && reason() != ClientPort.CLOSED_BY_ENGINE;
+        return state() == ClientFileDescriptor.STATE_CLOSED && reason() != ClientPort.CLOSED_BY_ENGINE &&
+            reason() != ClientPort.CLOSED_WITH_BACKLOG;
     }
 
     /**

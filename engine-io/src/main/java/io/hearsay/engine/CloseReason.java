@@ -14,7 +14,8 @@ public enum CloseReason
 
     /**
      * The engine closed the client because the client polled too slowly. Reconnect, and either poll faster or use
-     * {@link ClientContext#observer}.
+     * {@link ClientContext#observer}. This reason replaces {@link #ENGINE_CLOSED} if a closing engine stops before it
+     * has delivered all journaled messages.
      */
     TOO_SLOW(ClientPort.CLOSED_TOO_SLOW, "the engine closed this client because it polled too slowly"),
 
@@ -75,6 +76,6 @@ public enum CloseReason
             }
         }
 
-        return UNKNOWN;
+        return code == ClientPort.CLOSED_WITH_BACKLOG ? TOO_SLOW : UNKNOWN;
     }
 }

@@ -22,7 +22,8 @@ class ExplanationsTest
     {
         assertEquals(CloseReason.NONE, CloseReason.of(0));
         assertEquals(CloseReason.HEARTBEAT_TIMEOUT, CloseReason.of(ClientPort.CLOSED_TIMED_OUT));
-        assertEquals(CloseReason.UNKNOWN, CloseReason.of(ClientPort.CLOSED_TIMED_OUT + 1));
+        assertEquals(CloseReason.TOO_SLOW, CloseReason.of(ClientPort.CLOSED_WITH_BACKLOG));
+        assertEquals(CloseReason.UNKNOWN, CloseReason.of(ClientPort.CLOSED_WITH_BACKLOG + 1));
         assertEquals(
             CloseReason.values().length,
             IntStream.rangeClosed(0, ClientPort.CLOSED_TIMED_OUT + 1).mapToObj(CloseReason::of).distinct().count());

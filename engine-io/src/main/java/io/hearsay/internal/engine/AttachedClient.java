@@ -195,8 +195,10 @@ final class AttachedClient implements ClientPort
     public void onClosed(final int reason)
     {
         isClosed = true;
+        // The final reason must be visible to a client that sees the end of the draining.
+        file.state(ClientFileDescriptor.STATE_CLOSED, isAbandoned ? ClientPort.CLOSED_TIMED_OUT : reason);
         file.draining(false);
-        setClosed(isAbandoned ? ClientPort.CLOSED_TIMED_OUT : reason);
+        wake(ClientEvents.ALL);
     }
 
     private void setClosed(final int reason)

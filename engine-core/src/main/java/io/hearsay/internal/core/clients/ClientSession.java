@@ -85,6 +85,7 @@ final class ClientSession
 
     /** Is set while the engine is shutting down and still delivers messages to the client. */
     private FinalDelivery finalDelivery;
+    private boolean hasMissedFinalMessages;
     private boolean isPublished;
     private long claimTimeoutNs;
     private boolean isDetaching;
@@ -304,7 +305,7 @@ final class ClientSession
         }
         else if (finalDelivery != null)
         {
-            finalDelivery.end(reason == ClientPort.CLOSED_BY_ENGINE ? errorHandler : error -> {});
+            hasMissedFinalMessages = reason == ClientPort.CLOSED_BY_ENGINE && finalDelivery.reportBacklog(errorHandler);
             finalDelivery = null;
             delivery.close();
         }
@@ -440,7 +441,7 @@ final class ClientSession
         }
         finally
         {
-            port.onClosed(reason);
+            port.onClosed(hasMissedFinalMessages ? ClientPort.CLOSED_WITH_BACKLOG : reason);
         }
     }
 

@@ -40,13 +40,14 @@ final class FinalDelivery
         return clock.nowNs() - progressNs < STALL_TIMEOUT_NS;
     }
 
-    /** Reports the messages that the client will not receive. */
-    void end(final ErrorHandler errorHandler)
+    /** Reports the messages that the client will not receive, and returns true if there are any. */
+    boolean reportBacklog(final ErrorHandler errorHandler)
     {
         if (hasBacklog())
         {
             errorHandler.onError(new IllegalStateException("The engine is closing before a client has read all " +
                 "messages. The journal does not deliver them again after a restart, so replay it to read them."));
         }
+        return hasBacklog();
     }
 }

@@ -30,6 +30,9 @@ public interface ClientPort
      */
     int CLOSED_TIMED_OUT = 5;
 
+    /** Close reason: the engine shut down before the client had read all journaled messages. */
+    int CLOSED_WITH_BACKLOG = 6;
+
     /** Returns the client ID, which is unique for the lifetime of the engine. */
     long id();
 

@@ -6,6 +6,7 @@ import java.util.stream.LongStream;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.scenario.support.WireTap;
 import io.hearsay.internal.simnet.cluster.SimulatedClient;
@@ -94,6 +95,24 @@ class JournalHolesScenarioTest
         cluster.runUntil(client::isClosed, 5 * SECOND_NS);
 
         assertEquals(2 * count, cluster.node(2).counter(CounterDescriptor.MESSAGES_DELIVERED), "for both clients");
+        assertEquals(ClientPort.CLOSED_BY_ENGINE, client.closedReason());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 20})
+    void shouldTellAClientThatItWasTooSlowForTheShutdown(final int messagesPerSecond)
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(7).journals().start(3);
+        final SimulatedClient client =
+            cluster.node(2).attach(new SimulatedClient().ordered(true).rings(16_384, 16_384).rate(messagesPerSecond));
+        cluster.run(300 * MS_NS);
+        publish(cluster, 1_000);
+
+        cluster.leave(2);
+        cluster.runUntil(client::isClosed, 30 * SECOND_NS);
+
+        assertEquals(ClientPort.CLOSED_WITH_BACKLOG, client.closedReason());
+        assertEquals(1, cluster.node(2).errors().size());
     }
 
     private static void publish(final SimulatedCluster cluster, final int count)
