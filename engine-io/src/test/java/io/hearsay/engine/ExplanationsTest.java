@@ -26,7 +26,7 @@ class ExplanationsTest
         assertEquals(CloseReason.UNKNOWN, CloseReason.of(ClientPort.CLOSED_WITH_BACKLOG + 1));
         assertEquals(
             CloseReason.values().length,
-            IntStream.rangeClosed(0, ClientPort.CLOSED_TIMED_OUT + 1).mapToObj(CloseReason::of).distinct().count());
+            IntStream.rangeClosed(0, ClientPort.CLOSED_WITH_BACKLOG + 1).mapToObj(CloseReason::of).distinct().count());
     }
 
     @Test
