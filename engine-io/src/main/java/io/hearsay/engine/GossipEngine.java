@@ -121,8 +121,8 @@ public final class GossipEngine implements AutoCloseable
     }
 
     /**
-     * Attaches a client with the default options. It does not receive the messages that have reached the engine since
-     * the launch. To include them, set {@link ClientContext#history}.
+     * Attaches a client with the default options. It does not receive the messages that reached the engine before this
+     * call. To include them, set {@link ClientContext#history}.
      *
      * @return a new client, which the caller must close.
      * @throws IllegalStateException if the engine is closed, does not respond or has reached

@@ -30,7 +30,10 @@ public interface ClientPort
      */
     int CLOSED_TIMED_OUT = 5;
 
-    /** Close reason: the engine shut down before the client had read all journaled messages. */
+    /**
+     * Close reason: the engine shut down before the client had read all journaled messages. Unlike after
+     * {@link #CLOSED_TOO_SLOW}, the client cannot reattach to the same engine.
+     */
     int CLOSED_WITH_BACKLOG = 6;
 
     /** Returns the client ID, which is unique for the lifetime of the engine. */

@@ -100,7 +100,7 @@ class JournalHolesScenarioTest
 
     @ParameterizedTest
     @ValueSource(ints = {0, 20})
-    void shouldTellAClientThatItWasTooSlowForTheShutdown(final int messagesPerSecond)
+    void shouldNotifyAClientThatItWasTooSlowForTheShutdown(final int messagesPerSecond)
     {
         final SimulatedCluster cluster = new SimulatedCluster(7).journals().start(3);
         final SimulatedClient client =
