@@ -26,6 +26,9 @@ final class RangeTable
 
     private static final int MAX_LOST_HOLES = 64;
 
+    /** The number of most recently updated origins that count as recent. An engine tracks as many by default. */
+    private static final int RECENT_ORIGINS = 4_096;
+
     private final int maxOrigins;
     private final int maxRanges;
     private final int maxTotal;
@@ -36,6 +39,7 @@ final class RangeTable
      */
     private final OriginRanges sentinel = new OriginRanges(0);
     private int total;
+    private boolean hasEvictedRecentOrigin;
     private volatile long evictedCount;
     private volatile long closedHoleCount;
 
@@ -112,6 +116,7 @@ final class RangeTable
             total -= oldest.count();
             byOrigin.remove(SecretHash.mix(oldest.origin));
             oldest.unlink();
+            hasEvictedRecentOrigin |= byOrigin.size() <= RECENT_ORIGINS;
             evictedCount = evictedCount + 1;
         }
     }
@@ -185,6 +190,27 @@ final class RangeTable
     int total()
     {
         return total;
+    }
+
+    /** Returns true if no origin has been evicted and no ranges have been merged across a hole. */
+    boolean isExact()
+    {
+        return evictedCount == 0 && closedHoleCount == 0;
+    }
+
+    /**
+     * Returns true if this table has evicted an origin that may still be publishing, as opposed to the long-departed
+     * origins that every long-lived journal evicts.
+     */
+    boolean hasEvictedRecentOrigin()
+    {
+        return hasEvictedRecentOrigin;
+    }
+
+    /** Records that a table from which this one is restored had evicted a recent origin. */
+    void onRecentOriginEvicted()
+    {
+        hasEvictedRecentOrigin = true;
     }
 
     long evictedCount()

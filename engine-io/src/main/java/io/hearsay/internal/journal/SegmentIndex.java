@@ -39,7 +39,7 @@ final class SegmentIndex
     /** The magic number that identifies an index file: the ASCII bytes of "HEARSAYI" as a big-endian long. */
     static final long MAGIC = 0x4845_4152_5341_5949L;
 
-    static final int VERSION = 4;
+    static final int VERSION = 5;
 
     private static final int VERSION_OFFSET = Long.BYTES;
     private static final int LENGTH_OFFSET = VERSION_OFFSET + Integer.BYTES;
@@ -50,7 +50,11 @@ final class SegmentIndex
     private static final int RECORDS_OFFSET = LAST_MS_OFFSET + Long.BYTES;
     private static final int STORED_COUNT_OFFSET = RECORDS_OFFSET + Long.BYTES;
     private static final int HISTORY_COUNT_OFFSET = STORED_COUNT_OFFSET + Integer.BYTES;
-    private static final int HEADER_LENGTH = HISTORY_COUNT_OFFSET + Integer.BYTES;
+    private static final int FLAGS_OFFSET = HISTORY_COUNT_OFFSET + Integer.BYTES;
+    private static final int HEADER_LENGTH = FLAGS_OFFSET + Integer.BYTES;
+
+    private static final int INEXACT_RANGES_FLAG = 1;
+    private static final int INCOMPLETE_HISTORY_FLAG = 2;
 
     /**
      * The maximum number of sequence number ranges in an index file. A file whose header declares more ranges is
@@ -69,6 +73,7 @@ final class SegmentIndex
     private final Path path;
     private final int storedCount;
     private final int historyCount;
+    private final int flags;
     /**
      * The highest origin ID in each block of the index file. The entries are sorted by origin ID, so a lookup can use
      * this array to select the block to read.
@@ -78,11 +83,12 @@ final class SegmentIndex
     private final UnsafeBuffer block;
     private int blockNumber = -1;
 
-    private SegmentIndex(final Path path, final int storedCount, final int historyCount)
+    private SegmentIndex(final Path path, final int storedCount, final int historyCount, final int flags)
     {
         this.path = path;
         this.storedCount = storedCount;
         this.historyCount = historyCount;
+        this.flags = flags;
         lastOrigins = new long[(storedCount + BLOCK_COUNT - 1) / BLOCK_COUNT];
         block = new UnsafeBuffer(new byte[Math.min(storedCount + historyCount, BLOCK_COUNT) * RangeFlyweight.LENGTH]);
     }
@@ -115,6 +121,8 @@ final class SegmentIndex
             out.writeLong(segment.recordCount());
             out.writeInt(segment.ranges().total());
             out.writeInt(history.total() + history.positionCount());
+            out.writeInt((segment.ranges().isExact() ? 0 : INEXACT_RANGES_FLAG) |
+                (history.hasEvictedRecentOrigin() ? INCOMPLETE_HISTORY_FLAG : 0));
             for (final OriginRanges ranges : segment.ranges().sorted())
             {
                 write(out, ranges);
@@ -198,7 +206,7 @@ final class SegmentIndex
             segment.firstMs(header.getLong(FIRST_MS_OFFSET, BIG_ENDIAN));
             segment.lastMs(header.getLong(LAST_MS_OFFSET, BIG_ENDIAN));
             segment.recordCount(header.getLong(RECORDS_OFFSET, BIG_ENDIAN));
-            final SegmentIndex index = new SegmentIndex(path, stored, known);
+            final SegmentIndex index = new SegmentIndex(path, stored, known, header.getInt(FLAGS_OFFSET, BIG_ENDIAN));
             index.check(channel, header);
             segment.indexed(index);
             return segment;
@@ -292,6 +300,18 @@ final class SegmentIndex
     int count()
     {
         return storedCount;
+    }
+
+    /** Returns true if the segment's ranges list all of its messages and no others. */
+    boolean hasExactRanges()
+    {
+        return (flags & INEXACT_RANGES_FLAG) == 0;
+    }
+
+    /** Returns true if the deduplication history lists every journaled message of the recently active origins. */
+    boolean hasCompleteHistory()
+    {
+        return (flags & INCOMPLETE_HISTORY_FLAG) == 0;
     }
 
     int originCount() throws IOException
@@ -398,6 +418,10 @@ final class SegmentIndex
      */
     void readHistory(final RangeTable history) throws IOException
     {
+        if (!hasCompleteHistory())
+        {
+            history.onRecentOriginEvicted();
+        }
         for (int i = storedCount; i < storedCount + historyCount; i++)
         {
             if (first(i) == START_MARKER)

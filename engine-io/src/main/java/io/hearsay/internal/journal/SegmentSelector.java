@@ -119,17 +119,20 @@ final class SegmentSelector
         final long origin,
         final long sequence) throws IOException
     {
-        final OriginRanges received = segment.index().received(origin, sequence);
-        if (received.count() == 0)
+        final SegmentIndex index = segment.index();
+        final OriginRanges received = index.received(origin, sequence);
+        if (index.hasCompleteHistory() && received.count() == 0)
         {
             return Evidence.NOT_YET_RECEIVED;
         }
-        if (segment.firstPosition >= range.to || segment.countWithin(origin, sequence, Long.MAX_VALUE) > 0)
+        if (segment.firstPosition >= range.to || !index.hasExactRanges() ||
+            segment.countWithin(origin, sequence, Long.MAX_VALUE) > 0)
         {
             return Evidence.NONE;
         }
         // A range that starts before the segment includes removed segments that no longer have an index.
-        return segment.firstPosition == range.from || areAllStored(laterIndexes, origin, received) ?
+        return segment.firstPosition == range.from ||
+            index.hasCompleteHistory() && areAllStored(laterIndexes, origin, received) ?
             Evidence.NOT_IN_RANGE : Evidence.NONE;
     }
 
@@ -146,7 +149,7 @@ final class SegmentSelector
             final long position = positions.next();
             final StoredSegment segment = SegmentIndex.read(indexes.get(position), position);
             final long before = remaining;
-            for (int i = 0; i < messages.count(); i++)
+            for (int i = 0; segment.index().hasExactRanges() && i < messages.count(); i++)
             {
                 remaining -= segment.countWithin(origin, messages.first(i), messages.last(i));
             }

@@ -111,6 +111,58 @@ class EarlierFragmentsTest implements EarlierFragments.Listener
     }
 
     @Test
+    void shouldFindFragmentOfEvictedOriginAfterRestart() throws IOException
+    {
+        appendAndEvict();
+        fixture.reopen();
+        fixture.fill(5, 141, 400);
+
+        assertTrue(completes(2));
+        assertEquals(List.of(), reports);
+    }
+
+    @Test
+    void shouldReportRemovedFragmentOfEvictedOrigin() throws IOException
+    {
+        appendAndEvict();
+        fixture.fill(5, 141, 830);
+
+        assertFalse(completes(2));
+        assertEquals(List.of("REMOVED from 0 to " + 2 * SEGMENT_LENGTH), reports);
+    }
+
+    @Test
+    void shouldNotReportRemovedSegmentAfterEvictionOfLongDepartedOrigins() throws IOException
+    {
+        fixture.close();
+        fixture.open(context -> context.retainedLength(6L * SEGMENT_LENGTH).maxOrigins(4_097));
+        for (int i = 0; i < 5_000; i++)
+        {
+            fixture.append(100 + i, 1, 1, 1);
+        }
+        fixture.fill(5, 1, 830);
+        append(1);
+
+        assertTrue(completes(2));
+        assertEquals(List.of(), reports);
+    }
+
+    @Test
+    void shouldReportRemovedFragmentThatAMergedRangeCovers() throws IOException
+    {
+        fixture.close();
+        fixture.open(context -> context.retainedLength(6L * SEGMENT_LENGTH).maxRanges(1));
+        append(3);
+        fixture.fill(5, 1, 270);
+        append(1);
+        append(5);
+        fixture.fill(5, 271, 830);
+
+        assertFalse(completes(4));
+        assertEquals(List.of("REMOVED from 0 to " + 2 * SEGMENT_LENGTH), reports);
+    }
+
+    @Test
     void shouldReportFragmentThatIsRemovedAfterTheScan() throws IOException
     {
         append(1);
@@ -175,6 +227,15 @@ class EarlierFragmentsTest implements EarlierFragments.Listener
             assertTrue(++scanCount < 100);
         }
         return assembler.add(ORIGIN, sequence, batch, FRAGMENT, LENGTH);
+    }
+
+    /** Appends a first fragment, and completes its segment with an index that does not list the origin. */
+    private void appendAndEvict()
+    {
+        fixture.close();
+        fixture.open(context -> context.retainedLength(6L * SEGMENT_LENGTH).maxOrigins(1));
+        append(1);
+        fixture.fill(5, 1, 140);
     }
 
     private void append(final long sequence)
