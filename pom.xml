@@ -63,20 +63,22 @@
         <hearsay.fixtures.type>test-jar</hearsay.fixtures.type>
         <!-- Skips Checkstyle, the forbidden-API check and the enforcer rules, but not the tests. -->
         <hearsay.checks.skip>false</hearsay.checks.skip>
-        <!-- Tests with this tag run in the profile "long". -->
-        <hearsay.excluded.groups>long</hearsay.excluded.groups>
+        <!-- The profile "ci" adds the tests that are tagged "system", and the profile "long" runs all tests. -->
+        <hearsay.excluded.groups>long,system</hearsay.excluded.groups>
         <hearsay.test.long>false</hearsay.test.long>
         <!-- Most tests finish before the optimizing compiler pays off. The "long" profile enables it. -->
         <hearsay.test.flags>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</hearsay.test.flags>
-        <!-- The number of test JVMs. Modules whose tests mostly wait for real timeouts use the second value. -->
+        <!-- The number of test JVMs per module. Small modules use one, because they build beside other modules. -->
         <hearsay.test.forks>2</hearsay.test.forks>
-        <hearsay.test.realtime.forks>4</hearsay.test.realtime.forks>
+        <!-- The "coverage" profile sets this property to the JaCoCo agent. -->
+        <hearsay.test.agent/>
         <checkstyle.skip>${hearsay.checks.skip}</checkstyle.skip>
         <enforcer.skip>${hearsay.checks.skip}</enforcer.skip>
         <forbiddenapis.skip>${hearsay.checks.skip}</forbiddenapis.skip>
 
         <agrona.version>2.6.0</agrona.version>
         <aeron.version>1.51.0</aeron.version>
+        <jacoco.version>0.8.16</jacoco.version>
         <jcstress.version>0.16</jcstress.version>
         <jmh.version>1.37</jmh.version>
         <junit.version>6.1.3</junit.version>
@@ -421,7 +423,9 @@
                     <artifactId>maven-surefire-plugin</artifactId>
                     <version>${surefire-plugin.version}</version>
                     <configuration>
-                        <argLine>${hearsay.jvm.flags} ${hearsay.journal.flags} ${hearsay.test.flags}</argLine>
+                        <argLine>
+                            ${hearsay.jvm.flags} ${hearsay.journal.flags} ${hearsay.test.flags} @{hearsay.test.agent}
+                        </argLine>
                         <useModulePath>false</useModulePath>
                         <trimStackTrace>false</trimStackTrace>
                         <forkCount>${hearsay.test.forks}</forkCount>
@@ -470,18 +474,6 @@
                                 <banDuplicatePomDependencyVersions/>
                             </rules>
                         </configuration>
-                    </execution>
-                </executions>
-            </plugin>
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-source-plugin</artifactId>
-                <executions>
-                    <execution>
-                        <id>sources</id>
-                        <goals>
-                            <goal>jar-no-fork</goal>
-                        </goals>
                     </execution>
                 </executions>
             </plugin>
@@ -625,6 +617,18 @@
                 <plugins>
                     <plugin>
                         <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-source-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>sources</id>
+                                <goals>
+                                    <goal>jar-no-fork</goal>
+                                </goals>
+                            </execution>
+                        </executions>
+                    </plugin>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
                         <artifactId>maven-javadoc-plugin</artifactId>
                         <executions>
                             <execution>
@@ -664,13 +668,50 @@
                 </plugins>
             </build>
         </profile>
-        <!-- mvn -Plong verify also runs the slow tests. -->
+        <!-- mvn -Pci verify also runs the tests that need root or other programs. -->
+        <profile>
+            <id>ci</id>
+            <properties>
+                <hearsay.excluded.groups>long</hearsay.excluded.groups>
+            </properties>
+        </profile>
+        <!-- mvn -Pcoverage records the coverage of the tests. The perf module's profile of the same name prints it. -->
+        <profile>
+            <id>coverage</id>
+            <properties>
+                <hearsay.checks.skip>true</hearsay.checks.skip>
+            </properties>
+            <build>
+                <!-- The agent appends to its file, so the data of earlier builds must be deleted. -->
+                <defaultGoal>clean verify</defaultGoal>
+                <plugins>
+                    <plugin>
+                        <groupId>org.jacoco</groupId>
+                        <artifactId>jacoco-maven-plugin</artifactId>
+                        <version>${jacoco.version}</version>
+                        <executions>
+                            <execution>
+                                <goals>
+                                    <goal>prepare-agent</goal>
+                                </goals>
+                                <configuration>
+                                    <propertyName>hearsay.test.agent</propertyName>
+                                    <includes>
+                                        <include>io.hearsay.*</include>
+                                    </includes>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+        <!-- mvn -Plong verify runs all tests, including the sweeps and soak tests. -->
         <profile>
             <id>long</id>
             <properties>
                 <hearsay.excluded.groups/>
                 <hearsay.test.flags/>
-                <hearsay.test.realtime.forks>2</hearsay.test.realtime.forks>
                 <hearsay.test.long>true</hearsay.test.long>
             </properties>
         </profile>
@@ -681,7 +722,6 @@
             <properties>
                 <fuzz.seconds>60</fuzz.seconds>
                 <fuzz.target>*Fuzzer</fuzz.target>
-                <hearsay.test.realtime.forks>2</hearsay.test.realtime.forks>
                 <hearsay.checks.skip>true</hearsay.checks.skip>
             </properties>
             <build>

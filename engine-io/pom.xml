@@ -14,7 +14,8 @@
     <properties>
         <hearsay.module>io.hearsay</hearsay.module>
         <hearsay.javadoc.classpath>false</hearsay.javadoc.classpath>
-        <hearsay.test.forks>${hearsay.test.realtime.forks}</hearsay.test.forks>
+        <!-- Tests with real threads and sockets spend much of their time waiting. -->
+        <hearsay.test.forks>3</hearsay.test.forks>
     </properties>
 
     <dependencies>

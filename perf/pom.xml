@@ -84,6 +84,41 @@
             <artifactId>hearsay-cli</artifactId>
             <scope>test</scope>
         </dependency>
+        <!-- These two dependencies make this module the last one of a parallel build. Nothing then runs beside a
+             benchmark or a fault test, and the build reports cover all modules. -->
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-examples</artifactId>
+            <version>${project.version}</version>
+            <type>pom</type>
+            <scope>test</scope>
+            <exclusions>
+                <exclusion>
+                    <groupId>*</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
+        </dependency>
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-spring-example</artifactId>
+            <version>${project.version}</version>
+            <type>pom</type>
+            <scope>test</scope>
+            <exclusions>
+                <exclusion>
+                    <groupId>*</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
+        </dependency>
+        <dependency>
+            <groupId>org.jacoco</groupId>
+            <artifactId>org.jacoco.core</artifactId>
+            <version>${jacoco.version}</version>
+            <scope>test</scope>
+        </dependency>
+
         <!-- The fault tests use the simulator's checkers. -->
         <dependency>
             <groupId>io.hearsay</groupId>
@@ -191,10 +226,73 @@
                     </execution>
                 </executions>
             </plugin>
+            <plugin>
+                <groupId>org.codehaus.mojo</groupId>
+                <artifactId>exec-maven-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>slow-tests</id>
+                        <phase>verify</phase>
+                        <goals>
+                            <goal>java</goal>
+                        </goals>
+                        <configuration>
+                            <skip>${skipTests}</skip>
+                            <mainClass>io.hearsay.perf.reports.SlowTestReport</mainClass>
+                            <classpathScope>test</classpathScope>
+                            <arguments>
+                                <argument>${hearsay.root}</argument>
+                                <argument>${maven.build.timestamp}</argument>
+                            </arguments>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
         </plugins>
     </build>
 
     <profiles>
+        <profile>
+            <!-- mvn -Pcoverage prints the line and branch coverage of all modules. -->
+            <id>coverage</id>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.codehaus.mojo</groupId>
+                        <artifactId>exec-maven-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>coverage</id>
+                                <phase>verify</phase>
+                                <goals>
+                                    <goal>java</goal>
+                                </goals>
+                                <configuration>
+                                    <mainClass>io.hearsay.perf.reports.CoverageReport</mainClass>
+                                    <classpathScope>test</classpathScope>
+                                    <arguments>
+                                        <argument>${hearsay.root}</argument>
+                                    </arguments>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+        <profile>
+            <!-- Without test classes there is no report of slow tests. -->
+            <id>no-test-classes</id>
+            <activation>
+                <property>
+                    <name>maven.test.skip</name>
+                    <value>true</value>
+                </property>
+            </activation>
+            <properties>
+                <skipTests>true</skipTests>
+            </properties>
+        </profile>
         <profile>
             <!-- The demo does not need the benchmarks. -->
             <id>demo</id>

@@ -16,7 +16,7 @@ jobs:
   verify:
     name: JDK ${{ matrix.jdk }}
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 30
     strategy:
       fail-fast: false
       matrix:

@@ -14,6 +14,7 @@
 
     <properties>
         <hearsay.module>io.hearsay.aeron</hearsay.module>
+        <hearsay.test.forks>1</hearsay.test.forks>
     </properties>
 
     <dependencies>

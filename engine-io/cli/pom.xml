@@ -15,7 +15,6 @@
     <properties>
         <hearsay.module>io.hearsay.cli</hearsay.module>
         <hearsay.internal.phase>package</hearsay.internal.phase>
-        <hearsay.test.forks>${hearsay.test.realtime.forks}</hearsay.test.forks>
     </properties>
 
     <dependencies>

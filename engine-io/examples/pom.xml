@@ -14,6 +14,7 @@
 
     <properties>
         <hearsay.module>io.hearsay.examples</hearsay.module>
+        <hearsay.test.forks>1</hearsay.test.forks>
         <examples.logging>-Djava.util.logging.config.file="${project.basedir}/logging.properties"</examples.logging>
         <examples.flags>${hearsay.jvm.flags} ${examples.logging}</examples.flags>
         <maven.deploy.skip>true</maven.deploy.skip>

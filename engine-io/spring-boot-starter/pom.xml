@@ -14,6 +14,7 @@
 
     <properties>
         <hearsay.module>io.hearsay.spring</hearsay.module>
+        <hearsay.test.forks>1</hearsay.test.forks>
         <!-- Actuator derives path variables from parameter names. -->
         <maven.compiler.parameters>true</maven.compiler.parameters>
     </properties>

@@ -14,6 +14,7 @@
 
     <properties>
         <hearsay.module>io.hearsay.examples.spring</hearsay.module>
+        <hearsay.test.forks>1</hearsay.test.forks>
         <maven.compiler.parameters>true</maven.compiler.parameters>
         <maven.deploy.skip>true</maven.deploy.skip>
         <maven.install.skip>true</maven.install.skip>

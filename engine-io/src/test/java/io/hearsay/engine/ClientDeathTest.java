@@ -20,6 +20,7 @@ import io.hearsay.internal.core.testing.Seeded;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -230,6 +231,7 @@ class ClientDeathTest
         assertEquals(List.of(), orderViolations);
     }
 
+    @Tag("system")
     @Test
     void shouldClosePausedClientWithHeartbeatTimeout()
     {

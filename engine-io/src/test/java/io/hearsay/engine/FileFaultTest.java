@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,6 +57,7 @@ class FileFaultTest
             parent.resolve("ledger").toString(), ClientProcess.Mode.IDLE.name(), "1", "1");
     }
 
+    @Tag("system")
     @Test
     void shouldFailLaunchIfFilesCannotBeAllocated()
     {
@@ -69,6 +71,7 @@ class FileFaultTest
         }
     }
 
+    @Tag("system")
     @Test
     void shouldFailConnectIfFileCannotBeAllocated()
     {

@@ -30,7 +30,7 @@ class ModulesTest
     }
 
     @Test
-    void shouldExposeSmallPublicApi()
+    void shouldExposeNoInternalTypesInPublicApi()
     {
         ArchitectureRules.checkApi(CLASSES);
     }

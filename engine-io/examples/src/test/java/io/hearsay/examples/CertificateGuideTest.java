@@ -5,6 +5,7 @@ import io.hearsay.Member;
 import io.hearsay.internal.core.testing.Await;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** Runs the OpenSSL commands of the guide, and uses their output in a cluster. */
+@Tag("system")
 @Timeout(120)
 class CertificateGuideTest
 {

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Builds the standalone project in {@code engine-io/src/it/service} against the packaged jars. The project uses a
  * temporary Maven repository that mirrors the repository of this build, so it needs no network access.
  */
+@Tag("system")
 @Timeout(300)
 class PublishedJarCheck
 {

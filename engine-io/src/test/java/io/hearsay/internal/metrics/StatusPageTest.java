@@ -8,6 +8,7 @@ import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.table.MemberEntry;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.errors.DistinctErrorLog;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.ThrowingSupplier;
@@ -44,6 +45,7 @@ class StatusPageTest
     @TempDir
     Path directory;
 
+    @Tag("system")
     @Test
     void shouldRenderHealthyCluster() throws IOException, InterruptedException
     {
@@ -79,6 +81,7 @@ class StatusPageTest
         }
     }
 
+    @Tag("system")
     @Test
     void shouldShowHostileNamesWithoutClippingAtBothWidths() throws Exception
     {

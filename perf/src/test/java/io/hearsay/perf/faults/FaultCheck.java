@@ -16,7 +16,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** Injects each fault once into real processes. <code>mvn -q -Pfaults</code> runs the same test for a longer time. */
-@Tag("long")
+@Tag("system")
 class FaultCheck
 {
     @ParameterizedTest(name = "certificates and journals: {0}")

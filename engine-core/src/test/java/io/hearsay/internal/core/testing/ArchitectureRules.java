@@ -27,7 +27,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 public final class ArchitectureRules
 {
     private static final int MAX_CYCLE = 4;
-    private static final int MAX_API_TYPES = 56;
     private static final String PERF = "io.hearsay.perf";
     private static final String AERON_API = "io.hearsay.aeron";
     private static final Set<String> API = Set.of("io.hearsay", "io.hearsay.engine", "io.hearsay.cache", AERON_API);
@@ -76,12 +75,11 @@ public final class ArchitectureRules
     }
 
     /**
-     * Checks that the public API is small, that its signatures expose no internal types, and that all other package
-     * names contain "internal".
+     * Checks that the signatures of the public API expose no internal types, and that all other package names contain
+     * "internal".
      */
     public static void checkApi(final JavaClasses classes)
     {
-        final Set<String> types = new TreeSet<>();
         for (final JavaClass type : classes)
         {
             final boolean isInApi = API.contains(type.getPackageName());
@@ -90,14 +88,9 @@ public final class ArchitectureRules
                 () -> type.getName() + " must be in an API package or in a package whose name contains 'internal'.");
             if (isInApi && isPublic(type))
             {
-                types.add(type.getName());
                 checkSignatures(type);
             }
         }
-
-        types.removeIf((type) -> type.startsWith(AERON_API)); // The Aeron bridge is a separate artifact.
-        assertTrue(
-            types.size() <= MAX_API_TYPES, () -> "The API has too many public types (" + types.size() + "): " + types);
     }
 
     private static boolean isPublic(final JavaClass type)

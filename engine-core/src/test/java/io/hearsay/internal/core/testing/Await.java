@@ -1,6 +1,7 @@
 package io.hearsay.internal.core.testing;
 
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -12,11 +13,12 @@ public final class Await
     /** The maximum time to wait for a condition. */
     public static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(30);
 
-    /**
-     * On a busy machine, each yield costs a time slice. A condition that performs work, such as a duty cycle, would
-     * hardly progress if the thread yielded after every poll.
-     */
-    private static final long YIELD_INTERVAL_NS = TimeUnit.MICROSECONDS.toNanos(200);
+    /** A condition that performs work, such as a duty cycle, would hardly progress with a pause after every poll. */
+    private static final long POLL_NS = TimeUnit.MICROSECONDS.toNanos(200);
+
+    /** The pauses grow with the time waited, up to this limit, so that a long wait leaves the CPU to other tests. */
+    private static final long MAX_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final int WAIT_TO_PAUSE_RATIO = 64;
 
     private Await()
     {
@@ -31,11 +33,12 @@ public final class Await
      */
     public static void until(final BooleanSupplier condition, final String description)
     {
-        final long deadlineNs = System.nanoTime() + TIMEOUT_NS;
-        long yieldedNs = System.nanoTime();
+        final long startNs = System.nanoTime();
+        long resumedNs = startNs;
         while (!condition.getAsBoolean())
         {
-            if (deadlineNs - System.nanoTime() < 0)
+            final long nowNs = System.nanoTime();
+            if (nowNs - startNs > TIMEOUT_NS)
             {
                 throw new AssertionError(
                     "Timed out after " + TimeUnit.NANOSECONDS.toSeconds(TIMEOUT_NS) + " s waiting for " + description);
@@ -45,10 +48,10 @@ public final class Await
                 throw new AssertionError("Interrupted while waiting for " + description);
             }
             Thread.onSpinWait();
-            if (System.nanoTime() - yieldedNs >= YIELD_INTERVAL_NS)
+            if (nowNs - resumedNs >= POLL_NS)
             {
-                Thread.yield();
-                yieldedNs = System.nanoTime();
+                LockSupport.parkNanos(Math.min(MAX_PAUSE_NS, (nowNs - startNs) / WAIT_TO_PAUSE_RATIO));
+                resumedNs = System.nanoTime();
             }
         }
     }

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -130,6 +131,7 @@ class PathCheckTest
         assertRejected("mode 770", () -> check.requireDirectory(parent.resolve("relative")));
     }
 
+    @Tag("system")
     @Test
     void shouldRejectPathComponentOwnedByAnotherUser() throws IOException
     {
@@ -152,6 +154,7 @@ class PathCheckTest
         assertTrue(Files.notExists(directory.resolve("new")));
     }
 
+    @Tag("system")
     @Test
     void shouldAcceptKubernetesSecret() throws IOException
     {
@@ -171,6 +174,7 @@ class PathCheckTest
         assertRejected("(mode 444). Run 'chmod 600 " + secret, () -> HOST.requireSecret(file));
     }
 
+    @Tag("system")
     @Test
     void shouldAcceptWorldWritablePodVolume() throws IOException
     {

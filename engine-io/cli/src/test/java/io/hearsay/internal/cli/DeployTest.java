@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 import io.hearsay.internal.core.config.EngineProperty;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -47,6 +48,7 @@ class DeployTest
      * Finds unknown manifest fields by comparing two offline commands: <code>kubectl set</code> drops unknown fields,
      * and <code>kubectl label</code> preserves them.
      */
+    @Tag("system")
     @Test
     void shouldUseOnlyValidKubernetesFields() throws IOException, InterruptedException
     {
@@ -60,6 +62,7 @@ class DeployTest
             unknown(objects[1].replace("readOnlyRootFilesystem", "readOnlyRootFileSystem"), "env", "A=b"));
     }
 
+    @Tag("system")
     @Test
     void shouldMountSecretOfCertManager() throws IOException, InterruptedException
     {
@@ -76,6 +79,7 @@ class DeployTest
         assertEquals(List.of(), unknown(patched, "env", "A=b"));
     }
 
+    @Tag("system")
     @Test
     void shouldPassTopologyLabelToZoneOption() throws IOException, InterruptedException
     {
@@ -104,6 +108,7 @@ class DeployTest
         return json.stream().map((line) -> line.strip().replaceAll(",$", "")).toList();
     }
 
+    @Tag("system")
     @Test
     void shouldHaveValidHardenedSystemdUnit() throws IOException, InterruptedException
     {

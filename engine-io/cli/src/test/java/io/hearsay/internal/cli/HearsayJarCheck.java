@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.testing.Await;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -65,6 +66,7 @@ class HearsayJarCheck
     }
 
     /** Runs the Dockerfile's entry point with the arguments and security restrictions of the Kubernetes manifest. */
+    @Tag("system")
     @Test
     void shouldWorkAsDeployedOnKubernetes(@TempDir final Path directory) throws IOException, InterruptedException
     {
