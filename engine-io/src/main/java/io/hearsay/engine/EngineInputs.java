@@ -323,6 +323,7 @@ final class EngineInputs
 
         final long ageNs = settings.get(EngineOption.JOURNAL_AGE);
         journal = new JournalContext(Path.of(path))
+            .segmentLength(host.disk(Path.of(path)).segmentLength())
             .syncPolicy(policy)
             .syncIntervalNs(settings.get(EngineOption.JOURNAL_SYNC_INTERVAL))
             .retainedLength(settings.get(EngineOption.JOURNAL_LENGTH))

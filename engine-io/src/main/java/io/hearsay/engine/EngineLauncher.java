@@ -40,6 +40,7 @@ import org.agrona.concurrent.status.CountersManager;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
@@ -311,8 +312,10 @@ final class EngineLauncher
             new EngineErrors(file.errorLog(), counterReader, inputs.errorHandler) :
             new EngineErrors(file.errorLog(), counterReader, inputs.errorQueue, inputs.errorHandler == null));
         final Journal journal = inputs.journal == null ? null : undoable(journal(errors));
+        final Path tableDirectory = journal == null ? directory.path() : inputs.journal.directory();
         final TableFile table = undoable(TableFile.open(
-            journal == null ? directory.path() : inputs.journal.directory(),
+            inputs.host.disk(tableDirectory),
+            tableDirectory,
             inputs.settings.getInt(EngineOption.TABLE_LENGTH),
             journal != null,
             inputs.host.random(),

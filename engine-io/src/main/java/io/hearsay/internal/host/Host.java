@@ -6,6 +6,7 @@ import org.agrona.ErrorHandler;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
@@ -24,8 +25,8 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Provides clocks, randomness, threads and the network to engines and clients. The default methods use the real
- * machine. The test kit overrides them to give each node a simulated machine.
+ * Provides clocks, randomness, threads, disks and the network to engines and clients. The default methods use the
+ * real machine. The test kit overrides them to give each node a simulated machine.
  */
 public interface Host extends NanoClock, EpochClock
 {
@@ -180,6 +181,12 @@ public interface Host extends NanoClock, EpochClock
     default <T> CompletableFuture<T> newFuture()
     {
         return new CompletableFuture<>();
+    }
+
+    /** Returns the device that holds a directory. */
+    default Disk disk(final Path directory)
+    {
+        return Disk.REAL;
     }
 
     /** Opens a simulated endpoint for a bind address. Returns null if the caller must bind a real socket. */

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import io.hearsay.internal.host.Disk;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -53,9 +54,9 @@ final class ActiveSegment implements AutoCloseable
     }
 
     /** Syncs all bytes before the offset to disk. Called on the maintenance thread. */
-    void force(final int offset) throws IOException
+    void force(final Disk disk, final int offset) throws IOException
     {
-        memory.force(forcedOffset, offset);
+        memory.force(disk, forcedOffset, offset);
         forcedOffset = offset;
     }
 

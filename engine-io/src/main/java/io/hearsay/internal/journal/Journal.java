@@ -9,6 +9,7 @@ import io.hearsay.internal.core.spi.MessageJournal.RangeHandler;
 import io.hearsay.internal.core.spi.MessageJournal.ReadHandler;
 import io.hearsay.internal.core.spi.MessageJournal.StartHandler;
 import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.host.Disk;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.ServiceTask;
 import io.hearsay.internal.host.Signal;
@@ -32,6 +33,7 @@ public final class Journal implements MessageJournal, AutoCloseable
     private static final long CLOSE_TIMEOUT_S = 30;
 
     private final DirectoryLock directory;
+    private final Disk disk;
     private final DamageReport damage;
     private final RangeTable history;
     private final StoredOrigins stored;
@@ -76,6 +78,8 @@ public final class Journal implements MessageJournal, AutoCloseable
         errorHandler = context.errorHandler();
         signal = new Signal(context.host());
         isSyncedPerBatch = context.syncPolicy() == SyncPolicy.EACH_BATCH;
+        disk = context.disk();
+        disk.onMapped(writer::position);
     }
 
     /**
@@ -372,6 +376,7 @@ public final class Journal implements MessageJournal, AutoCloseable
         {
             if (thread == null)
             {
+                disk.awaitDevice(); // A simulated maintenance thread may be blocked in the middle of a cycle.
                 maintenance.onClose();
             }
             else

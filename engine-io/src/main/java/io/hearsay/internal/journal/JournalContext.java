@@ -6,6 +6,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.spi.MessageJournal;
+import io.hearsay.internal.host.Disk;
 import io.hearsay.internal.host.Host;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.EpochClock;
@@ -18,14 +19,13 @@ import org.agrona.concurrent.SystemNanoClock;
  */
 public final class JournalContext
 {
-    private static final int DEFAULT_SEGMENT_LENGTH = 64 * 1024 * 1024;
     private static final int DEFAULT_MAX_ORIGINS = 65_536;
     private static final int DEFAULT_MAX_RANGES = MessageJournal.MAX_RESTORED_RANGES;
     private static final int MAX_MAX_ORIGINS = 1024 * 1024;
     private static final int MAX_MAX_RANGES = 64 * 1024;
 
     private final Path directory;
-    private int segmentLength = DEFAULT_SEGMENT_LENGTH;
+    private int segmentLength = Disk.REAL.segmentLength();
     private SyncPolicy syncPolicy = SyncPolicy.INTERVAL;
     private long syncIntervalNs = EngineOption.JOURNAL_SYNC_INTERVAL.defaultValue();
     private long retainedLength = EngineOption.JOURNAL_LENGTH.defaultValue();
@@ -112,6 +112,11 @@ public final class JournalContext
     Host host()
     {
         return host;
+    }
+
+    Disk disk()
+    {
+        return host.disk(directory);
     }
 
     boolean isManualMaintenance()

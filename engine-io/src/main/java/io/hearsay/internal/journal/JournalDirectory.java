@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.TreeMap;
 
 import io.hearsay.internal.crypto.keys.PathCheck;
+import io.hearsay.internal.host.Disk;
 import io.hearsay.internal.shm.DirectoryLock;
 import org.agrona.SystemUtil;
 
@@ -86,13 +87,13 @@ final class JournalDirectory
     }
 
     /** Syncs the directory entries to disk, so that file creations and renames survive a power failure. */
-    static void force(final Path directory) throws IOException
+    static void force(final Disk disk, final Path directory) throws IOException
     {
         if (SystemUtil.isLinux() || SystemUtil.isMac())
         {
             try (FileChannel channel = FileChannel.open(directory, READ))
             {
-                channel.force(true);
+                disk.force(directory, channel, true);
             }
         }
     }

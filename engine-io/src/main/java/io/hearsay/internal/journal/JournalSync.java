@@ -11,6 +11,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 
+import io.hearsay.internal.host.Disk;
 import org.agrona.SystemUtil;
 
 /**
@@ -132,14 +133,14 @@ final class JournalSync
             final ActiveSegment active = segment.active();
             if (active == null)
             {
-                forceFile(segment.path);
+                forceFile(context.disk(), segment.path);
                 syncedPosition = segment.unforcedEnd();
                 segment.unforcedEnd(0);
             }
             else
             {
                 final long end = active.endPosition();
-                active.force((int)(end - active.firstPosition));
+                active.force(context.disk(), (int)(end - active.firstPosition));
                 syncedPosition = end;
             }
             isFailing = false;
@@ -162,11 +163,11 @@ final class JournalSync
      * Syncs a file to disk after it has been unmapped. Syncing a mapped file is slower, because the kernel must
      * write-protect each mapped page, which requires a TLB shootdown.
      */
-    static void forceFile(final Path path) throws IOException
+    static void forceFile(final Disk disk, final Path path) throws IOException
     {
         try (FileChannel channel = FileChannel.open(path, MODE, LinkOption.NOFOLLOW_LINKS))
         {
-            channel.force(false);
+            disk.force(path, channel, false);
         }
         catch (final IOException ex)
         {

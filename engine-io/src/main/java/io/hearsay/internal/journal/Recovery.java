@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.TreeMap;
 
+import io.hearsay.internal.host.Disk;
 import io.hearsay.internal.shm.InvalidFileException;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
@@ -21,6 +22,7 @@ final class Recovery
     private final DamageReport damage;
     private final SegmentScan scan;
     private final RangeTable history;
+    private final Disk disk;
     private final boolean isForced;
     /** The journal segments found during recovery, oldest first. The last segment may be open for appending. */
     final ArrayDeque<StoredSegment> segments = new ArrayDeque<>();
@@ -32,6 +34,7 @@ final class Recovery
         throws IOException
     {
         final Path directory = context.directory();
+        disk = context.disk();
         isForced = context.isForced();
         this.damage = damage;
         this.history = history;
@@ -213,9 +216,9 @@ final class Recovery
         {
             if (isForced)
             {
-                JournalSync.forceFile(segment.path);
+                JournalSync.forceFile(disk, segment.path);
             }
-            segment.indexed(SegmentIndex.write(segment, history, isForced));
+            segment.indexed(SegmentIndex.write(disk, segment, history, isForced));
         }
         catch (final IOException ignore)
         {

@@ -111,7 +111,7 @@ final class SegmentCatalog
     {
         try
         {
-            segment.indexed(SegmentIndex.write(segment, history, context.isForced()));
+            segment.indexed(SegmentIndex.write(context.disk(), segment, history, context.isForced()));
             isIndexFailing = false;
             return true;
         }

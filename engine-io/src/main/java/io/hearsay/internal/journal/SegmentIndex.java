@@ -15,6 +15,7 @@ import java.util.zip.CheckedOutputStream;
 import io.hearsay.internal.core.spi.MessageJournal.RangeHandler;
 import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.wire.RangeFlyweight;
+import io.hearsay.internal.host.Disk;
 import io.hearsay.internal.shm.InvalidFileException;
 import io.hearsay.internal.shm.MappedFiles;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -100,7 +101,8 @@ final class SegmentIndex
      * If the write fails, any previous index file is unchanged. If <code>isForced</code> is false, the file is not
      * synced to disk, so a power failure may corrupt it.
      */
-    static SegmentIndex write(final StoredSegment segment, final RangeTable history, final boolean isForced)
+    static SegmentIndex write(
+        final Disk disk, final StoredSegment segment, final RangeTable history, final boolean isForced)
         throws IOException
     {
         final Path path = segment.path.resolveSibling(SegmentDescriptor.indexName(segment.firstPosition));
@@ -108,6 +110,8 @@ final class SegmentIndex
         try (FileChannel channel = FileChannel.open(
             temporary, Set.of(WRITE, CREATE, TRUNCATE_EXISTING), MappedFiles.ownerOnly(temporary, "rw-------")))
         {
+            final int count = segment.ranges().total() + history.total() + history.positionCount();
+            disk.beforeWrite(temporary, 0, HEADER_LENGTH + (long)count * RangeFlyweight.LENGTH + Integer.BYTES);
             final CheckedOutputStream checked = new CheckedOutputStream(
                 new BufferedOutputStream(Channels.newOutputStream(channel)), new CRC32C());
             final DataOutputStream out = new DataOutputStream(checked);
@@ -135,7 +139,7 @@ final class SegmentIndex
             out.flush();
             if (isForced)
             {
-                channel.force(true);
+                disk.force(temporary, channel, true);
             }
         }
         catch (final IOException ex)

@@ -12,6 +12,7 @@ import net.openhft.chronicle.bytes.MappedBytesStore;
 import net.openhft.chronicle.bytes.MappedFile;
 import net.openhft.chronicle.core.io.BackgroundResourceReleaser;
 import net.openhft.chronicle.core.io.ReferenceOwner;
+import io.hearsay.internal.host.Disk;
 import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -117,7 +118,7 @@ final class SegmentMemory implements AutoCloseable
      * Syncs only the given byte range to disk. Syncing the whole file would make later appends about 40 times slower:
      * the kernel write-protects each page that it syncs, so the next write to that page causes a page fault.
      */
-    void force(final int from, final int to) throws IOException
+    void force(final Disk disk, final int from, final int to) throws IOException
     {
         try
         {
@@ -133,7 +134,7 @@ final class SegmentMemory implements AutoCloseable
                 // effect without the JNA library.
                 forced = file.raf().getChannel().map(FileChannel.MapMode.READ_WRITE, 0, length);
             }
-            forced.force(from, to - from);
+            disk.force(file.file().toPath(), forced, from, to - from);
         }
         catch (final UncheckedIOException ex)
         {

@@ -79,7 +79,7 @@ final class SegmentPreparation implements AutoCloseable
             {
                 // This file belonged to a removed segment and was renamed for reuse. Sync the rename before overwriting
                 // the file, or a power failure could bring back the old segment with corrupt contents.
-                JournalDirectory.force(context.directory());
+                JournalDirectory.force(context.disk(), context.directory());
             }
             channel = FileChannel.open(temporary, WRITE, NOFOLLOW_LINKS);
             // Clear the old segment's header before overwriting its records. A reader that still maps the file checks
@@ -127,6 +127,7 @@ final class SegmentPreparation implements AutoCloseable
         {
             SegmentDescriptor.putHeader(new UnsafeBuffer(block), firstPosition, length, createdMs);
         }
+        context.disk().beforeWrite(temporary, written, BLOCK_LENGTH);
         context.blockWriter().write(channel, block, written);
         if (written == 0)
         {
@@ -146,7 +147,7 @@ final class SegmentPreparation implements AutoCloseable
             if (context.isForced())
             {
                 // Sync the directory, because syncing a file does not persist its directory entry.
-                JournalDirectory.force(context.directory());
+                JournalDirectory.force(context.disk(), context.directory());
             }
             memory = SegmentMemory.map(path, length, length, false);
         }

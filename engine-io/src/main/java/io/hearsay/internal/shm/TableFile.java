@@ -19,6 +19,7 @@ import io.hearsay.internal.core.table.TableClock;
 import io.hearsay.internal.core.table.TableLayout;
 import io.hearsay.internal.core.table.TableReader;
 import io.hearsay.internal.core.table.TableReplica;
+import io.hearsay.internal.host.Disk;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 import org.agrona.IoUtil;
@@ -77,7 +78,8 @@ public final class TableFile implements TableMemory, AutoCloseable
      * The state of a file that is open for writing. It uses a <code>RandomAccessFile</code>, because interrupting the
      * agent thread would close a channel.
      */
-    private record Writing(File path, RandomAccessFile file, byte[] block, boolean isPersistent, long hashSeed)
+    private record Writing(
+        Disk disk, File path, RandomAccessFile file, byte[] block, boolean isPersistent, long hashSeed)
     {
     }
 
@@ -87,6 +89,11 @@ public final class TableFile implements TableMemory, AutoCloseable
         this.tableLength = tableLength;
         this.writing = writing;
         memory = new UnsafeBuffer(mapped, MEMORY_OFFSET, new TableLayout(tableLength).memoryLength());
+        if (writing != null)
+        {
+            final TableReader reader = newReader();
+            writing.disk.onMapped(() -> isClosed ? -1 : reader.version());
+        }
     }
 
     /**
@@ -97,6 +104,7 @@ public final class TableFile implements TableMemory, AutoCloseable
      * @param hashSeed a secret random number.
      */
     public static TableFile open(
+        final Disk disk,
         final Path directory,
         final int tableLength,
         final boolean isPersistent,
@@ -106,7 +114,7 @@ public final class TableFile implements TableMemory, AutoCloseable
         final Path path = directory.resolve(FILE_NAME);
         if (Files.exists(path, LinkOption.NOFOLLOW_LINKS))
         {
-            final TableFile existing = openToWrite(path, isPersistent, hashSeed);
+            final TableFile existing = openToWrite(disk, path, isPersistent, hashSeed);
             if (existing.tableLength == tableLength)
             {
                 return existing;
@@ -118,18 +126,18 @@ public final class TableFile implements TableMemory, AutoCloseable
                     throw new InvalidFileException(path + " was created with a larger hearsay.tableLength. Set it to " +
                         existing.tableLength + ", or delete the file if another node has a copy of the table.");
                 }
-                create(path, tableLength, existing, errorHandler);
+                create(disk, path, tableLength, existing, errorHandler);
             }
         }
         else
         {
-            create(path, tableLength, null, errorHandler);
+            create(disk, path, tableLength, null, errorHandler);
         }
-        return openToWrite(path, isPersistent, hashSeed);
+        return openToWrite(disk, path, isPersistent, hashSeed);
     }
 
-    private static TableFile openToWrite(final Path path, final boolean isPersistent, final long hashSeed)
-        throws IOException
+    private static TableFile openToWrite(
+        final Disk disk, final Path path, final boolean isPersistent, final long hashSeed) throws IOException
     {
         try (FileChannel channel = MappedFiles.open(path))
         {
@@ -138,7 +146,7 @@ public final class TableFile implements TableMemory, AutoCloseable
             {
                 return wrap(
                     path, map(path, channel, READ_WRITE),
-                    new Writing(path.toFile(), file, new byte[BLOCK_LENGTH], isPersistent, hashSeed));
+                    new Writing(disk, path.toFile(), file, new byte[BLOCK_LENGTH], isPersistent, hashSeed));
             }
             catch (final IOException ex)
             {
@@ -150,14 +158,18 @@ public final class TableFile implements TableMemory, AutoCloseable
 
     /** Writes the file under a temporary name and then renames it, so that a crash cannot leave a partial file. */
     private static void create(
-        final Path path, final int tableLength, final TableFile existing, final ErrorHandler errorHandler)
-        throws IOException
+        final Disk disk,
+        final Path path,
+        final int tableLength,
+        final TableFile existing,
+        final ErrorHandler errorHandler) throws IOException
     {
         final Path temporary = path.resolveSibling(FILE_NAME + ".new");
         Files.deleteIfExists(temporary);
-        try (FileChannel channel = MappedFiles.create(
-            temporary, MEMORY_OFFSET + new TableLayout(tableLength).initialLength(), fileLength(tableLength)))
+        final int initialLength = MEMORY_OFFSET + new TableLayout(tableLength).initialLength();
+        try (FileChannel channel = MappedFiles.create(temporary, initialLength, fileLength(tableLength)))
         {
+            disk.beforeWrite(temporary, 0, initialLength);
             final ByteBuffer header = ByteBuffer.allocate(LENGTH_OFFSET + Integer.BYTES).order(ByteOrder.nativeOrder());
             header.putLong(MAGIC_OFFSET, MAGIC).putInt(VERSION_OFFSET, LAYOUT_VERSION);
             header.putInt(LENGTH_OFFSET, tableLength);
@@ -165,13 +177,13 @@ public final class TableFile implements TableMemory, AutoCloseable
         }
         if (existing != null)
         {
-            try (TableFile file = openToWrite(temporary, true, existing.hashSeed()))
+            try (TableFile file = openToWrite(disk, temporary, true, existing.hashSeed()))
             {
                 // The copy does not advance table time, so the clock needs no real readings.
                 final TableClock clock = new TableClock(0, 0);
                 final TableReplica source = new TableReplica(existing.tableLength, existing, clock, errorHandler);
                 new TableReplica(tableLength, file, clock, errorHandler).copyFrom(source);
-                file.mapped.force();
+                disk.force(temporary, file.mapped, 0, file.mapped.capacity());
             }
         }
         Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE);
@@ -273,6 +285,7 @@ public final class TableFile implements TableMemory, AutoCloseable
 
         try
         {
+            writing.disk.beforeWrite(writing.path.toPath(), MEMORY_OFFSET + offset, length);
             for (int done = 0; done < length; done += BLOCK_LENGTH)
             {
                 final int count = Math.min(BLOCK_LENGTH, length - done);

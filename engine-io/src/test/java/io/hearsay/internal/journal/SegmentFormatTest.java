@@ -10,6 +10,7 @@ import java.util.HexFormat;
 import java.util.SplittableRandom;
 import java.util.zip.CRC32C;
 
+import io.hearsay.internal.host.Disk;
 import io.hearsay.internal.shm.InvalidFileException;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
@@ -111,7 +112,7 @@ class SegmentFormatTest
         history.start(2, 1);
         history.add(2, 2, 3);
         history.add(2, 5, 7);
-        SegmentIndex.write(segment, history, true);
+        SegmentIndex.write(Disk.REAL, segment, history, true);
 
         final byte[] bytes = Files.readAllBytes(directory.resolve("0000000000100000.index"));
         final String expected =
@@ -164,7 +165,7 @@ class SegmentFormatTest
         }
         final StoredSegment segment = new StoredSegment(
             directory.resolve("0000000000100000.journal"), 1 << 20, 1 << 20, ranges);
-        segment.indexed(SegmentIndex.write(segment, ranges, false));
+        segment.indexed(SegmentIndex.write(Disk.REAL, segment, ranges, false));
         assertNull(segment.ranges());
         assertEquals(ranges.size(), segment.originCount());
         for (final OriginRanges expected : ranges.byAge())
@@ -191,7 +192,7 @@ class SegmentFormatTest
         {
             segment.ranges().add(i % 5, 1 + 2 * i, 1 + 2 * i);
         }
-        SegmentIndex.write(segment, segment.ranges(), false);
+        SegmentIndex.write(Disk.REAL, segment, segment.ranges(), false);
         final byte[] bytes = Files.readAllBytes(file);
         int rejectedCount = 0;
         for (int offset = 0; offset < bytes.length - 4; offset += 4)

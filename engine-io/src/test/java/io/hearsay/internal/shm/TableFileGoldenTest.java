@@ -9,6 +9,7 @@ import io.hearsay.internal.core.table.EntryFlyweight;
 import io.hearsay.internal.core.table.TableClock;
 import io.hearsay.internal.core.table.TableReplica;
 import io.hearsay.internal.formats.GoldenFiles;
+import io.hearsay.internal.host.Disk;
 import org.agrona.LangUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
@@ -46,7 +47,7 @@ class TableFileGoldenTest
     void shouldWriteGoldenFile() throws IOException
     {
         final int length = valueOffset + entry.putStringWithoutLengthAscii(valueOffset, "100");
-        try (TableFile file = TableFile.open(directory, TABLE_LENGTH, true, 1, LangUtil::rethrowUnchecked))
+        try (TableFile file = TableFile.open(Disk.REAL, directory, TABLE_LENGTH, true, 1, LangUtil::rethrowUnchecked))
         {
             final TableReplica replica = replicaOf(file);
             EntryFlyweight.stamp(entry, 0, NOW_US, 42, 1);
@@ -64,7 +65,7 @@ class TableFileGoldenTest
         final Path path = directory.resolve(TableFile.FILE_NAME);
         Files.createFile(path, MappedFiles.ownerOnly(path, "rw-------"));
         Files.write(path, GoldenFiles.read(FORMAT).get(TableFile.FILE_NAME));
-        try (TableFile file = TableFile.open(directory, tableLength, true, 2, LangUtil::rethrowUnchecked))
+        try (TableFile file = TableFile.open(Disk.REAL, directory, tableLength, true, 2, LangUtil::rethrowUnchecked))
         {
             assertTrue(replicaOf(file).covers(42, 1));
             final UnsafeBuffer value = new UnsafeBuffer(new byte[8]);

@@ -53,6 +53,13 @@ final class CoroutineScheduler implements Scheduler
         while (loop.hasBlocked);
     }
 
+    /** The action runs the interrupted thread, and returns when that thread has blocked again or ended. */
+    @Override
+    public Runnable interrupter()
+    {
+        return current == null ? () -> {} : current::resume;
+    }
+
     @Override
     public void close()
     {
@@ -69,6 +76,7 @@ final class CoroutineScheduler implements Scheduler
         private final Semaphore yielded = new Semaphore(0);
         private final long limitNs;
         private boolean hasBlocked;
+        private long resumeCount;
         private Throwable failure;
 
         Coroutine(final long limitNs)
@@ -102,7 +110,14 @@ final class CoroutineScheduler implements Scheduler
         {
             hasBlocked = true;
             suspended.add(this);
-            network.schedule(durationNs, this::resume);
+            final long expectedCount = resumeCount;
+            network.schedule(durationNs, () ->
+            {
+                if (resumeCount == expectedCount)
+                {
+                    resume();
+                }
+            });
             yielded.release();
             resumed.acquireUninterruptibly();
         }
@@ -112,6 +127,7 @@ final class CoroutineScheduler implements Scheduler
         {
             final Coroutine caller = current;
             current = this;
+            resumeCount++;
             suspended.remove(this);
             resumed.release();
             yielded.acquireUninterruptibly();

@@ -8,6 +8,12 @@ interface Scheduler extends AutoCloseable
     /** Blocks the caller for at least the given virtual time, while other simulated threads run. */
     void sleep(long durationNs);
 
+    /** Returns an action that ends the current sleep of the calling thread early, if the scheduler supports that. */
+    default Runnable interrupter()
+    {
+        return () -> {};
+    }
+
     /** Resumes the simulated threads that are still blocked, so that they can terminate. */
     @Override
     default void close()

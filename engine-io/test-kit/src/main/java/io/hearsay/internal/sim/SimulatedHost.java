@@ -1,8 +1,8 @@
 package io.hearsay.internal.sim;
 
-import io.hearsay.Endpoint;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.EngineProperty;
+import io.hearsay.internal.host.Disk;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.simnet.SimulatedClock;
 import io.hearsay.internal.simnet.SimulatedNetwork;
@@ -10,6 +10,7 @@ import io.hearsay.internal.simnet.SimulatedTransport;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -48,6 +49,9 @@ public final class SimulatedHost implements Host
     private static final int SOCKET_DATAGRAMS = (int)(EngineOption.SOCKET_BUFFER_LENGTH.defaultValue() / 1_408);
     private static final long MIN_SLEEP_NS = 50_000;
     private static final int MAX_FUTILE_CYCLES = 1_000;
+    /** The CPU time of a duty cycle that has done work, and of each received datagram, under a CPU limit. */
+    private static final long CYCLE_COST_NS = 20_000;
+    private static final long DATAGRAM_COST_NS = 50_000;
     private static final List<EngineProperty> OVERRIDDEN = List.of(
         EngineProperty.DISCOVERY, EngineProperty.ADVERTISE, EngineProperty.KEY_FILE, EngineProperty.ALGORITHM,
         EngineProperty.ACCEPTED_ALGORITHMS, EngineProperty.CERTIFICATES, EngineProperty.ALLOWED_IDENTITIES);
@@ -58,6 +62,8 @@ public final class SimulatedHost implements Host
     private final SplittableRandom random;
     private final SimulatedClock clock;
     private final List<DutyCycle> threads = new ArrayList<>();
+    /** Interrupts each thread that is blocked in a system call, in the order in which they blocked. */
+    private final List<Runnable> blockedCalls = new ArrayList<>();
     private final Timer idleTimer = new IdleTimer();
     private final String address;
     private SimulatedTransport transport;
@@ -66,6 +72,11 @@ public final class SimulatedHost implements Host
     /** The thread that polls the socket, or null until it has received a datagram. */
     private DutyCycle receiver;
     private long resumeNs;
+    private SimulatedDisk.Mount mount;
+    private CpuLimit cpuLimit = CpuLimit.NONE;
+    /** The time until which earlier duty cycles occupy the processor. */
+    private long busyUntilNs;
+    private long datagramCount;
     private boolean isDead;
 
     SimulatedHost(
@@ -136,6 +147,34 @@ public final class SimulatedHost implements Host
         return network.nowNs() < resumeNs;
     }
 
+    /**
+     * Starves the process for a time. It runs on one processor, and only for the first part of each period. Its work
+     * then takes virtual time, so that it receives at most 20 datagrams per millisecond of run time.
+     *
+     * @param runTime the time for which the process runs in each period, at least 100 microseconds.
+     */
+    public void limitCpu(final Duration runTime, final Duration period, final Duration duration)
+    {
+        if (runTime.toNanos() < 2 * DATAGRAM_COST_NS || runTime.compareTo(period) > 0)
+        {
+            throw new IllegalArgumentException(
+                "Invalid run time " + runTime + ": expected a value from 100 microseconds to " + period + ".");
+        }
+
+        final long nowNs = network.nowNs();
+        cpuLimit = new CpuLimit(nowNs, nowNs + duration.toNanos(), runTime.toNanos(), period.toNanos());
+    }
+
+    /**
+     * Gives this host a disk. Call this method before building the node.
+     *
+     * @throws IllegalStateException if another node is using the disk.
+     */
+    public void mount(final SimulatedDisk disk)
+    {
+        mount = disk.mount(this);
+    }
+
     /** Ends the process without notifying its peers, like SIGKILL. Idempotent. */
     public void kill()
     {
@@ -143,6 +182,8 @@ public final class SimulatedHost implements Host
         {
             isDead = true;
             CloseHelper.close(transport);
+            // The calls must end first, because their threads use resources that the aborts release.
+            List.copyOf(blockedCalls).forEach(Runnable::run);
             final List<AutoCloseable> aborts = new ArrayList<>();
             // Abort the threads from newest to oldest, because newer threads depend on older threads.
             threads.forEach(thread -> aborts.add(0, thread.abort::run));
@@ -176,6 +217,18 @@ public final class SimulatedHost implements Host
     void wakeAfter(final long delayNs)
     {
         network.schedule(Math.max(0, delayNs), this::wake);
+    }
+
+    /** Blocks the calling thread in a system call until a time has passed and it can run, or the host is killed. */
+    void blockInCall(final long durationNs)
+    {
+        final Runnable interrupter = simulation.interrupter();
+        blockedCalls.add(interrupter);
+        for (long ns = durationNs; ns > 0 && !isDead; ns = runnableNs() - network.nowNs())
+        {
+            simulation.sleep(ns);
+        }
+        blockedCalls.remove(interrupter);
     }
 
     void await(final BooleanSupplier condition)
@@ -246,7 +299,7 @@ public final class SimulatedHost implements Host
         while (remainingNs > 0 && !isDead)
         {
             simulation.sleep(remainingNs);
-            remainingNs = resumeNs - network.nowNs();
+            remainingNs = runnableNs() - network.nowNs();
         }
         if (isDead)
         {
@@ -302,16 +355,47 @@ public final class SimulatedHost implements Host
     }
 
     @Override
+    public Disk disk(final Path directory)
+    {
+        return mount != null && mount.contains(directory) ? mount : SimulatedDisk.FAULTLESS;
+    }
+
+    @Override
     public Endpoint open(final String bind)
     {
         transport = network.open(address).receiveCapacity(SOCKET_DATAGRAMS);
         transport.onArrival(this::onArrival);
-        transport.pollObserver(packet -> receiver = currentThread);
+        transport.pollObserver(this::onPolled);
         if (properties.containsKey(EngineProperty.MULTICAST.key()))
         {
             transport.multicast(SimulatedNetwork.MAX_DATAGRAM_LENGTH);
         }
         return new Endpoint(transport, address, other -> address);
+    }
+
+    private void onPolled(final byte[] packet)
+    {
+        receiver = currentThread;
+        datagramCount++;
+    }
+
+    /** Returns the earliest time at which a thread can run. */
+    private long runnableNs()
+    {
+        return cpuLimit.finishNs(Math.max(network.nowNs(), Math.max(resumeNs, busyUntilNs)), 0);
+    }
+
+    private void afterCycle(final int work)
+    {
+        if (work != 0 && cpuLimit.isActive(network.nowNs()))
+        {
+            busyUntilNs = cpuLimit.finishNs(network.nowNs(), CYCLE_COST_NS + datagramCount * DATAGRAM_COST_NS);
+        }
+        datagramCount = 0;
+        if (mount != null && !isDead)
+        {
+            mount.afterCycle();
+        }
     }
 
     private void onArrival()
@@ -350,7 +434,7 @@ public final class SimulatedHost implements Host
 
         final void scheduleWithin(final long intervalNs)
         {
-            final long startNs = Math.max(network.nowNs(), resumeNs);
+            final long startNs = runnableNs();
             if (dueNs > startNs + intervalNs)
             {
                 dueNs = startNs + random.nextLong(intervalNs / 2, intervalNs);
@@ -442,12 +526,18 @@ public final class SimulatedHost implements Host
         @Override
         void onExpiry()
         {
+            if (cpuLimit.isActive(network.nowNs()) && runnableNs() > network.nowNs())
+            {
+                scheduleWithin(MIN_IDLE_NS);
+                return;
+            }
             if (sleepNs != null && !isBusy && !isSuspended() && trySleep())
             {
                 return;
             }
 
             final int work = isSuspended() ? 0 : doWork();
+            afterCycle(work);
             isBusy = work > 0;
             futileCount = work == 0 && !isSuspended() ? futileCount + 1 : 0;
             if (work == TERMINATED)

@@ -48,6 +48,7 @@ public final class Simulation implements AutoCloseable
     private final Path directory;
     private final Path clusterKey;
     private final List<SimulatedHost> hosts = new ArrayList<>();
+    private final List<SimulatedDisk> disks = new ArrayList<>();
     private long maxIdleNs = DEFAULT_MAX_IDLE_NS;
     private long cycleNs = SimulatedHost.MIN_IDLE_NS;
     private int addressCount;
@@ -111,6 +112,14 @@ public final class Simulation implements AutoCloseable
         {
             throw new UncheckedIOException(ex);
         }
+    }
+
+    /** Creates an empty disk. The name must be unique in this simulation. */
+    public SimulatedDisk newDisk(final String name)
+    {
+        final SimulatedDisk disk = new SimulatedDisk(network, directory.resolve("disk-" + name));
+        disks.add(disk);
+        return disk;
     }
 
     /** Returns an address that no host has used. */
@@ -189,6 +198,11 @@ public final class Simulation implements AutoCloseable
         scheduler.sleep(durationNs);
     }
 
+    Runnable interrupter()
+    {
+        return scheduler.interrupter();
+    }
+
     void onFailure(final Throwable ex)
     {
         failure = failure == null ? ex : failure;
@@ -204,6 +218,7 @@ public final class Simulation implements AutoCloseable
         }
         finally
         {
+            disks.forEach(SimulatedDisk::close);
             IoUtil.delete(directory.toFile(), true);
         }
     }

@@ -5,16 +5,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
+import io.hearsay.Hearsay;
+import io.hearsay.Topic;
 import io.hearsay.internal.simnet.LinkRate;
 import io.hearsay.internal.simnet.NetworkEvent;
+import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.SimulatedNetwork;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofNanos;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class SimulationTest
 {
@@ -52,6 +57,33 @@ class SimulationTest
             assertEquals(List.of(), events);
             simulation.run(ofSeconds(2));
             assertEquals(List.of("blocked", "running"), events);
+        }
+    }
+
+    @Test
+    void shouldLimitThroughputOfStarvedHost()
+    {
+        try (Simulation simulation = Simulation.inline(1))
+        {
+            simulation.network().defaultLink(SimulatedLink.LAN);
+            final SimulatedHost a = simulation.newHost("a", simulation.newAddress(), "", Map.of());
+            final SimulatedHost b = simulation.newHost("b", simulation.newAddress(), a.address(), Map.of());
+            final Topic<String> topic = a.call(() -> Hearsay.builder().build().start()).topic("bulk");
+            b.call(() -> Hearsay.builder().build().start()).topic("bulk").subscribe(message -> events.add(""));
+            simulation.run(ofSeconds(1));
+
+            b.limitCpu(ofMillis(4), ofMillis(200), ofSeconds(2));
+            int count = 0;
+            for (int i = 0; i < 4_000; i++)
+            {
+                count += topic.tryPublish("x".repeat(1_000)) ? 1 : 0;
+                simulation.run(ofNanos(500_000));
+            }
+            assertTrue(events.size() > 200 && events.size() < 1_200, events.size() + " messages were received");
+            assertTrue(count < 4_000, "The publisher should have been back pressured.");
+
+            simulation.run(ofSeconds(2));
+            assertEquals(count, events.size());
         }
     }
 

@@ -1,0 +1,283 @@
+package io.hearsay.internal.sim;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.MappedByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongSupplier;
+
+import io.hearsay.internal.host.Disk;
+import io.hearsay.internal.shm.MappedFiles;
+import io.hearsay.internal.simnet.SimulatedNetwork;
+
+/**
+ * A storage device for one journal directory, which outlives the processes that {@linkplain SimulatedHost#mount mount}
+ * it. The files are real, and stand for the page cache. Their contents become durable when a process syncs them, and
+ * when the kernel writes them back, which it does every {@link #WRITEBACK_INTERVAL} after the creation of the disk.
+ */
+public final class SimulatedDisk
+{
+    /** The interval at which all unsynced changes become durable, as with the default settings of Linux. */
+    public static final Duration WRITEBACK_INTERVAL = Duration.ofSeconds(30);
+
+    /**
+     * The length of journal segments in a simulation. Short segments make a start cheap, and let a short scenario reach
+     * the end of a segment. A journal has one or two segments of preallocated space when its disk becomes full.
+     */
+    public static final int SEGMENT_LENGTH = 1024 * 1024;
+
+    /** The device for all other directories. It has no faults, so it does not need to sync. */
+    static final Disk FAULTLESS = new Disk()
+    {
+        @Override
+        public int segmentLength()
+        {
+            return SEGMENT_LENGTH;
+        }
+
+        @Override
+        public void force(final Path path, final FileChannel channel, final boolean hasMetadata)
+        {
+        }
+
+        @Override
+        public void force(final Path file, final MappedByteBuffer mapped, final int position, final int length)
+        {
+        }
+    };
+
+    private final SimulatedNetwork network;
+    private final Path directory;
+    private final DurableFiles files;
+    private Mount mount;
+    private long fullUntilNs;
+    private long hungUntilNs;
+    private boolean isDirty;
+
+    SimulatedDisk(final SimulatedNetwork network, final Path root)
+    {
+        this.network = network;
+        directory = root.resolve("files");
+        try
+        {
+            Files.createDirectory(root, MappedFiles.ownerOnly(root, "rwx------"));
+            Files.createDirectory(directory, MappedFiles.ownerOnly(root, "rwx------"));
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+        files = new DurableFiles(directory, root);
+        network.schedule(WRITEBACK_INTERVAL.toNanos(), this::writeBack);
+    }
+
+    /** Returns the directory to use as the <code>journal</code> option. */
+    public Path directory()
+    {
+        return directory;
+    }
+
+    /** Makes every allocation of space fail for a time. Space that was allocated earlier can still be written. */
+    public void fill(final Duration duration)
+    {
+        fullUntilNs = Math.max(fullUntilNs, network.nowNs() + duration.toNanos());
+    }
+
+    /**
+     * Makes the device unresponsive for a time. A write or sync system call blocks the calling thread, which may be the
+     * thread that starts a node. A store to a mapped file suspends the whole process at the end of the duty cycle,
+     * because a thread in a page fault prevents the JVM from reaching a safepoint. Reads come from the page cache.
+     * The simulation must have been created by {@link Simulation#withCoroutines}.
+     */
+    public void hang(final Duration duration)
+    {
+        pollStores();
+        hungUntilNs = Math.max(hungUntilNs, network.nowNs() + duration.toNanos());
+    }
+
+    /**
+     * Discards the file contents, creations, renames and deletions that are not durable.
+     *
+     * @throws IllegalStateException if a node is using this disk.
+     */
+    public void losePower()
+    {
+        requireUnused();
+        try
+        {
+            files.revert();
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+    }
+
+    Mount mount(final SimulatedHost host)
+    {
+        requireUnused();
+        pollStores();
+        mount = new Mount(host);
+        return mount;
+    }
+
+    void close()
+    {
+        files.close();
+    }
+
+    private void requireUnused()
+    {
+        if (mount != null && mount.host.isBound())
+        {
+            throw new IllegalStateException(
+                "The node at " + mount.host.address() + " is using " + directory + ". Kill or close it first.");
+        }
+    }
+
+    private boolean isHung()
+    {
+        return network.nowNs() < hungUntilNs;
+    }
+
+    /** Returns true if a mapped file has been written since the previous call. */
+    private boolean pollStores()
+    {
+        final boolean hasStored = mount != null && mount.pollStores();
+        isDirty |= hasStored;
+        return hasStored;
+    }
+
+    private void writeBack()
+    {
+        network.schedule(WRITEBACK_INTERVAL.toNanos(), this::writeBack);
+        pollStores();
+        if (isDirty && !isHung())
+        {
+            isDirty = false;
+            try
+            {
+                files.syncAll();
+            }
+            catch (final IOException ex)
+            {
+                throw new UncheckedIOException(ex);
+            }
+        }
+    }
+
+    /** The view of the disk from one process. A killed process releases its files, but can no longer write them. */
+    final class Mount implements Disk
+    {
+        private final SimulatedHost host;
+        private final List<LongSupplier> versions = new ArrayList<>();
+        private long version;
+
+        private Mount(final SimulatedHost host)
+        {
+            this.host = host;
+        }
+
+        boolean contains(final Path path)
+        {
+            return directory.equals(path);
+        }
+
+        /** Suspends the process if the duty cycle that has just ended has stored to a hung disk. */
+        void afterCycle()
+        {
+            if (isHung() && pollStores())
+            {
+                host.suspend(Duration.ofNanos(hungUntilNs - network.nowNs()));
+            }
+        }
+
+        @Override
+        public int segmentLength()
+        {
+            return SEGMENT_LENGTH;
+        }
+
+        @Override
+        public void onMapped(final LongSupplier writerVersion)
+        {
+            versions.add(writerVersion);
+        }
+
+        @Override
+        public void awaitDevice()
+        {
+            while (isHung() && !host.isDead())
+            {
+                host.blockInCall(hungUntilNs - network.nowNs());
+            }
+        }
+
+        @Override
+        public void beforeWrite(final Path file, final long position, final long length) throws IOException
+        {
+            awaitDevice();
+            if (host.isDead())
+            {
+                throw new IOException("The process was killed");
+            }
+            if (network.nowNs() < fullUntilNs && !files.isAllocated(file, position, length))
+            {
+                throw new IOException("No space left on device");
+            }
+
+            files.allocate(file, position, length);
+            isDirty = true;
+        }
+
+        @Override
+        public void force(final Path path, final FileChannel channel, final boolean hasMetadata) throws IOException
+        {
+            if (!contains(path))
+            {
+                sync(path, 0, channel.size());
+            }
+            else if (canSync())
+            {
+                files.syncDirectory();
+            }
+        }
+
+        @Override
+        public void force(final Path file, final MappedByteBuffer mapped, final int position, final int length)
+            throws IOException
+        {
+            sync(file, position, length);
+        }
+
+        private void sync(final Path file, final long position, final long length) throws IOException
+        {
+            if (canSync())
+            {
+                files.sync(file, position, length);
+            }
+        }
+
+        private boolean canSync()
+        {
+            awaitDevice();
+            return !host.isDead();
+        }
+
+        private boolean pollStores()
+        {
+            final long previous = version;
+            version = 0;
+            for (final LongSupplier writerVersion : versions)
+            {
+                version = 31 * version + writerVersion.getAsLong();
+            }
+            return version != previous;
+        }
+    }
+}
