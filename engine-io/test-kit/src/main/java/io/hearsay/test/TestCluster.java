@@ -6,12 +6,18 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.PrimitiveIterator;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 import io.hearsay.Hearsay;
 import io.hearsay.internal.sim.SimulatedHost;
@@ -36,18 +42,27 @@ import io.hearsay.internal.simnet.SimulatedNetwork;
  *     assertEquals(a.get("EURUSD"), b.get("EURUSD"));
  * });
  * }</pre>
- * Virtual time advances only during {@link #run} and while a Hearsay call blocks. This class is not thread-safe: use
- * the cluster and its nodes only on the thread that called {@link #test}.
+ * Virtual time advances only during {@link #run} and while a Hearsay call blocks. Loss, delay, bandwidth, clock skew
+ * and partitions are independent of each other. Each remains in effect until it is changed, even if a node restarts.
+ * No duration may exceed 100 years.
+ * <p>
+ * This class is not thread-safe: use the cluster and its nodes only on the thread that called {@link #test}.
  */
 public final class TestCluster
 {
     /** The name of the system property that restricts a test to a single seed, to replay a failure. */
     public static final String SEED = "hearsay.test.seed";
 
+    private static final Duration MAX_DURATION = Duration.ofDays(100 * 365);
+
     final SimulatedNetwork network;
     private final Simulation simulation;
     private final Map<String, SimulatedHost> hosts = new LinkedHashMap<>();
+    private final Map<String, String> addresses = new HashMap<>();
+    private final Map<String, Long> skewsUs = new HashMap<>();
     private final List<String> islands = new ArrayList<>(List.of(SimulatedNetwork.OTHERS));
+    private final NetworkConditions conditions;
+    private Supplier<String> seedAddresses = this::oldestAddress;
 
     /** The body of a cluster test, which runs once per seed. */
     @FunctionalInterface
@@ -66,6 +81,7 @@ public final class TestCluster
     {
         this.simulation = simulation;
         network = simulation.network();
+        conditions = new NetworkConditions(network);
     }
 
     /**
@@ -74,14 +90,33 @@ public final class TestCluster
      *
      * @param seeds the number of seeds, which are numbered from 1.
      * @param scenario the test body.
+     * @throws IllegalArgumentException if the number of seeds is not positive, or {@value #SEED} is not a number.
      * @throws AssertionError on the first failure. The message includes the seed.
      */
     public static void test(final int seeds, final Scenario scenario)
     {
-        final Long only = Long.getLong(SEED);
-        for (long seed = only == null ? 1 : only; seed <= (only == null ? seeds : only); seed++)
+        require(seeds > 0, "The number of seeds must be at least 1, but is " + seeds + ".");
+        test(LongStream.rangeClosed(1, seeds), scenario);
+    }
+
+    /**
+     * Works like {@link #test(int, Scenario)} for the given random seeds, such as <code>LongStream.of(6, 42)</code>.
+     *
+     * @param seeds the random seeds, which run in order.
+     * @param scenario the test body.
+     * @throws IllegalArgumentException if the stream is empty, or {@value #SEED} is not a number.
+     * @throws AssertionError on the first failure. The message includes the seed.
+     */
+    public static void test(final LongStream seeds, final Scenario scenario)
+    {
+        final String only = System.getProperty(SEED, "");
+        require(only.matches("(-?\\d+)?"), "Invalid " + SEED + "=" + only + ": expected a whole number.");
+        final PrimitiveIterator.OfLong iterator =
+            (only.isEmpty() ? seeds : LongStream.of(Long.parseLong(only))).iterator();
+        require(iterator.hasNext(), "The stream of seeds is empty. Pass at least one seed.");
+        while (iterator.hasNext())
         {
-            testSeed(seed, scenario);
+            testSeed(iterator.nextLong(), scenario);
         }
     }
 
@@ -113,8 +148,8 @@ public final class TestCluster
 
     /**
      * Starts an application that builds its node itself. The simulation replaces the node's address, key and
-     * discovery. The oldest running node acts as the only seed node, from which the new node learns the other members
-     * as it would in production.
+     * discovery. The new node learns the other members from its {@linkplain #seedNodes seed nodes}, as it would in
+     * production.
      *
      * @param <T> the type of the application.
      * @param name the name that identifies the node in the other methods of this class.
@@ -130,13 +165,24 @@ public final class TestCluster
                 "Node \"" + name + "\" is already running. Kill it first or use another name.");
         }
 
-        final SimulatedHost previous = hosts.remove(name);
-        final String address = previous == null ? simulation.newAddress() : previous.address();
-        final String seed = hosts.values().stream()
-            .filter(SimulatedHost::isBound).map(SimulatedHost::address).findFirst().orElse("");
-        final SimulatedHost host = simulation.newHost(name, address, seed, Map.of());
+        hosts.remove(name);
+        final SimulatedHost host = simulation.newHost(name, address(name), seedAddresses.get(), Map.of());
+        host.clock().skewUs(skewsUs.getOrDefault(name, 0L));
         hosts.put(name, host);
         return host.call(application);
+    }
+
+    /**
+     * Sets the seed nodes of every node that starts or restarts after this call. Until this method is called, a node
+     * gets the oldest running node as its only seed node.
+     *
+     * @param names the names of the seed nodes, which need not have been started yet. With no names, a node waits until
+     *     another node contacts it.
+     */
+    public void seedNodes(final String... names)
+    {
+        final String list = Stream.of(names).map(this::address).collect(Collectors.joining(","));
+        seedAddresses = () -> list;
     }
 
     /**
@@ -155,22 +201,97 @@ public final class TestCluster
      *
      * @param name     the node name.
      * @param duration virtual time until the node resumes.
-     * @throws IllegalArgumentException if there is no such node.
+     * @throws IllegalArgumentException if there is no such node, or the duration is negative.
      */
     public void pause(final String name, final Duration duration)
     {
-        host(name).suspend(duration);
+        host(name).suspend(requireDuration("pause", duration));
     }
 
     /**
-     * Sets the packet loss between all nodes.
+     * Sets the offset of a node's wall clock from virtual time. The running node sees a clock step. To test a node that
+     * starts with a wrong clock, restart it. Monotonic time and {@link #clock()} are not affected.
+     *
+     * @param name the node name.
+     * @param skew the time by which the clock is ahead. It is negative for a clock that is behind, and zero by default.
+     * @throws IllegalArgumentException if there is no such node, or the skew exceeds 50 years in either direction.
+     */
+    public void clockSkew(final String name, final Duration skew)
+    {
+        require(
+            skew.abs().compareTo(MAX_DURATION.dividedBy(2)) <= 0,
+            "Invalid clock skew " + skew + ": expected at most 50 years in either direction.");
+        final long skewUs = TimeUnit.MICROSECONDS.convert(skew);
+        host(name).clock().skewUs(skewUs);
+        skewsUs.put(name, skewUs);
+    }
+
+    /**
+     * Sets the packet loss between all nodes. The default is 0.
      *
      * @param probability the probability that a datagram is dropped, from 0 to 1.
      * @throws IllegalArgumentException if the probability is out of range.
      */
     public void loss(final double probability)
     {
-        network.defaultLink(Simulation.DEFAULT_LINK.withLoss(probability));
+        conditions.loss(requireProbability(probability));
+    }
+
+    /**
+     * Sets the packet loss from one node to another, in addition to the {@linkplain #loss(double) loss between all
+     * nodes}. The reverse direction is not affected.
+     *
+     * @param from the name of the sender.
+     * @param to the name of the receiver.
+     * @param probability the probability that a datagram is dropped, from 0 (the default) to 1.
+     * @throws IllegalArgumentException if a name is unknown, the names are equal, or the probability is out of range.
+     */
+    public void loss(final String from, final String to, final double probability)
+    {
+        requirePath(from, to);
+        conditions.loss(address(from), address(to), requireProbability(probability));
+    }
+
+    /**
+     * Sets the one-way delay between all nodes. Each datagram also has a random delay of up to one millisecond.
+     * Datagrams in flight are not affected.
+     *
+     * @param delay the delay, which is zero by default.
+     * @throws IllegalArgumentException if the delay is negative.
+     */
+    public void delay(final Duration delay)
+    {
+        conditions.delay(requireDuration("delay", delay).toNanos());
+    }
+
+    /**
+     * Sets the delay from one node to another, in addition to the {@linkplain #delay(Duration) delay between all
+     * nodes}. The reverse direction is not affected.
+     *
+     * @param from the name of the sender.
+     * @param to the name of the receiver.
+     * @param delay the delay, which is zero by default.
+     * @throws IllegalArgumentException if a name is unknown, the names are equal, or the delay is negative.
+     */
+    public void delay(final String from, final String to, final Duration delay)
+    {
+        requirePath(from, to);
+        conditions.delay(address(from), address(to), requireDuration("delay", delay).toNanos());
+    }
+
+    /**
+     * Limits the bandwidth of a node's network interface, which all of its peers share. Each direction has this
+     * bandwidth, and queues 50 ms of data or 16 KiB, whichever is more. A full queue drops datagrams.
+     *
+     * @param name the node name.
+     * @param bitsPerSecond the bandwidth for UDP payloads, or {@link Long#MAX_VALUE} (the default) for no limit.
+     * @throws IllegalArgumentException if there is no such node, or the bandwidth is not positive.
+     */
+    public void bandwidth(final String name, final long bitsPerSecond)
+    {
+        require(bitsPerSecond > 0, "Invalid bandwidth of " + bitsPerSecond +
+            " bit/s: expected a positive value, or Long.MAX_VALUE for no limit.");
+        conditions.bandwidth(host(name).address(), bitsPerSecond);
     }
 
     /**
@@ -178,17 +299,18 @@ public final class TestCluster
      * each other.
      *
      * @param names the names of the nodes in the group.
-     * @throws IllegalArgumentException if a name is unknown.
+     * @throws IllegalArgumentException if there are no names, or a name is unknown.
      */
     public void partition(final String... names)
     {
+        require(names.length > 0, "A partition needs at least one node name. To end all partitions, call heal().");
         final String island = "island-" + islands.size();
-        network.group(island, List.of(names).stream().map(name -> host(name).address()).toList());
+        network.group(island, Stream.of(names).map(name -> host(name).address()).toList());
         islands.forEach(other -> network.separate(island, other));
         islands.add(island);
     }
 
-    /** Ends all partitions. The packet loss set by {@link #loss} remains in effect. */
+    /** Ends all partitions. Loss, delay, bandwidth limits and clock skew remain in effect. */
     public void heal()
     {
         network.heal();
@@ -200,10 +322,11 @@ public final class TestCluster
      * exception.
      *
      * @param duration the amount of virtual time.
+     * @throws IllegalArgumentException if the duration is negative.
      */
     public void run(final Duration duration)
     {
-        simulation.run(duration);
+        simulation.run(requireDuration("duration", duration));
     }
 
     /**
@@ -229,6 +352,47 @@ public final class TestCluster
     public ScheduledExecutorService executor(final String name)
     {
         return host(name).newScheduler(name);
+    }
+
+    /** Returns the address of a node, which it keeps across restarts. */
+    private String address(final String name)
+    {
+        return addresses.computeIfAbsent(Objects.requireNonNull(name, "name"), ignore -> simulation.newAddress());
+    }
+
+    private String oldestAddress()
+    {
+        return hosts.values().stream()
+            .filter(SimulatedHost::isBound).map(SimulatedHost::address).findFirst().orElse("");
+    }
+
+    private void requirePath(final String from, final String to)
+    {
+        require(host(from) != host(to), "The sender and the receiver must differ, but both are \"" + from + "\".");
+    }
+
+    private static double requireProbability(final double value)
+    {
+        require(value >= 0 && value <= 1, "Invalid loss probability " + value + ": expected a value from 0 to 1.");
+        return value;
+    }
+
+    private static Duration requireDuration(final String role, final Duration value)
+    {
+        if (value.isNegative() || value.compareTo(MAX_DURATION) > 0)
+        {
+            throw new IllegalArgumentException("Invalid " + role + " " + value + ": expected zero to 100 years.");
+        }
+
+        return value;
+    }
+
+    private static void require(final boolean isValid, final String message)
+    {
+        if (!isValid)
+        {
+            throw new IllegalArgumentException(message);
+        }
     }
 
     private SimulatedHost host(final String name)

@@ -134,7 +134,7 @@ public final class Simulation implements AutoCloseable
      *
      * @param name the default node name.
      * @param address the address that the node binds, regardless of the application's configuration.
-     * @param seed the only address that discovery returns, or an empty string for none.
+     * @param seed the comma-separated addresses that discovery returns, or an empty string for none.
      * @param options the system properties of the host.
      */
     public SimulatedHost newHost(

@@ -1,0 +1,234 @@
+package io.hearsay.test;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+
+import io.hearsay.Hearsay;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+
+import static java.time.Duration.ZERO;
+import static java.time.Duration.ofDays;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** Checks the network conditions, clocks and seeds of a test cluster. All times are virtual. */
+class TestClusterSettingsTest
+{
+    private static final long LOST = -1_000;
+    private static final int JITTER_MS = 3;
+
+    private final Map<String, Hearsay> nodes = new TreeMap<>();
+    private final Map<String, Long> arrivalsMs = new TreeMap<>();
+    private TestCluster cluster;
+    private int messageCount;
+
+    @Test
+    void shouldAddDelayOfPathToGeneralDelay()
+    {
+        withTwoNodes(() ->
+        {
+            cluster.delay("a", "b", ofMillis(30));
+            cluster.delay(ofMillis(20));
+            cluster.loss(0);
+            cluster.loss("a", "b", 0);
+            restart("b");
+            assertEquals(50, latencyMs("a", "b", 0), JITTER_MS);
+            assertEquals(20, latencyMs("b", "a", 0), JITTER_MS);
+
+            cluster.delay("a", "b", ZERO);
+            assertEquals(20, latencyMs("a", "b", 0), JITTER_MS);
+        });
+    }
+
+    @Test
+    void shouldLoseDatagramsInOneDirection()
+    {
+        withTwoNodes(() ->
+        {
+            cluster.loss("a", "b", 1);
+            cluster.loss(0);
+            cluster.delay("a", "b", ofMillis(1));
+            cluster.heal();
+            assertEquals(0, latencyMs("b", "a", 0), JITTER_MS);
+            assertEquals(LOST, latencyMs("a", "b", 0));
+
+            restart("b");
+            assertEquals(1, nodes.get("b").members().size());
+
+            cluster.loss("a", "b", 0);
+            assertTrue(nodes.get("b").awaitMembers(2, ofSeconds(30)));
+        });
+    }
+
+    @Test
+    void shouldApplyGeneralLossToPathWithOtherSettings()
+    {
+        withTwoNodes(() ->
+        {
+            cluster.loss(1);
+            cluster.loss("a", "b", 0);
+            cluster.delay(ofMillis(1));
+
+            assertEquals(LOST, latencyMs("a", "b", 0));
+        });
+    }
+
+    @Test
+    void shouldLimitBandwidthInBothDirections()
+    {
+        withTwoNodes(() ->
+        {
+            cluster.bandwidth("b", 1_000_000);
+            restart("b");
+            assertEquals(85, latencyMs("a", "b", 10_000), 10);
+            assertEquals(85, latencyMs("b", "a", 10_000), 10);
+
+            cluster.bandwidth("b", Long.MAX_VALUE);
+            assertEquals(0, latencyMs("a", "b", 10_000), 40); // The sender still paces at the rate that it measured.
+        });
+    }
+
+    @Test
+    void shouldKeepClockSkewAcrossRestart()
+    {
+        withTwoNodes(() ->
+        {
+            cluster.clockSkew("b", ofSeconds(-7));
+            final long nowMs = cluster.clock().millis();
+
+            restart("b");
+
+            assertEquals(nowMs - 7_000, nodes.get("b").self().startedAt().toEpochMilli());
+        });
+    }
+
+    @Test
+    void shouldStepClockOfRunningNode()
+    {
+        withTwoNodes(() ->
+        {
+            cluster.clockSkew("b", ofDays(1));
+            assertEquals(LOST, latencyMs("a", "b", 0)); // The datagrams are too old for the replay protection.
+
+            cluster.clockSkew("b", ZERO);
+            cluster.run(ofSeconds(30));
+            assertEquals(0, latencyMs("a", "b", 0), JITTER_MS);
+        });
+    }
+
+    @Test
+    void shouldDiscoverClusterOnlyThroughSeedNodes()
+    {
+        TestCluster.test(1, newCluster ->
+        {
+            cluster = newCluster;
+            cluster.seedNodes("absent", "seed");
+            join("a");
+            join("b");
+            restart("b");
+            assertFalse(nodes.get("a").awaitMembers(2, ofSeconds(3)));
+
+            join("seed");
+            assertTrue(nodes.get("a").awaitMembers(3, ofSeconds(30)));
+
+            cluster.seedNodes();
+            assertFalse(cluster.join("alone").awaitMembers(2, ofSeconds(3)));
+        });
+    }
+
+    @Test
+    void shouldRunGivenSeedsUntilOneFails()
+    {
+        final List<Long> seeds = new ArrayList<>();
+
+        final AssertionError failure = assertThrows(AssertionError.class, () ->
+            TestCluster.test(LongStream.of(42, -6, 7), newCluster ->
+            {
+                seeds.add(newCluster.network.seed());
+                assertEquals(1, seeds.size());
+            }));
+
+        assertEquals(List.of(42L, -6L), seeds);
+        assertTrue(failure.getMessage().endsWith("-Dhearsay.test.seed=-6"), failure.getMessage());
+    }
+
+    @Test
+    void shouldRejectInvalidArguments()
+    {
+        final Duration negative = ofMillis(-1);
+        assertRejected("at least 1, but is 0", () -> TestCluster.test(0, ignore -> {}));
+        assertRejected("at least one seed", () -> TestCluster.test(LongStream.empty(), ignore -> {}));
+        withTwoNodes(() ->
+        {
+            assertRejected("needs at least one node name", cluster::partition);
+            assertRejected("Unknown node \"c\"", () -> cluster.partition("a", "c"));
+            assertRejected("Unknown node \"c\"", () -> cluster.loss("a", "c", 1));
+            assertRejected("Unknown node \"c\"", () -> cluster.delay("c", "a", ZERO));
+            assertRejected("Unknown node \"c\"", () -> cluster.bandwidth("c", 1));
+            assertRejected("Unknown node \"c\"", () -> cluster.clockSkew("c", ZERO));
+            assertRejected("both are \"a\"", () -> cluster.loss("a", "a", 1));
+            assertRejected("from 0 to 1", () -> cluster.loss(10));
+            assertRejected("from 0 to 1", () -> cluster.loss("a", "b", Double.NaN));
+            assertRejected("Invalid delay", () -> cluster.delay(negative));
+            assertRejected("Invalid delay", () -> cluster.delay("a", "b", negative));
+            assertRejected("Invalid pause", () -> cluster.pause("a", negative));
+            assertRejected("Invalid duration", () -> cluster.run(negative));
+            assertRejected("Invalid duration", () -> cluster.run(ofSeconds(Long.MAX_VALUE)));
+            assertRejected("Invalid clock skew", () -> cluster.clockSkew("a", ofDays(-20_000)));
+            assertRejected("Invalid bandwidth", () -> cluster.bandwidth("a", 0));
+            assertRejected("already running", () -> cluster.join("a"));
+
+            assertEquals(0, latencyMs("a", "b", 0), JITTER_MS, "A rejected call must have no effect.");
+        });
+    }
+
+    private static void assertRejected(final String expected, final Executable call)
+    {
+        final String message = assertThrows(IllegalArgumentException.class, call).getMessage();
+        assertTrue(message.contains(expected), message);
+    }
+
+    private void withTwoNodes(final Runnable body)
+    {
+        TestCluster.test(1, newCluster ->
+        {
+            cluster = newCluster;
+            join("a");
+            join("b");
+            cluster.run(ofSeconds(1));
+            body.run();
+        });
+    }
+
+    private void join(final String name)
+    {
+        nodes.put(name, cluster.start(name, () -> Hearsay.builder().onError(expected -> {}).build().start()));
+        nodes.get(name).topic("x").subscribe(message ->
+            arrivalsMs.put(name + message.value().strip(), cluster.clock().millis()));
+    }
+
+    private void restart(final String name)
+    {
+        cluster.kill(name);
+        join(name);
+        cluster.run(ofSeconds(10));
+    }
+
+    /** Returns the time that a message needs, or {@link #LOST} if it does not arrive within a second. */
+    private long latencyMs(final String from, final String to, final int length)
+    {
+        final long startMs = cluster.clock().millis();
+        nodes.get(from).topic("x").publish(++messageCount + " ".repeat(length));
+        cluster.run(ofSeconds(1));
+        return arrivalsMs.getOrDefault(to + messageCount, startMs + LOST) - startMs;
+    }
+}
