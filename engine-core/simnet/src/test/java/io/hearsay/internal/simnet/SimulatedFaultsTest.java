@@ -169,7 +169,7 @@ class SimulatedFaultsTest
         cluster.run(SECOND_NS);
         cluster.leaveDiscovery(3);
         cluster.crash(3);
-        cluster.runIdle(5 * SECOND_NS);
+        cluster.run(5 * SECOND_NS);
         assertEquals(2, cluster.node(0).counter(CounterDescriptor.PEERS_LIVE));
 
         cluster.restart(3);
@@ -196,7 +196,7 @@ class SimulatedFaultsTest
         cluster.discoverOthers();
         cluster.run(MS_NS);
         final long unreachable = cluster.network().count(NetworkEvent.UNREACHABLE);
-        cluster.runIdle(5 * SECOND_NS);
+        cluster.run(5 * SECOND_NS);
         assertEquals(unreachable, cluster.network().count(NetworkEvent.UNREACHABLE));
     }
 

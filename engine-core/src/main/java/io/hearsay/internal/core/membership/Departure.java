@@ -183,7 +183,7 @@ public final class Departure
             roundCount++;
             roundNs = clock.nowNs();
             nextAddress = 0;
-            return probeNext();
+            return 1 + probeNext(); // Without any peer to notify, the next cycle completes the shutdown.
         }
         return 0;
     }

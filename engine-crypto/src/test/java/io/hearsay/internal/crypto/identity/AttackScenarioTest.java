@@ -137,7 +137,7 @@ class AttackScenarioTest
             cluster.node(M).wake();
             cluster.nodes.run(MS_NS);
         }
-        cluster.nodes.runIdle(40 * SECOND_NS);
+        cluster.nodes.run(40 * SECOND_NS);
 
         assertEquals(records.size(), cluster.node(0).since(CounterDescriptor.MEMBER_RECORDS_REJECTED));
         assertEquals(names, names(0));
@@ -248,7 +248,7 @@ class AttackScenarioTest
         final TestCa rogue = new TestCa("rogue");
         final SimulatedNode outsider = cluster.add(rogue.issue("id-1"), rogue, cluster.ca);
         outsider.client().offer("forged");
-        cluster.nodes.runIdle(5 * SECOND_NS);
+        cluster.nodes.run(5 * SECOND_NS);
 
         assertHonestNodesWork();
         assertEquals(0, cluster.livePeers(3));

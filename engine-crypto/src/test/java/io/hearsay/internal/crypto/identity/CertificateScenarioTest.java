@@ -78,7 +78,7 @@ class CertificateScenarioTest
         SecondAddress.assign(cluster.add(cluster.ca.issue("a"), cluster.ca));
         cluster.add(cluster.ca.issue("b"), cluster.ca).discover(SecondAddress.ADDRESS);
         cluster.node(0).discover();
-        cluster.nodes.dutyCycle(MS_NS).awaitMembers().run(SECOND_NS);
+        cluster.nodes.awaitMembers().run(SECOND_NS);
 
         assertEquals(1, SecondAddress.listedPeers(cluster.node(1)));
         cluster.nodes.assertNoErrors();
@@ -98,9 +98,8 @@ class CertificateScenarioTest
     void shouldReplaceKeysHourlyWithoutLoss(final boolean hasMulticast)
     {
         useMulticast(hasMulticast);
-        cluster.start(3).nodes.dutyCycle(100 * MS_NS).run(3_599 * SECOND_NS - cluster.nodes.network().nowNs());
+        cluster.start(3).nodes.run(3_599 * SECOND_NS - cluster.nodes.network().nowNs());
         final List<byte[]> packets = cluster.capture((from, to, packet) -> true);
-        cluster.nodes.dutyCycle(MS_NS / 10);
         publish(3_000);
         cluster.nodes.settle(SECOND_NS);
 
@@ -171,7 +170,7 @@ class CertificateScenarioTest
         cluster.start(2);
         final Instant end = Instant.ofEpochMilli(cluster.nowMs()).plusSeconds(5);
         cluster.add(cluster.ca.issue("Ed25519", TestCa.START, end, "short"), cluster.ca);
-        cluster.nodes.dutyCycle(MS_NS).runUntil(() -> cluster.livePeers(0) == 2, SECOND_NS);
+        cluster.nodes.runUntil(() -> cluster.livePeers(0) == 2, SECOND_NS);
         cluster.nodes.runUntil(() -> cluster.livePeers(0) == 1 && cluster.livePeers(1) == 1, 6 * SECOND_NS);
         cluster.nodes.run(20 * SECOND_NS);
         assertEquals(1, errors(0, "Rejected the node at " + cluster.node(2).address() + ": the certificate expired"));

@@ -47,7 +47,7 @@ class AlgorithmScenarioTest
             node.client().offer("lost response");
             cluster.run(10 * MS_NS);
             cluster.network().heal();
-            cluster.run(2_000 * MS_NS, MS_NS);
+            cluster.run(2_000 * MS_NS);
 
             assertEquals(21, peer.client().texts().size());
             assertEquals(21, node.client().texts().size());

@@ -27,8 +27,6 @@ public final class ProtectedCluster implements AutoCloseable
 {
     public static final String ATTACKER = "10.9.9.9:9";
 
-    private static final long DUTY_CYCLE_NS = 50_000;
-
     private final SimulatedCluster cluster;
     private final Settings settings = new Settings().set(EngineOption.LOG_LENGTH, 1024 * 1024);
     private final List<Capture> captured = new ArrayList<>();
@@ -126,13 +124,7 @@ public final class ProtectedCluster implements AutoCloseable
 
     public void run(final long durationNs)
     {
-        run(durationNs, DUTY_CYCLE_NS);
-    }
-
-    /** Advances virtual time, running idle nodes at the given duty cycle interval. */
-    public void run(final long durationNs, final long dutyCycleNs)
-    {
-        cluster.dutyCycle(dutyCycleNs).run(durationNs);
+        cluster.run(durationNs);
     }
 
     /** Returns the total number of packets that a node rejected for any reason. */

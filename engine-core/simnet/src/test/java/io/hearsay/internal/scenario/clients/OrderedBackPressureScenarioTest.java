@@ -45,7 +45,7 @@ class OrderedBackPressureScenarioTest
         cluster.runUntil(
             () -> cluster.nodes().stream().allMatch((node) -> node.clients().get(1).messages().size() == MESSAGES),
             20 * SECOND_NS);
-        cluster.runIdle(2 * SECOND_NS);
+        cluster.run(2 * SECOND_NS);
 
         assertTrue(cluster.sum(CounterDescriptor.DELIVERY_BACK_PRESSURED) > 0, "No client was ever slow");
         for (final SimulatedNode node : cluster.nodes())
@@ -72,7 +72,7 @@ class OrderedBackPressureScenarioTest
             .fromAll(4 * MESSAGES);
 
         cluster.runUntil(traffic::isOffered, 2 * SECOND_NS);
-        cluster.runIdle(15 * SECOND_NS);
+        cluster.run(15 * SECOND_NS);
 
         for (final SimulatedNode node : cluster.nodes())
         {
@@ -125,7 +125,7 @@ class OrderedBackPressureScenarioTest
         cluster.discoverAll();
         cluster.run(50 * MS_NS);
         cluster.nodes().forEach((node) -> assertTrue(node.client().offer("the first")));
-        cluster.runIdle(2 * SECOND_NS);
+        cluster.run(2 * SECOND_NS);
         assertTrue(cluster.isComplete());
         // Setting the rate again discards the polling budget that the idle clients have accumulated.
         cluster.nodes().forEach((node) -> node.clients().forEach((client) -> client.rate(SLOW_RATE)));

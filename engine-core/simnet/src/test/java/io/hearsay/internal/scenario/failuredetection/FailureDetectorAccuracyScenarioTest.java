@@ -63,7 +63,7 @@ class FailureDetectorAccuracyScenarioTest
     /** Starts an idle cluster with 10% packet loss and waits until all nodes are connected. */
     private static SimulatedCluster cluster(final long seed)
     {
-        final SimulatedCluster cluster = new SimulatedCluster(seed).dutyCycle(10 * MS_NS)
+        final SimulatedCluster cluster = new SimulatedCluster(seed)
             .set(EngineOption.LOG_LENGTH, 1 << 16).statusRows(0).withoutClients().start(NODES)
             .link(SimulatedLink.LAN.withLoss(0.1));
         cluster.runUntil(() -> liveCount(cluster) == NODES * (NODES - 1), 10 * SECOND_NS);
@@ -136,7 +136,7 @@ class FailureDetectorAccuracyScenarioTest
         int lateCount = 0;
         for (int seed = 1; seed <= seeds; seed++)
         {
-            final SimulatedCluster cluster = new SimulatedCluster(seed).dutyCycle(MS_NS)
+            final SimulatedCluster cluster = new SimulatedCluster(seed)
                 .set(EngineOption.LOG_LENGTH, 1 << 16).statusRows(0).start(2)
                 .link(SimulatedLink.LAN.withLoss(0.1));
             cluster.run(5 * SECOND_NS + new SplittableRandom(seed).nextLong(3 * SECOND_NS));

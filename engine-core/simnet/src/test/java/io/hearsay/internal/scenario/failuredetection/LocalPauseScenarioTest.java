@@ -22,7 +22,7 @@ class LocalPauseScenarioTest
     /** The time between two pauses. It is shorter than the RTT, so the ACK of a probe arrives in the next pause. */
     private static final long RUNNING_NS = 5 * MS_NS;
 
-    private final SimulatedCluster cluster = new SimulatedCluster(1).dutyCycle(MS_NS)
+    private final SimulatedCluster cluster = new SimulatedCluster(1)
         .link(SimulatedLink.LAN.withDelay(10 * MS_NS, 11 * MS_NS)).start(1 + PEERS).awaitMembers();
     private final SimulatedNode node = cluster.node(0);
 

@@ -40,7 +40,7 @@ class MassFailureScenarioTest
     void shouldDetectJoinsAndFailuresWhileMostPeersAreDown()
     {
         final SimulatedCluster cluster = new SimulatedCluster(1)
-            .dutyCycle(5 * MS_NS).busyCycle(500_000)
+            .busyCycle(500_000)
             .set(EngineOption.LOG_LENGTH, 65_536).set(EngineOption.MAX_ORIGINS, 16)
             .statusRows(0).start(NODES);
         cluster.run(4 * SECOND_NS);
@@ -50,7 +50,7 @@ class MassFailureScenarioTest
         {
             cluster.crash(i);
         }
-        cluster.runIdle(20 * SECOND_NS);
+        cluster.run(20 * SECOND_NS);
         assertEquals(SURVIVORS - 1, node.counter(CounterDescriptor.PEERS_LIVE));
         final WireTap tap = WireTap.on(cluster);
 
@@ -63,7 +63,7 @@ class MassFailureScenarioTest
         cluster.crash(1);
         cluster.network().block(node.address(), joiner.address());
         cluster.network().block(joiner.address(), node.address());
-        cluster.runIdle(7 * SECOND_NS);
+        cluster.run(7 * SECOND_NS);
         assertEquals(
             SURVIVORS - 2, node.counter(CounterDescriptor.PEERS_LIVE),
             "The crashed node and the partitioned node should both be detected");
@@ -82,7 +82,7 @@ class MassFailureScenarioTest
     @CsvSource({"300, 0", "300, 0.05"})
     void shouldDetectFailureOfOneThirdOfPeersInTime(final int peerCount, final double loss)
     {
-        final SimulatedCluster cluster = new SimulatedCluster(2).dutyCycle(MS_NS).statusRows(0).withoutClients()
+        final SimulatedCluster cluster = new SimulatedCluster(2).statusRows(0).withoutClients()
             .link(SimulatedLink.LAN.withLoss(loss)).start(1);
         final SimulatedNode node = cluster.node(0);
         final List<ScriptedPeer> peers = IntStream.range(0, peerCount)

@@ -13,7 +13,6 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -23,7 +22,7 @@ class NeighborMonitoringScenarioTest
 {
     private static final int SIZE = 48;
 
-    private final SimulatedCluster cluster = new SimulatedCluster(1).withoutClients().statusRows(0).dutyCycle(MS_NS);
+    private final SimulatedCluster cluster = new SimulatedCluster(1).withoutClients().statusRows(0);
 
     @BeforeEach
     void start()

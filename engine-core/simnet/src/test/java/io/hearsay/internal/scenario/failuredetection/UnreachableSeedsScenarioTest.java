@@ -34,7 +34,7 @@ class UnreachableSeedsScenarioTest
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed);
         final List<String> unreachableSeeds = startWithUnreachableSeeds(cluster, unreachableCount);
-        cluster.runIdle(5 * SECOND_NS);
+        cluster.run(5 * SECOND_NS);
         assertEquals(NODES * (NODES - 1), cluster.sum(CounterDescriptor.PEERS_LIVE));
         final WireTap tap = WireTap.on(cluster);
         final long fromNs = cluster.network().nowNs();
@@ -49,7 +49,7 @@ class UnreachableSeedsScenarioTest
         assertEquals(MESSAGES * (NODES - 1), tap.pushes().size());
         assertEquals(0, cluster.sum(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
         assertEquals(MESSAGES, cluster.messages(CounterDescriptor.MESSAGES_CONFIRMED));
-        cluster.runIdle(10 * SECOND_NS);
+        cluster.run(10 * SECOND_NS);
         final long seconds = (cluster.network().nowNs() - fromNs) / SECOND_NS + 1;
         for (final String seedAddress : unreachableSeeds)
         {
@@ -78,7 +78,7 @@ class UnreachableSeedsScenarioTest
         final long elapsedNs = cluster.runUntil(cluster::isComplete, 4 * SECOND_NS);
 
         assertTrue(elapsedNs < ROUND_TRIP_NS, "Elapsed time: " + elapsedNs);
-        cluster.runIdle(5 * SECOND_NS);
+        cluster.run(5 * SECOND_NS);
 
         assertEquals(0, cluster.sum(CounterDescriptor.DELIVERY_TIMEOUTS));
         assertEquals(NODES, cluster.messages(CounterDescriptor.MESSAGES_CONFIRMED));

@@ -212,7 +212,7 @@ class JournalCatchUpScenarioTest
         appendBatch(cluster.journal(2), cluster.node(0).nodeId(), 61, 10);
         cluster.nodes().forEach((node) -> cluster.network().block(node.address(), cluster.node(2).address()));
         final SimulatedNode restarted = cluster.restart(2);
-        cluster.runIdle(30 * SECOND_NS);
+        cluster.run(30 * SECOND_NS);
         assertEquals(60, restarted.messages(CounterDescriptor.JOURNAL_RESTORED));
         cluster.network().heal();
 
@@ -234,9 +234,9 @@ class JournalCatchUpScenarioTest
         cluster.nodes().forEach((node) -> cluster.network().block(node.address(), cluster.node(2).address()));
 
         final SimulatedNode restarted = cluster.restart(2);
-        cluster.runIdle(30 * SECOND_NS);
+        cluster.run(30 * SECOND_NS);
         cluster.network().heal();
-        cluster.runIdle(15 * SECOND_NS);
+        cluster.run(15 * SECOND_NS);
 
         assertEquals(40, restarted.client().receivedCount());
         assertEquals(List.of(), restarted.client().gaps());
@@ -256,7 +256,7 @@ class JournalCatchUpScenarioTest
         cluster.run(10 * MS_NS);
         cluster.crash(0);
         cluster.network().heal();
-        cluster.runIdle(20 * SECOND_NS);
+        cluster.run(20 * SECOND_NS);
 
         final SimulatedNode restarted = cluster.restart(0);
         assertEquals(
@@ -290,7 +290,7 @@ class JournalCatchUpScenarioTest
         cluster.runUntil(() -> received(cluster, 1, dead) == 4 * MESSAGES_PER_LOG, 20 * SECOND_NS);
 
         assertEquals(0, received(cluster, 2, dead));
-        cluster.runIdle(15 * SECOND_NS);
+        cluster.run(15 * SECOND_NS);
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
     }
 
@@ -425,7 +425,7 @@ class JournalCatchUpScenarioTest
         cluster.runUntil(cluster::isComplete, 10 * SECOND_NS);
         cluster.crash(2);
         publish(cluster, 0, 10 * MESSAGES_PER_LOG);
-        cluster.runIdle(downtimeMs * MS_NS);
+        cluster.run(downtimeMs * MS_NS);
         for (int i = 0; i < 2; i++)
         {
             cluster.journal(i).readDelay(250 * MS_NS);
@@ -560,7 +560,7 @@ class JournalCatchUpScenarioTest
         cluster.journal(0).retain(2 * LOG_LENGTH);
         cluster.journal(1).retain(2 * LOG_LENGTH);
         cluster.network().schedule(5 * SECOND_NS, () -> publish(cluster, 0, 1));
-        cluster.runIdle(6 * SECOND_NS);
+        cluster.run(6 * SECOND_NS);
 
         cluster.settle(20 * SECOND_NS);
         assertEquals(
@@ -581,7 +581,7 @@ class JournalCatchUpScenarioTest
         cluster.network().partition(
             List.of(member.address()), List.of(cluster.node(0).address(), cluster.node(1).address()));
         publish(cluster, 0, 4 * MESSAGES_PER_LOG);
-        cluster.runIdle(10 * SECOND_NS);
+        cluster.run(10 * SECOND_NS);
 
         cluster.network().heal();
         cluster.runUntil(cluster::isComplete, 10 * SECOND_NS);

@@ -38,7 +38,7 @@ class JournalStartPositionScenarioTest
         assertEquals(0, joiner.client().receivedCount());
 
         publish(cluster, 0, COUNT);
-        cluster.runIdle(15 * SECOND_NS);
+        cluster.run(15 * SECOND_NS);
 
         assertEquals(COUNT, joiner.client().receivedCount());
         assertNoGaps(cluster, joiner);
@@ -55,17 +55,17 @@ class JournalStartPositionScenarioTest
         final int index = join(cluster).index();
         assertEquals(0, cluster.journal(index).appendedCount());
         cluster.crash(index);
-        cluster.runIdle(10 * SECOND_NS);
+        cluster.run(10 * SECOND_NS);
         publish(cluster, 0, COUNT);
         cluster.runUntil(cluster.node(0).client()::isConfirmed, 10 * SECOND_NS);
         if (hasPublisherCrashed)
         {
             cluster.crash(0);
         }
-        cluster.runIdle(SECOND_NS);
+        cluster.run(SECOND_NS);
 
         final SimulatedNode restarted = cluster.restart(index);
-        cluster.runIdle(20 * SECOND_NS);
+        cluster.run(20 * SECOND_NS);
 
         assertEquals(COUNT, restarted.client().receivedCount());
         assertFalse(cluster.journal(index).wasAppended(origin, 1 + COUNT));
@@ -79,13 +79,13 @@ class JournalStartPositionScenarioTest
         final SimulatedCluster cluster = clusterWithDeadOrigin(33, 3, 0);
         final int index = join(cluster).index();
         publish(cluster, 0, 10);
-        cluster.runIdle(SECOND_NS);
+        cluster.run(SECOND_NS);
 
         for (int i = 0; i < 2; i++)
         {
             cluster.crash(index);
             final SimulatedNode restarted = cluster.restart(index);
-            cluster.runIdle(20 * SECOND_NS);
+            cluster.run(20 * SECOND_NS);
 
             assertEquals(10, restarted.messages(CounterDescriptor.JOURNAL_RESTORED));
             assertEquals(0, restarted.client().receivedCount());
@@ -133,7 +133,7 @@ class JournalStartPositionScenarioTest
         final SimulatedNode joiner = cluster.add();
         joiner.attach(new SimulatedClient());
         cluster.discoverAll();
-        cluster.runIdle(15 * SECOND_NS);
+        cluster.run(15 * SECOND_NS);
 
         return joiner;
     }

@@ -142,7 +142,7 @@ class FirstContactScenarioTest
         assertTrue(cluster.node(0).client().offer("second"));
         cluster.run(MS_NS / 5);
         cluster.crash(0);
-        cluster.runIdle(11 * SECOND_NS);
+        cluster.run(11 * SECOND_NS);
 
         assertEquals(1, client.messages().size());
         assertEquals(1, client.gaps().size());

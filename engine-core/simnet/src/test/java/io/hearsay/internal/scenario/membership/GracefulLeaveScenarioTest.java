@@ -35,7 +35,6 @@ class GracefulLeaveScenarioTest
         final SimulatedCluster cluster = new SimulatedCluster(1)
             .link(SimulatedLink.LAN.withLoss(0.05))
             .rings(1 << 19, 1 << 18)
-            .dutyCycle(MS_NS)
             .discardMessages()
             .start(3);
         for (int i = 0; i < CLOSES; i++)
@@ -70,7 +69,7 @@ class GracefulLeaveScenarioTest
 
         cluster.run(100 * MS_NS); // Reordered datagrams from the departed node arrive during this interval.
         assertLive(3, cluster);
-        cluster.runIdle(10 * SECOND_NS);
+        cluster.run(10 * SECOND_NS);
         assertLive(3, cluster);
         assertTrue(cluster.isComplete());
 
@@ -105,7 +104,7 @@ class GracefulLeaveScenarioTest
         final SimulatedCluster cluster = new SimulatedCluster(1).start(1);
         cluster.discoverOthers("10.9.9.9:1");
         final SimulatedNode node = cluster.node(0);
-        cluster.runIdle(5 * SECOND_NS);
+        cluster.run(5 * SECOND_NS);
         offer(node, 10);
         final long startNs = cluster.network().nowNs();
 
@@ -126,7 +125,7 @@ class GracefulLeaveScenarioTest
         final SimulatedNode node = cluster.node(0);
         cluster.run(300 * MS_NS);
         cluster.crash(1);
-        cluster.runIdle(6 * SECOND_NS);
+        cluster.run(6 * SECOND_NS);
         offer(node, 10);
 
         cluster.stop(0);
@@ -142,7 +141,7 @@ class GracefulLeaveScenarioTest
         final SimulatedNode node = cluster.node(0);
         cluster.run(300 * MS_NS);
         cluster.network().partition(List.of(node.address()), List.of(cluster.node(1).address()));
-        cluster.runIdle(6 * SECOND_NS);
+        cluster.run(6 * SECOND_NS);
         offer(node, 10);
         cluster.run(MS_NS);
         cluster.network().heal();

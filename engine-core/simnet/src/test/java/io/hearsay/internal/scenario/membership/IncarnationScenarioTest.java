@@ -65,7 +65,7 @@ class IncarnationScenarioTest
             assertEquals(MESSAGES, last(node.client(), cluster.node(1 - i).nodeId(), MESSAGES));
             assertPrefix(old[i], before[1 - i]);
         }
-        cluster.runIdle(12 * SECOND_NS);
+        cluster.run(12 * SECOND_NS);
         assertEquals(0, cluster.sum(CounterDescriptor.DELIVERY_TIMEOUTS));
         final long retransmits = cluster.sum(CounterDescriptor.RETRANSMITS);
         assertTrue(retransmits < MESSAGES / 4, "Too many retransmissions after the restart: " + retransmits);
@@ -122,7 +122,7 @@ class IncarnationScenarioTest
         assertTrue(listener.client().offer("to the living"));
         cluster.runUntil(cluster::isComplete, MS_NS);
         assertEquals(1, tap.pushes().size());
-        cluster.runIdle(7 * SECOND_NS); // The new incarnation may pull the messages that arrived after it started.
+        cluster.run(7 * SECOND_NS); // The new incarnation may pull the messages that arrived after it started.
         cluster.assertNoErrors();
         QuiescenceCheck.assertQuiescent(cluster, 3);
     }

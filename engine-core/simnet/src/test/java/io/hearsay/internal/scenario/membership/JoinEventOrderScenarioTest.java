@@ -223,7 +223,7 @@ class JoinEventOrderScenarioTest
 
     private void startCluster(final long seed)
     {
-        cluster = new SimulatedCluster(seed).link(SimulatedLink.LAN).dutyCycle(MS_NS).statusRows(0).start(2);
+        cluster = new SimulatedCluster(seed).link(SimulatedLink.LAN).statusRows(0).start(2);
         client = cluster.node(0).attach(new SimulatedClient().ordered(isOrdered));
         cluster.run(10 * MS_NS);
     }

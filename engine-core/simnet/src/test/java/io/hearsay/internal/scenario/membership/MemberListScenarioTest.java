@@ -156,7 +156,7 @@ class MemberListScenarioTest
         cluster.runUntil(() -> hasMembers(cluster, 6), 2 * SECOND_NS);
         cluster.network().group("island", List.of(cluster.node(4).address(), cluster.node(5).address()));
         cluster.network().separate("island", SimulatedNetwork.OTHERS);
-        cluster.runIdle(60 * SECOND_NS);
+        cluster.run(60 * SECOND_NS);
         assertEquals(4, cluster.node(0).counter(CounterDescriptor.MEMBERS));
         assertEquals(2, cluster.node(5).counter(CounterDescriptor.MEMBERS));
 
@@ -193,7 +193,7 @@ class MemberListScenarioTest
     @Test
     void shouldDiscardOnlyMembersThatLeftAfterOneHour()
     {
-        final SimulatedCluster cluster = newCluster(6).dutyCycle(10 * MS_NS).start(4);
+        final SimulatedCluster cluster = newCluster(6).start(4);
         cluster.runUntil(() -> hasMembers(cluster, 4), SECOND_NS);
         cluster.crash(2);
         cluster.stop(3);

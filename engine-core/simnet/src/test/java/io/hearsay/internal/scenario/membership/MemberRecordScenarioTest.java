@@ -51,7 +51,6 @@ class MemberRecordScenarioTest
     @Test
     void shouldHealLongPartitionAfterEveryNodeThatKnewTheOtherSideWasReplaced()
     {
-        cluster.dutyCycle(10 * MS_NS);
         joinThroughSeed(2);
         final String farSide = cluster.node(1).address();
         cluster.network().group("island", List.of(farSide));
@@ -70,7 +69,6 @@ class MemberRecordScenarioTest
     @Test
     void shouldConfirmMessagesOfOnlyMemberAlthoughItRemembersFailedMember()
     {
-        cluster.dutyCycle(10 * MS_NS);
         joinThroughSeed(2);
         cluster.crash(1);
         cluster.run(3_700 * SECOND_NS);

@@ -17,7 +17,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  */
 class MultihomedMemberScenarioTest
 {
-    private final SimulatedCluster cluster = new SimulatedCluster(1).dutyCycle(MS_NS).start(2);
+    private final SimulatedCluster cluster = new SimulatedCluster(1).start(2);
     private final SimulatedNode seed = cluster.node(0);
     private final SimulatedNode node = cluster.node(1);
 
@@ -33,7 +33,7 @@ class MultihomedMemberScenarioTest
     @Test
     void shouldConfirmWhenTheOnlySeedIsTheSecondAddressOfThisNode()
     {
-        final SimulatedCluster singleNode = new SimulatedCluster(1).dutyCycle(MS_NS).start(1);
+        final SimulatedCluster singleNode = new SimulatedCluster(1).start(1);
         SecondAddress.assign(singleNode.node(0));
         singleNode.node(0).discover(SecondAddress.ADDRESS);
 

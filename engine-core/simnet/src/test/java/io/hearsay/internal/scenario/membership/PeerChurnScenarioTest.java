@@ -73,7 +73,7 @@ class PeerChurnScenarioTest
         final WireTap tap = WireTap.on(cluster);
         cluster.node(0).client().offer("ignores the unused seed");
         final long elapsedNs = cluster.runUntil(cluster::isComplete, MS_NS);
-        cluster.runIdle(10 * SECOND_NS);
+        cluster.run(10 * SECOND_NS);
 
         assertTrue(elapsedNs < ROUND_TRIP_NS, "Elapsed time: " + elapsedNs);
         assertEquals(0, cluster.sum(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
@@ -90,13 +90,13 @@ class PeerChurnScenarioTest
         assertEquals(6, cluster.sum(CounterDescriptor.PEERS_LIVE));
         cluster.crash(2);
 
-        cluster.runIdle(6 * SECOND_NS);
+        cluster.run(6 * SECOND_NS);
         assertEquals(1, cluster.node(0).counter(CounterDescriptor.PEERS_LIVE));
         assertEquals(1, cluster.node(1).counter(CounterDescriptor.PEERS_LIVE));
 
-        cluster.runIdle(5 * SECOND_NS); // A recently failed peer is probed more often for one peerTimeout.
+        cluster.run(5 * SECOND_NS); // A recently failed peer is probed more often for one peerTimeout.
         final WireTap tap = WireTap.on(cluster);
-        cluster.runIdle(10 * SECOND_NS);
+        cluster.run(10 * SECOND_NS);
         final String dead = cluster.node(2).address();
         final int sent = tap.select((packet) -> packet.to().equals(dead)).size();
         assertTrue(sent >= 18 && sent <= 22, "Datagrams sent to the crashed node: " + sent);
@@ -106,7 +106,7 @@ class PeerChurnScenarioTest
     void shouldKeepIdlePeersLive()
     {
         final SimulatedCluster cluster = new SimulatedCluster(4).start(4);
-        cluster.runIdle(30 * SECOND_NS);
+        cluster.run(30 * SECOND_NS);
 
         assertEquals(12, cluster.sum(CounterDescriptor.PEERS_LIVE));
     }
@@ -125,7 +125,7 @@ class PeerChurnScenarioTest
 
         cluster.runUntil(cluster::isComplete, SECOND_NS);
 
-        cluster.runIdle(10 * SECOND_NS);
+        cluster.run(10 * SECOND_NS);
         assertEquals(12, cluster.sum(CounterDescriptor.PEERS_LIVE));
         cluster.assertNoErrors();
     }
@@ -155,7 +155,7 @@ class PeerChurnScenarioTest
     @Test
     void shouldLimitEffectOfDelayedAcksOnRtt()
     {
-        final SimulatedCluster cluster = new SimulatedCluster(14).dutyCycle(MS_NS)
+        final SimulatedCluster cluster = new SimulatedCluster(14)
             .link(SimulatedLink.LAN.withDelay(2 * MS_NS, 2 * MS_NS)).start(4);
         cluster.run(SECOND_NS);
         final long before = cluster.node(0).counter(CounterDescriptor.RTT);
@@ -163,7 +163,7 @@ class PeerChurnScenarioTest
         for (int i = 0; i < 2; i++)
         {
             cluster.node(3).pause(30 * SECOND_NS);
-            cluster.runIdle(31 * SECOND_NS);
+            cluster.run(31 * SECOND_NS);
         }
 
         assertEquals(3, cluster.node(0).counter(CounterDescriptor.PEERS_LIVE));
@@ -174,7 +174,7 @@ class PeerChurnScenarioTest
     @Test
     void shouldConnectOnSimultaneousFirstContact()
     {
-        final SimulatedCluster cluster = new SimulatedCluster(6).dutyCycle(1).start(2);
+        final SimulatedCluster cluster = new SimulatedCluster(6).start(2);
         cluster.run(MS_NS);
         cluster.node(0).client().offer("a");
         cluster.node(1).client().offer("b");
@@ -220,7 +220,7 @@ class PeerChurnScenarioTest
         cluster.stop(2);
         cluster.node(0).agent().discovered(remaining);
         cluster.node(1).agent().discovered(remaining);
-        cluster.runIdle(12 * SECOND_NS);
+        cluster.run(12 * SECOND_NS);
         assertEquals(1, cluster.node(0).counter(CounterDescriptor.PEERS_LIVE));
         assertEquals(1, cluster.node(0).counter(CounterDescriptor.PEERS_EVICTED));
         assertEquals(2, cluster.node(0).transport().retainedCount());
@@ -251,15 +251,15 @@ class PeerChurnScenarioTest
         }
 
         cluster.runUntil(cluster::isComplete, SECOND_NS);
-        cluster.runIdle(20 * SECOND_NS);
+        cluster.run(20 * SECOND_NS);
         assertEquals(1, a.counter(CounterDescriptor.PEERS_LIVE));
         assertEquals(1, b.counter(CounterDescriptor.PEERS_LIVE));
 
         cluster.crash(0);
-        cluster.runIdle(15 * SECOND_NS);
+        cluster.run(15 * SECOND_NS);
         assertEquals(0, b.counter(CounterDescriptor.PEERS_LIVE));
         assertEquals(1, b.transport().retainedCount(), "a failed member is still probed");
-        cluster.dutyCycle(100 * MS_NS).run(3_610 * SECOND_NS);
+        cluster.run(3_610 * SECOND_NS);
         assertEquals(0, b.agent().state().peers.peerCount());
         assertEquals(1, b.transport().retainedCount(), "only the address is remembered");
     }
@@ -286,7 +286,7 @@ class PeerChurnScenarioTest
 
         assertEquals(1, cluster.node(0).counter(CounterDescriptor.PEERS_MOVED));
         assertEquals(1, cluster.node(2).counter(CounterDescriptor.PEERS_MOVED));
-        cluster.runIdle(10 * SECOND_NS);
+        cluster.run(10 * SECOND_NS);
         assertEquals(2, cluster.node(0).counter(CounterDescriptor.PEERS_LIVE));
         cluster.assertNoErrors();
     }

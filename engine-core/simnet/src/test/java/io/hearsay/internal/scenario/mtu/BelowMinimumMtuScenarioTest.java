@@ -58,7 +58,7 @@ class BelowMinimumMtuScenarioTest
         assertEquals(HEALTHY * EACH, cluster.messages(CounterDescriptor.MESSAGES_PUBLISHED));
         assertHealthyNodesNotDelayed();
         assertEquals(HEALTHY * EACH / 2, lowMtuNode.client().receivedCount());
-        cluster.runIdle(MAX_GAP_DELAY_NS);
+        cluster.run(MAX_GAP_DELAY_NS);
         assertEquals(HEALTHY * EACH / 2, lost(lowMtuNode.client()));
         assertEquals(HEALTHY * EACH / 2, lost(ordered));
         cluster.assertNoErrors();

@@ -60,7 +60,7 @@ class PathMtuDiscoveryScenarioTest
             "No push should be lost once the path MTU is known");
 
         link(cluster, 3, SimulatedLink.LAN);
-        cluster.runIdle(11 * SECOND_NS);
+        cluster.run(11 * SECOND_NS);
         assertEquals(INTERFACE_MTU, sender(cluster).sharedPathMtu());
         assertEquals(INTERFACE_MTU, pathMtu(cluster, 3));
         assertNothingWasLost(cluster);
@@ -102,7 +102,7 @@ class PathMtuDiscoveryScenarioTest
         link(cluster, 3, SimulatedLink.LAN.withMaxLength(PacketFlyweight.BASE_PACKET_LENGTH - 100));
 
         offer(cluster, 10, 1_050);
-        cluster.runIdle(5 * SECOND_NS);
+        cluster.run(5 * SECOND_NS);
 
         final SimulatedNode node = cluster.node(0);
         assertEquals(1, node.errors().size());

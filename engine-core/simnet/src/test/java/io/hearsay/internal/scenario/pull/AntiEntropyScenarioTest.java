@@ -65,11 +65,11 @@ class AntiEntropyScenarioTest
             cluster.run(2 * MS_NS);
         }
         cluster.runUntil(cluster::isComplete, SECOND_NS);
-        cluster.runIdle(5 * SECOND_NS);
+        cluster.run(5 * SECOND_NS);
 
         final WireTap tap = WireTap.on(cluster);
         final long idle = cluster.sum(CounterDescriptor.PERIODIC_SYNCS_SENT);
-        cluster.runIdle(10 * SECOND_NS);
+        cluster.run(10 * SECOND_NS);
 
         assertTrue(cluster.sum(CounterDescriptor.PERIODIC_SYNCS_SENT) - idle >= 27);
         assertEquals(List.of(), tap.select((packet) -> packet.type() != PacketFlyweight.PULL_SYNC &&
@@ -96,9 +96,9 @@ class AntiEntropyScenarioTest
             cluster.run(MS_NS / 2);
         }
         cluster.network().heal();
-        cluster.runIdle(20 * SECOND_NS);
+        cluster.run(20 * SECOND_NS);
         cluster.node(0).client().offer("after");
-        cluster.runIdle(12 * SECOND_NS);
+        cluster.run(12 * SECOND_NS);
 
         final SimulatedClient client = cluster.node(2).client();
         final long lost = client.gaps().stream().mapToLong((gap) -> gap.last() - gap.first() + 1).sum();

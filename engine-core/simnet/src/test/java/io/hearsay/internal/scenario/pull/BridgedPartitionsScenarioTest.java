@@ -48,7 +48,7 @@ class BridgedPartitionsScenarioTest
         final SimulatedNode dead = cluster.node(BRIDGE);
         cluster.crash(BRIDGE);
         offerAll(cluster, "alone");
-        cluster.runIdle(absenceSeconds * SECOND_NS);
+        cluster.run(absenceSeconds * SECOND_NS);
         for (int i = 0; i < BRIDGE; i++)
         {
             final SimulatedClient client = cluster.node(i).client();
@@ -64,7 +64,7 @@ class BridgedPartitionsScenarioTest
         offerAll(cluster, "after");
         cluster.runUntil(cluster::isComplete, 20 * SECOND_NS);
 
-        cluster.runIdle(12 * SECOND_NS);
+        cluster.run(12 * SECOND_NS);
         for (final SimulatedNode node : cluster.nodes().subList(0, BRIDGE))
         {
             assertEquals(List.of(), node.client().gaps());
@@ -98,13 +98,13 @@ class BridgedPartitionsScenarioTest
         cluster.runUntil(cluster::isComplete, 20 * SECOND_NS);
         cluster.crash(BRIDGE);
         offerAll(cluster, "alone");
-        cluster.runIdle(15 * SECOND_NS);
+        cluster.run(15 * SECOND_NS);
 
         cluster.restart(BRIDGE);
         partition(cluster);
-        cluster.runIdle(2 * SECOND_NS);
+        cluster.run(2 * SECOND_NS);
         offerAll(cluster, "after");
-        cluster.runIdle(20 * SECOND_NS);
+        cluster.run(20 * SECOND_NS);
 
         final SimulatedClient client = cluster.node(0).client();
         for (final SimulatedNode origin : cluster.nodes().subList(NODES_PER_ISLAND, BRIDGE))
@@ -119,10 +119,10 @@ class BridgedPartitionsScenarioTest
     /** Once per {@code peerTimeout}, each node needs the bridge to confirm that the other islands are still live. */
     private static void assertOnlyMemberRecordsAreRefreshed(final SimulatedCluster cluster)
     {
-        cluster.runIdle(SECOND_NS);
+        cluster.run(SECOND_NS);
         final WireTap tap = WireTap.on(cluster);
 
-        cluster.runIdle(10 * SECOND_NS);
+        cluster.run(10 * SECOND_NS);
 
         assertEquals(List.of(), tap.ofType(PacketFlyweight.PULL_RESPONSE));
         final List<WireTap.Packet> requests = tap.ofType(PacketFlyweight.PULL_REQUEST);

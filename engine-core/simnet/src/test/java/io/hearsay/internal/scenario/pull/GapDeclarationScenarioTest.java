@@ -51,7 +51,7 @@ class GapDeclarationScenarioTest
         cluster.crash(0);
         cluster.network().filter(null);
 
-        cluster.runIdle(15 * SECOND_NS);
+        cluster.run(15 * SECOND_NS);
 
         for (final SimulatedNode node : cluster.nodes().subList(1, 4))
         {
@@ -119,7 +119,7 @@ class GapDeclarationScenarioTest
         cluster.runUntil(cluster::isComplete, SECOND_NS);
         cluster.run(2 * SECOND_NS);
         cluster.network().partition(List.of(cluster.node(0).address()), List.of(cluster.node(1).address()));
-        cluster.runIdle(6 * SECOND_NS); // The origin does not retain messages for a failed member.
+        cluster.run(6 * SECOND_NS); // The origin does not retain messages for a failed member.
         final byte[] payload = new byte[1_000];
         for (int i = 0; i < 100; i++)
         {
@@ -150,7 +150,7 @@ class GapDeclarationScenarioTest
         cluster.run(2 * SECOND_NS);
         cluster.network().partition(
             List.of(cluster.node(0).address(), cluster.node(1).address()), List.of(cluster.node(2).address()));
-        cluster.runIdle(6 * SECOND_NS);
+        cluster.run(6 * SECOND_NS);
         for (final String text : List.of("missed", "missed too", "the last"))
         {
             assertTrue(publisher.offer(text));
@@ -164,7 +164,7 @@ class GapDeclarationScenarioTest
         }
         cluster.network().heal();
 
-        cluster.runIdle(15 * SECOND_NS);
+        cluster.run(15 * SECOND_NS);
 
         final long origin = cluster.node(0).nodeId();
         final SimulatedClient client = cluster.node(2).client();
@@ -225,7 +225,7 @@ class GapDeclarationScenarioTest
             (WireTap.type(packet) != PacketFlyweight.PUSH_MESSAGE || WireTap.isProbe(packet)));
         offerUnbatched(cluster, "one");
         offerUnbatched(cluster, "two");
-        cluster.runIdle(8 * SECOND_NS);
+        cluster.run(8 * SECOND_NS);
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
 
         cluster.network().filter(null);
@@ -249,7 +249,7 @@ class GapDeclarationScenarioTest
         cluster.node(0).client().offer("true as well");
 
         cluster.runUntil(cluster::isComplete, SECOND_NS);
-        cluster.runIdle(5 * SECOND_NS);
+        cluster.run(5 * SECOND_NS);
 
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
     }
@@ -273,7 +273,7 @@ class GapDeclarationScenarioTest
         sendUnfiltered(cluster, () -> peer.advertise(victim.address(), FAKE_ORIGIN, 3, 3));
         cluster.run(10 * MS_NS);
         sendUnfiltered(cluster, () -> peer.advertise(victim.address(), FAKE_ORIGIN, 1, 3));
-        cluster.runIdle(5 * SECOND_NS);
+        cluster.run(5 * SECOND_NS);
 
         assertEquals(
             0, victim.counter(CounterDescriptor.GAPS_DECLARED),

@@ -58,7 +58,7 @@ class PullFairnessScenarioTest
         cluster.discardMessages().start(2 + memberCount).awaitMembers();
         final List<String> addresses = cluster.nodes().stream().map(SimulatedNode::address).toList();
         cluster.network().partition(addresses.subList(0, 2), addresses.subList(2, addresses.size()));
-        cluster.runIdle(6 * SECOND_NS);
+        cluster.run(6 * SECOND_NS);
         new Traffic(cluster).lengths(length, length).from(cluster.node(0).client(), count);
         cluster.runUntil(() -> cluster.node(1).client().receivedCount() == count, 10 * SECOND_NS);
         cluster.run(50 * MS_NS);
@@ -125,7 +125,7 @@ class PullFairnessScenarioTest
     {
         final int memberCount = 70;
         final int messageCount = 300;
-        final SimulatedCluster cluster = new SimulatedCluster(2).dutyCycle(5 * MS_NS)
+        final SimulatedCluster cluster = new SimulatedCluster(2)
             .set(EngineOption.LOG_LENGTH, 1 << 21).statusRows(0);
         final List<SimulatedNode> late = publishDuringPartition(cluster, memberCount, messageCount, 1_000);
 

@@ -58,7 +58,7 @@ class PullRepairScenarioTest
     void shouldSendFewCopiesPerNode()
     {
         final int nodeCount = 200;
-        final SimulatedCluster cluster = new SimulatedCluster(12).dutyCycle(MS_NS)
+        final SimulatedCluster cluster = new SimulatedCluster(12)
             .link(SimulatedLink.LAN.withDelay(5 * MS_NS, 5 * MS_NS + 500_000).withLoss(0.05))
             .set(EngineOption.LOG_LENGTH, 1 << 18)
             .statusRows(0).start(nodeCount);

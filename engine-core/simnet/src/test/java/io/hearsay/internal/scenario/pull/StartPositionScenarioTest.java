@@ -51,11 +51,11 @@ class StartPositionScenarioTest
         publishConfirmed(cluster, 0);
 
         final SimulatedClient joiner = join(cluster);
-        cluster.runIdle(QUIET_NS);
+        cluster.run(QUIET_NS);
         assertEquals(0, joiner.receivedCount());
 
         final List<Long> expected = publishConfirmed(cluster, 0);
-        cluster.runIdle(QUIET_NS);
+        cluster.run(QUIET_NS);
 
         assertReceived(expected, joiner);
         cluster.assertNoErrors();
@@ -78,7 +78,7 @@ class StartPositionScenarioTest
         cluster.run(100 * MS_NS);
 
         final SimulatedClient joiner = join(cluster);
-        cluster.runIdle(QUIET_NS);
+        cluster.run(QUIET_NS);
 
         assertReceived(List.of(), joiner);
         QuiescenceCheck.assertQuiescent(cluster, 2);
@@ -94,7 +94,7 @@ class StartPositionScenarioTest
         assertFalse(cluster.node(0).client().isConfirmed());
 
         final SimulatedClient joiner = join(cluster);
-        cluster.runIdle(QUIET_NS);
+        cluster.run(QUIET_NS);
 
         assertReceived(unconfirmed, joiner);
         assertTrue(cluster.node(0).client().isConfirmed());
@@ -116,7 +116,7 @@ class StartPositionScenarioTest
             publish(cluster, 0, 1);
         }
         final List<Long> afterJoin = publish(cluster, 0, 5 * COUNT);
-        cluster.runIdle(QUIET_NS);
+        cluster.run(QUIET_NS);
 
         final long first = joiner.messages().get(0).sequence();
         assertTrue(first > confirmed.get(COUNT - 1) && first <= afterJoin.get(0), "The first message is " + first);
@@ -130,11 +130,11 @@ class StartPositionScenarioTest
         final SimulatedCluster cluster = new SimulatedCluster(seed).link(SimulatedLink.LAN.withLoss(loss)).start(2);
         cluster.crash(1); // Discovery lists the second address, but no node has responded from it.
         final List<Long> expected = publish(cluster, 0, COUNT);
-        cluster.runIdle(waitMs * MS_NS);
+        cluster.run(waitMs * MS_NS);
         assertFalse(cluster.node(0).client().isConfirmed());
 
         final SimulatedClient peer = cluster.restart(1).attach(new SimulatedClient().ordered(true));
-        cluster.runIdle(QUIET_NS);
+        cluster.run(QUIET_NS);
 
         assertReceived(expected, peer);
         assertTrue(cluster.node(0).client().isConfirmed());
@@ -150,7 +150,7 @@ class StartPositionScenarioTest
         final List<Long> expected = publishFromNewNodeDuringPartition(cluster, COUNT, hasPublisherLeft);
 
         cluster.network().heal();
-        cluster.runIdle(QUIET_NS);
+        cluster.run(QUIET_NS);
 
         assertReceived(expected, member);
     }
@@ -165,7 +165,7 @@ class StartPositionScenarioTest
         final List<Long> expected = publishFromNewNodeDuringPartition(cluster, 10 * COUNT, hasPublisherLeft);
 
         cluster.network().heal();
-        cluster.runIdle(2 * QUIET_NS);
+        cluster.run(2 * QUIET_NS);
 
         assertFalse(member.gaps().isEmpty(), "The logs should have evicted the start of the stream");
         assertTrue(member.receivedCount() > COUNT, "Too few messages were received: " + member.receivedCount());
@@ -179,10 +179,10 @@ class StartPositionScenarioTest
         publishConfirmed(cluster, 0);
         final SimulatedClient joiner = join(cluster);
         cluster.network().partition(List.of(cluster.node(0).address()), List.of(joiner.node().address()));
-        cluster.runIdle(2 * SECOND_NS);
+        cluster.run(2 * SECOND_NS);
 
         final List<Long> expected = publish(cluster, 0, COUNT);
-        cluster.runIdle(QUIET_NS);
+        cluster.run(QUIET_NS);
 
         assertReceived(expected, joiner);
     }
@@ -194,14 +194,14 @@ class StartPositionScenarioTest
         final SimulatedCluster cluster = new SimulatedCluster(42).start(3);
         final List<String> otherSide = List.of(cluster.node(0).address(), cluster.node(1).address());
         cluster.network().partition(otherSide, List.of(cluster.node(2).address()));
-        cluster.runIdle(SECOND_NS);
+        cluster.run(SECOND_NS);
         final SimulatedClient joiner = join(cluster);
         cluster.network().partition(otherSide, List.of(joiner.node().address()));
-        cluster.runIdle(QUIET_NS);
+        cluster.run(QUIET_NS);
         final List<Long> expected = publishConfirmed(cluster, 0);
 
         cluster.network().heal();
-        cluster.runIdle(QUIET_NS);
+        cluster.run(QUIET_NS);
 
         assertReceivedOrReported(expected, cluster.node(0), joiner);
     }
@@ -216,7 +216,7 @@ class StartPositionScenarioTest
         cluster.network().partition(List.of(cluster.node(0).address()), List.of(joiner.node().address()));
         final List<Long> first = publish(cluster, 0, 2_000);
         final List<Long> later = publish(cluster, 0, COUNT);
-        cluster.runIdle(QUIET_NS);
+        cluster.run(QUIET_NS);
 
         final List<Long> received = joiner.messages().stream().map(ReceivedMessage::sequence).toList();
         final long skipped = received.get(0) - 1;
@@ -245,15 +245,15 @@ class StartPositionScenarioTest
         final SimulatedNode receiver = firstToStart == Role.RECEIVER ? older : younger;
         final SimulatedNode publisher = firstToStart == Role.RECEIVER ? younger : older;
         connect(cluster, seed, firstToJoin == Role.RECEIVER ? receiver : publisher);
-        cluster.runIdle(2 * SECOND_NS);
+        cluster.run(2 * SECOND_NS);
         final List<Long> expected = new ArrayList<>(publish(cluster, publisher.index(), COUNT));
         connect(cluster, seed, firstToJoin == Role.RECEIVER ? publisher : receiver);
-        cluster.runIdle(2 * SECOND_NS);
+        cluster.run(2 * SECOND_NS);
         expected.addAll(publishConfirmed(cluster, publisher.index()));
-        cluster.runIdle(contactDelaySeconds * SECOND_NS);
+        cluster.run(contactDelaySeconds * SECOND_NS);
 
         connect(cluster, receiver, publisher);
-        cluster.runIdle(QUIET_NS);
+        cluster.run(QUIET_NS);
 
         assertReceived(expected, receiver.client());
     }
@@ -263,7 +263,7 @@ class StartPositionScenarioTest
         final List<String> others = cluster.nodes().stream().map(SimulatedNode::address).toList();
         final SimulatedNode node = join(cluster).node();
         cluster.network().partition(others, List.of(node.address()));
-        cluster.runIdle(500 * MS_NS);
+        cluster.run(500 * MS_NS);
 
         return node;
     }
@@ -281,14 +281,14 @@ class StartPositionScenarioTest
         final SimulatedNode publisher = join(cluster).node();
         cluster.network().partition(
             List.of(cluster.node(1).address()), List.of(cluster.node(0).address(), publisher.address()));
-        cluster.runIdle(QUIET_NS);
+        cluster.run(QUIET_NS);
         final List<Long> sequences = publish(cluster, publisher.index(), count);
         cluster.runUntil(publisher.client()::isConfirmed, SECOND_NS);
         if (stopsPublisher)
         {
             cluster.stop(publisher.index());
         }
-        cluster.runIdle(QUIET_NS);
+        cluster.run(QUIET_NS);
 
         return sequences;
     }

@@ -226,14 +226,15 @@ class FragmentationScenarioTest
         final long origin = cluster.node(0).nodeId();
         final int[] count = new int[1];
         cluster.network().filter((from, to, packet) ->
-            !from.equals(cluster.node(0).address()) || WireTap.type(packet) != PacketFlyweight.PUSH_MESSAGE ||
-                packet.length < 1_000 || ++count[0] < 10 || count[0] > 12);
+            !from.equals(cluster.node(0).address()) || WireTap.type(packet) != PacketFlyweight.PULL_RESPONSE &&
+                (WireTap.type(packet) != PacketFlyweight.PUSH_MESSAGE ||
+                packet.length < 1_000 || ++count[0] < 10 || count[0] > 12));
         assertTrue(cluster.node(0).client().offer(0, 0, message(1, 20_000)));
         cluster.run(200_000);
         cluster.crash(0);
         cluster.network().filter(null);
 
-        cluster.runIdle(15 * SECOND_NS);
+        cluster.run(15 * SECOND_NS);
 
         for (final SimulatedNode node : cluster.nodes().subList(1, 4))
         {

@@ -66,7 +66,7 @@ class CongestionControlScenarioTest
         slow.client().rate(500);
         new Traffic(cluster).lengths(500, 500).from(publisher.client(), Integer.MAX_VALUE);
 
-        cluster.runIdle(5 * SECOND_NS);
+        cluster.run(5 * SECOND_NS);
 
         assertEquals(1, publisher.errors().size(), publisher.errors().toString());
         final String message = publisher.errors().get(0).getMessage();
@@ -89,7 +89,7 @@ class CongestionControlScenarioTest
         final SimulatedNode publisher = cluster.node(0);
         new Traffic(cluster).lengths(500, 500).from(publisher.client(), Integer.MAX_VALUE);
 
-        cluster.runIdle(4 * SECOND_NS);
+        cluster.run(4 * SECOND_NS);
 
         assertEquals(List.of(), publisher.errors());
         assertTrue(publisher.peerCounter(cluster.node(1), CounterDescriptor.PEER_LIMITING_TIME) > 2 * SECOND_NS);

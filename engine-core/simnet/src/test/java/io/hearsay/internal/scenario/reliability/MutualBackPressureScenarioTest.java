@@ -60,8 +60,8 @@ class MutualBackPressureScenarioTest
         final SimulatedCluster cluster = startWithSlowClients(seed, 2, MIN_BUFFER_LENGTH, 0);
         cluster.link(SimulatedLink.LAN.withLoss(loss));
         final Traffic traffic = new Traffic(cluster).lengths(500, 1_000).fromAll(MESSAGES);
-        cluster.runIdle(3 * SECOND_NS);
-        cluster.mark().runIdle(SECOND_NS);
+        cluster.run(3 * SECOND_NS);
+        cluster.mark().run(SECOND_NS);
         assertFalse(traffic.isOffered());
         assertEquals(0, cluster.since(CounterDescriptor.MESSAGES_PUBLISHED), "Both publishers should be blocked");
 
@@ -183,7 +183,7 @@ class MutualBackPressureScenarioTest
         }
 
         cluster.nodes().forEach((node) -> node.client().rate(SimulatedClient.UNLIMITED));
-        cluster.runIdle(12 * SECOND_NS);
+        cluster.run(12 * SECOND_NS);
         assertAccountedFor(cluster.node(0), cluster.node(1));
         assertAccountedFor(cluster.node(1), cluster.node(0));
         cluster.assertNoErrors();
@@ -206,7 +206,7 @@ class MutualBackPressureScenarioTest
         }
 
         cluster.runUntil(() -> reliable.isOffered() && bestEffort.isOffered(), 10 * SECOND_NS);
-        cluster.runIdle(15 * SECOND_NS);
+        cluster.run(15 * SECOND_NS);
 
         for (final SimulatedNode node : cluster.nodes())
         {
@@ -242,7 +242,7 @@ class MutualBackPressureScenarioTest
 
         cluster.runUntil(traffic::isComplete, 10 * SECOND_NS);
         // Messages that only the stopped node had are declared lost during this interval.
-        cluster.runIdle(15 * SECOND_NS);
+        cluster.run(15 * SECOND_NS);
 
         final SimulatedClient a = cluster.node(0).client();
         final SimulatedClient b = cluster.node(1).client();

@@ -190,7 +190,7 @@ class ReceiptScenarioTest
         assertEquals(2, confirmedMemberCount(cluster, 4));
 
         cluster.network().heal();
-        cluster.runIdle(3 * SECOND_NS);
+        cluster.run(3 * SECOND_NS);
         assertEquals(5, confirmedMemberCount(cluster, 4));
     }
 
@@ -289,7 +289,7 @@ class ReceiptScenarioTest
     {
         final List<String> addresses = cluster.nodes().stream().map(SimulatedNode::address).toList();
         cluster.network().partition(addresses.subList(0, 3), addresses.subList(3, 5));
-        cluster.runIdle(2 * EngineOption.PEER_TIMEOUT.defaultValue());
+        cluster.run(2 * EngineOption.PEER_TIMEOUT.defaultValue());
     }
 
     private static SimulatedCluster start(final long seed, final int nodes)

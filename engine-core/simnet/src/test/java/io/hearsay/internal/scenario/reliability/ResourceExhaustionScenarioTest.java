@@ -159,10 +159,10 @@ class ResourceExhaustionScenarioTest
             cluster.run(20 * MS_NS);
         }
         node.agent().discovered(new String[] {"10.9.0.1:1"});
-        cluster.runIdle(5 * SECOND_NS);
+        cluster.run(5 * SECOND_NS);
 
         final WireTap tap = WireTap.on(cluster);
-        cluster.runIdle(10 * SECOND_NS);
+        cluster.run(10 * SECOND_NS);
 
         final int probes = tap.probes().size();
         assertTrue(probes >= 9 && probes <= 11, "Probes in ten seconds: " + probes);

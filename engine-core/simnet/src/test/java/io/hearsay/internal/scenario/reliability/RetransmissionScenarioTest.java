@@ -168,7 +168,7 @@ class RetransmissionScenarioTest
         final SimulatedCluster cluster = startWithPeerDown(10);
         final SimulatedNode publisher = cluster.node(0);
         final Traffic traffic = new Traffic(cluster).lengths(500, 500).from(publisher.client(), 300);
-        cluster.runIdle(8 * SECOND_NS);
+        cluster.run(8 * SECOND_NS);
         assertFalse(traffic.isOffered(), "Unacknowledged messages should have caused back pressure");
         final long published = publisher.messages(CounterDescriptor.MESSAGES_PUBLISHED);
         assertTrue(published > 25 && published * 500 <= MIN_BUFFER_LENGTH / 2, published + " messages");
@@ -187,11 +187,11 @@ class RetransmissionScenarioTest
         final SimulatedCluster cluster = startWithPeerDown(11);
         final SimulatedNode publisher = cluster.node(0);
         final Traffic traffic = new Traffic(cluster).lengths(500, 500).from(publisher.client(), 1_000);
-        cluster.runIdle(9 * SECOND_NS);
+        cluster.run(9 * SECOND_NS);
         assertEquals(0, publisher.counter(CounterDescriptor.DELIVERY_TIMEOUTS));
         final long unacked = publisher.messages(CounterDescriptor.MESSAGES_PUBLISHED);
 
-        cluster.runIdle(12 * SECOND_NS);
+        cluster.run(12 * SECOND_NS);
 
         assertTrue(traffic.isOffered(), "Publishing should resume after the delivery timeout");
         assertEquals(1_000, publisher.messages(CounterDescriptor.MESSAGES_PUBLISHED));

@@ -22,7 +22,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  */
 class SingleNodeReceiptScenarioTest
 {
-    private final SimulatedCluster cluster = new SimulatedCluster(1).link(SimulatedLink.LAN).dutyCycle(MS_NS);
+    private final SimulatedCluster cluster = new SimulatedCluster(1).link(SimulatedLink.LAN);
     private final SimulatedNode node = cluster.add();
     private final SimulatedClient client = node.attach(new SimulatedClient());
 

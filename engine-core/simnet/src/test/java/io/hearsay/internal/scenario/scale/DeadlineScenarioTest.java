@@ -27,7 +27,7 @@ class DeadlineScenarioTest
     @CsvSource({"3, 0", "8, 0", "12, 3"})
     void shouldHaveNoWorkBeforeTheDeadline(final int size, final int zones)
     {
-        final SimulatedCluster cluster = new SimulatedCluster(size).auditDeadlines().dutyCycle(MS_NS / 2).journals()
+        final SimulatedCluster cluster = new SimulatedCluster(size).auditDeadlines().journals()
             .zones(zones).link(SimulatedLink.LAN.withLoss(0.1)).start(size);
         final TableClient table = new TableClient(cluster, 1).unchecked();
         publish(cluster, table);

@@ -26,7 +26,7 @@ class HundredsOfNodesScenarioTest
     {
         final SimulatedCluster cluster = new SimulatedCluster(1_000)
             .link(SimulatedLink.LAN.withDelay(5 * MS_NS, 5 * MS_NS + 500_000).withLoss(loss))
-            .dutyCycle(2 * MS_NS).busyCycle(100_000)
+            .busyCycle(100_000)
             .set(EngineOption.LOG_LENGTH, 1 << 19).set(EngineOption.MAX_ORIGINS, 4 * NODES)
             .statusRows(0).start(NODES);
         final long copiesBefore = cluster.awaitMembers().sum(CounterDescriptor.PAYLOAD_COPIES);

@@ -149,7 +149,7 @@ class ByzantinePeerScenarioTest
         }
 
         cluster.runUntil(cluster::isComplete, 100 * MS_NS);
-        cluster.runIdle(15 * SECOND_NS); // Run past the gap timeout so that any false gap would be declared.
+        cluster.run(15 * SECOND_NS); // Run past the gap timeout so that any false gap would be declared.
 
         for (final SimulatedNode node : cluster.nodes())
         {
@@ -192,7 +192,7 @@ class ByzantinePeerScenarioTest
 
         cluster.runUntil(() -> victim.client().messages().size() == 60, 600 * MS_NS);
         cluster.network().filter(null);
-        cluster.runIdle(12 * SECOND_NS);
+        cluster.run(12 * SECOND_NS);
 
         assertEquals(60, victim.messages(CounterDescriptor.MESSAGES_BY_PULL));
         // Count pull responses rather than received copies, because the copies also include retransmitted pushes.
@@ -222,7 +222,7 @@ class ByzantinePeerScenarioTest
         ScriptedPeers.discover(cluster, List.of(attacker));
 
         attacker.advertise(victim.address(), publisher.nodeId(), 1, 1_000 + seed);
-        cluster.runIdle(12 * SECOND_NS);
+        cluster.run(12 * SECOND_NS);
         final long requests = victim.since(CounterDescriptor.REQUESTS_SENT);
         assertTrue(requests > 0 && requests < 100, "Requests sent: " + requests);
         assertEquals(

@@ -29,14 +29,14 @@ public final class QuiescenceCheck
      */
     public static void assertQuiescent(final SimulatedCluster cluster, final int seconds)
     {
-        cluster.runIdle(SECOND_NS);
+        cluster.run(SECOND_NS);
         final long triggeredSyncs = cluster.sum(CounterDescriptor.TRIGGERED_SYNCS_SENT);
         final long syncsBefore = cluster.sum(CounterDescriptor.SYNCS_SENT);
         final long withheldBefore = cluster.sum(CounterDescriptor.SEND_WITHHELD);
         final long[] periodicBefore = periodicSyncs(cluster);
         final WireTap tap = WireTap.on(cluster);
 
-        cluster.runIdle(seconds * SECOND_NS);
+        cluster.run(seconds * SECOND_NS);
 
         // The anti-amplification limit can suppress a sync to an unlisted address. Such a sync is not counted as sent.
         final long withheld = cluster.sum(CounterDescriptor.SEND_WITHHELD) - withheldBefore;

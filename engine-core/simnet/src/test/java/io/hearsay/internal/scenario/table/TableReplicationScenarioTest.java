@@ -201,7 +201,7 @@ class TableReplicationScenarioTest
     @Test
     void shouldRepairAnEntryDuringSteadyWrites()
     {
-        final SimulatedCluster cluster = start(1, 8, SimulatedLink.LAN).dutyCycle(MS_NS);
+        final SimulatedCluster cluster = start(1, 8, SimulatedLink.LAN);
         final TableClient client = new TableClient(cluster, 0);
         cluster.run(3 * SECOND_NS);
         final UnsafeBuffer entry = new UnsafeBuffer(new byte[64]);
@@ -292,7 +292,7 @@ class TableReplicationScenarioTest
     /** Publishes enough messages to evict the table updates from every message log. */
     private static void evictUpdatesFromLogs(final SimulatedCluster cluster)
     {
-        cluster.runIdle(6 * SECOND_NS); // Updates are retained for an unreachable member until it has failed.
+        cluster.run(6 * SECOND_NS); // Updates are retained for an unreachable member until it has failed.
         for (final SimulatedNode node : cluster.nodes())
         {
             for (int i = 0; i < 100; i++)
@@ -302,7 +302,7 @@ class TableReplicationScenarioTest
                 cluster.run(MS_NS);
             }
         }
-        cluster.runIdle(6 * SECOND_NS);
+        cluster.run(6 * SECOND_NS);
     }
 
     private static void write(

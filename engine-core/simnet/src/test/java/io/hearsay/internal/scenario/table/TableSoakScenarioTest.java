@@ -12,7 +12,6 @@ import io.hearsay.internal.simnet.cluster.TableClient;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -25,7 +24,7 @@ class TableSoakScenarioTest
     private static final int PAIRS_PER_REPLACEMENT = 2_000;
     private static final String SEED = "10.0.0.0:7400";
 
-    private final SimulatedCluster cluster = new SimulatedCluster(1).link(SimulatedLink.LAN).dutyCycle(5 * MS_NS)
+    private final SimulatedCluster cluster = new SimulatedCluster(1).link(SimulatedLink.LAN)
         .set(EngineOption.TABLE_LENGTH, EngineOption.TABLE_LENGTH.defaultValue());
 
     @Test

@@ -60,7 +60,7 @@ class ConvergenceCheckTest
         cluster.network().group("island", List.of(cluster.node(0).address(), cluster.node(1).address()));
         cluster.network().separate("island", SimulatedNetwork.OTHERS);
         publishBurst(cluster, 200);
-        cluster.runIdle(6 * SECOND_NS);
+        cluster.run(6 * SECOND_NS);
 
         cluster.settle(30 * SECOND_NS);
 

@@ -40,9 +40,9 @@ class GapOracleTest
     void shouldAcceptUnavailableMessagesOnlyAfterGracePeriod()
     {
         sync(ORIGIN, 4, 4);
-        cluster.runIdle(GRACE_NS - MS_NS);
+        cluster.run(GRACE_NS - MS_NS);
         assertViolation("other peers had only", 2, 3);
-        cluster.runIdle(MS_NS);
+        cluster.run(MS_NS);
         assertDoesNotThrow(() -> declare(2, 3));
     }
 
@@ -58,9 +58,9 @@ class GapOracleTest
     void shouldAlwaysAcceptGapAfterTimeout()
     {
         sync(peer, 1, 4);
-        cluster.runIdle(EngineOption.GAP_TIMEOUT.defaultValue() - MS_NS);
+        cluster.run(EngineOption.GAP_TIMEOUT.defaultValue() - MS_NS);
         assertViolation("the publisher did not report", 2, 3);
-        cluster.runIdle(MS_NS);
+        cluster.run(MS_NS);
         assertDoesNotThrow(() -> declare(2, 3));
     }
 
@@ -68,7 +68,7 @@ class GapOracleTest
     void shouldRejectGapForMessageThatIsNotKnownToExist()
     {
         sync(ORIGIN, 5, 4);
-        cluster.runIdle(GRACE_NS);
+        cluster.run(GRACE_NS);
         assertViolation("no later message was received", 2, 5);
     }
 
@@ -76,7 +76,7 @@ class GapOracleTest
     void shouldRejectGapWhileLivePeerAdvertisesMessage()
     {
         sync(ORIGIN, 4, 4);
-        cluster.runIdle(GRACE_NS);
+        cluster.run(GRACE_NS);
         sync(peer, 3, 4);
         assertDoesNotThrow(() -> declare(2, 2));
         assertViolation("1 live peers still advertise the message", 2, 3);
@@ -88,7 +88,7 @@ class GapOracleTest
     void shouldIgnoreAdvertisementOfDepartedPeer()
     {
         sync(ORIGIN, 4, 4);
-        cluster.runIdle(GRACE_NS);
+        cluster.run(GRACE_NS);
         sync(peer, 1, 4);
         assertViolation("1 live peers still advertise the message", 2, 3);
         cluster.stop(1);
@@ -103,7 +103,7 @@ class GapOracleTest
         final byte[] broken = sealed(PacketFlyweight.PULL_SYNC, ORIGIN, status(4, 4));
         broken[broken.length - 1]++;
         oracle.onPacket(broken);
-        cluster.runIdle(GRACE_NS);
+        cluster.run(GRACE_NS);
         assertViolation("the publisher did not report", 2, 3);
     }
 
@@ -111,7 +111,7 @@ class GapOracleTest
     void shouldRejectUndeclaredGap()
     {
         sync(ORIGIN, 4, 4);
-        cluster.runIdle(GRACE_NS);
+        cluster.run(GRACE_NS);
         final AssertionError error = assertThrows(AssertionError.class, () -> oracle.check(gap(2, 3), true));
         assertTrue(error.getMessage().contains("never counted a loss"), error.getMessage());
     }

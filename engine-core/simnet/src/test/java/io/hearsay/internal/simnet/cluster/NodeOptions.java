@@ -20,7 +20,6 @@ final class NodeOptions
     final List<Consumer<Settings>> configurations = new ArrayList<>();
     Consumer<SimulatedTransport> transportConfiguration = (transport) -> {};
     Function<Settings, PacketProtection> protections = this::clearProtection;
-    long dutyCycleNs = 100_000;
     boolean auditsDeadlines;
     int zoneCount;
     long busyCycleNs = 5_000;

@@ -42,7 +42,6 @@ import java.util.function.IntFunction;
 public final class SimulatedCluster
 {
     private static final long CHECK_INTERVAL_NS = 10_000;
-    private static final long COARSE_CYCLE_NS = 1_000_000;
     /** The time that a slow or paused node may need to leave, in addition to the close timeout. */
     private static final long LEAVE_NS = 60_000_000_000L;
     private static final String SLOW_MEMBER_PREFIX = "Publishing is slowed down by member ";
@@ -91,13 +90,6 @@ public final class SimulatedCluster
     public SimulatedCluster transports(final Consumer<SimulatedTransport> configuration)
     {
         options.transportConfiguration = configuration;
-        return this;
-    }
-
-    /** Sets the interval at which an idle node checks its clients and its deadline. */
-    public SimulatedCluster dutyCycle(final long intervalNs)
-    {
-        options.dutyCycleNs = intervalNs;
         return this;
     }
 
@@ -389,7 +381,7 @@ public final class SimulatedCluster
         do
         {
             copies = sum(CounterDescriptor.PAYLOAD_COPIES);
-            runIdle(2 * EngineOption.SYNC_INTERVAL.defaultValue());
+            run(2 * EngineOption.SYNC_INTERVAL.defaultValue());
         }
         while (copies != sum(CounterDescriptor.PAYLOAD_COPIES));
         return this;
@@ -415,19 +407,10 @@ public final class SimulatedCluster
         runUntilTime(() -> false, network.nowNs() + durationNs);
     }
 
-    /** Advances virtual time with longer idle duty cycles, which simulates a quiet period about ten times faster. */
-    public void runIdle(final long durationNs)
-    {
-        final long dutyCycleNs = options.dutyCycleNs;
-        options.dutyCycleNs = Math.max(dutyCycleNs, COARSE_CYCLE_NS);
-        run(durationNs);
-        options.dutyCycleNs = dutyCycleNs;
-    }
-
     /**
      * Advances virtual time until a condition holds.
      *
-     * @param condition the condition, which is evaluated at most every 10 µs of virtual time.
+     * @param condition the condition, which is evaluated within 10 µs of virtual time after each event.
      * @param maxDurationNs the timeout in nanoseconds.
      * @return the elapsed virtual time in nanoseconds.
      * @throws AssertionError if the timeout expires.
@@ -539,21 +522,19 @@ public final class SimulatedCluster
     {
         try
         {
-            long checkNs = network.nowNs();
-            while (network.nowNs() < limitNs)
+            // The test may have written to a ring buffer or called an agent directly since the previous run.
+            nodes.forEach(SimulatedNode::wake);
+            while (!condition.getAsBoolean())
             {
-                if (network.nowNs() >= checkNs)
+                if (network.nowNs() >= limitNs)
                 {
-                    if (condition.getAsBoolean())
-                    {
-                        return true;
-                    }
-                    checkNs = network.nowNs() + CHECK_INTERVAL_NS;
+                    return false;
                 }
                 network.step(limitNs);
+                network.advance(Math.min(CHECK_INTERVAL_NS, limitNs - network.nowNs()));
             }
 
-            return condition.getAsBoolean();
+            return true;
         }
         catch (final RuntimeException | AssertionError error)
         {
@@ -623,7 +604,7 @@ public final class SimulatedCluster
     private SimulatedNode newNode(final int index, final String address)
     {
         final SimulatedNode node = new SimulatedNode(this, index, address, options.newSettings(), random.split());
-        node.cycleAt(network.nowNs() + random.nextLong(options.dutyCycleNs + 1));
+        node.wake();
         return node;
     }
 

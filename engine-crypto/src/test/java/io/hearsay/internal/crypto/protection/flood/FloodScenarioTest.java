@@ -50,7 +50,7 @@ class FloodScenarioTest
                     cluster.node(1).client().offer("from member " + i);
                     joiner.client().offer("from joiner " + i);
                 }
-                cluster.run(STEP_NS, STEP_NS);
+                cluster.run(STEP_NS);
             }
             cluster.run(10 * MS_NS);
 
@@ -88,7 +88,7 @@ class FloodScenarioTest
                 {
                     peer.client().offer("genuine " + i);
                 }
-                cluster.run(STEP_NS, STEP_NS);
+                cluster.run(STEP_NS);
             }
             cluster.run(10 * MS_NS);
 
@@ -125,7 +125,7 @@ class FloodScenarioTest
             assertEquals(20, of(victim, "genuine "));
 
             // The victim pushes to the fake peers until they time out, so real peers may have to pull its messages.
-            cluster.run(2_000 * MS_NS, MS_NS);
+            cluster.run(2_000 * MS_NS);
             assertEquals(20, of(cluster.node(1), "from victim "));
             assertEquals(20, of(cluster.node(2), "from victim "));
         }

@@ -31,7 +31,7 @@ class ReplayAfterRestartScenarioTest
         try (ProtectedCluster cluster = new ProtectedCluster(3).start(2, algorithm))
         {
             final byte[] recorded = recordMessage(cluster);
-            cluster.run(61 * SECOND_NS, MS_NS);
+            cluster.run(61 * SECOND_NS);
             cluster.crash(0);
 
             final SimulatedNode restarted = cluster.restart(0);
@@ -61,7 +61,7 @@ class ReplayAfterRestartScenarioTest
                 cluster.run(MS_NS);
             }
             assertEquals(201, cluster.node(0).client().texts().size());
-            cluster.run(61 * SECOND_NS, MS_NS);
+            cluster.run(61 * SECOND_NS);
             cluster.crash(0);
 
             final SimulatedNode restarted = cluster.restart(0);

@@ -69,7 +69,7 @@ class ReplayScenarioTest
             final List<byte[]> recorded = toVictim(cluster, (byte)0, first);
             assertTrue(recorded.size() > 15, "too few packets recorded");
             cluster.crash(1);
-            cluster.run(61 * SECOND_NS, MS_NS);
+            cluster.run(61 * SECOND_NS);
             cluster.crash(0);
 
             final SimulatedNode restarted = cluster.restart(0);
@@ -109,9 +109,9 @@ class ReplayScenarioTest
             }
             final SimulatedNode joiner =
                 cluster.add(TestProtection.build(algorithm, TestProtection.KEY, cluster.settings()));
-            cluster.run(SECOND_NS, MS_NS);
+            cluster.run(SECOND_NS);
             cluster.node(1).client().offer("new");
-            cluster.run(4 * SECOND_NS, MS_NS);
+            cluster.run(4 * SECOND_NS);
 
             assertEquals(List.of("new"), joiner.client().texts());
             assertEquals(List.of("new"), restarted.client().texts());
