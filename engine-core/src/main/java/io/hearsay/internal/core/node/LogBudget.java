@@ -96,6 +96,8 @@ public final class LogBudget
 
     void onOutbound(final Origin stream, final int change)
     {
+        // The size of a batch is unknown when it is admitted, so the last batch may exceed the limit.
+        assert change <= 0 || unpinned() > 0 : "Local messages have used the log space that is reserved for receiving";
         pointToPoint += stream.isPointToPoint() ? change : 0;
         broadcast += stream.isPointToPoint() ? 0 : change;
         catchUpLimit = change < 0 && !stream.isPointToPoint() ? Math.max(0, catchUpLimit + change / 2) : catchUpLimit;
@@ -115,6 +117,7 @@ public final class LogBudget
 
     void onReordered(final int change)
     {
+        assert change <= reorderSpace() : "Messages that arrived out of order exceed their share of the log";
         reordered += change;
     }
 }

@@ -149,10 +149,11 @@ public final class Origin
         createdNs = Math.min(createdNs, nowNs);
     }
 
-    /** Starts a stream that is known to have just begun at its first message. */
+    /** Starts the stream of a new local node ID at its first message, regardless of any tombstone. */
     public void startNew(final long nowNs)
     {
         onBegun(nowNs);
+        window.reset();
         window.start(0);
     }
 

@@ -144,7 +144,10 @@ public final class OriginTable
     public Origin addPointToPoint(final long from, final long to, final boolean isOutbound, final long nowNs)
     {
         final Origin stream = add(pointToPointId(from, to), nowNs);
-        stream.window.start(Math.max(stream.window.base(), Origin.MAX_SEQUENCE));
+        if (!stream.window.isStarted())
+        {
+            stream.window.start(Origin.MAX_SEQUENCE);
+        }
         stream.initPointToPoint(from, to, isOutbound);
         pointToPointCount++;
         return stream;

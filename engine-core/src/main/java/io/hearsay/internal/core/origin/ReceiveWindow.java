@@ -46,14 +46,20 @@ public final class ReceiveWindow
 
     void reset()
     {
-        start(0);
         isStarted = false;
+        clear(0);
     }
 
     /** Sets the start position. The stream's first message for this node is {@code newBase + 1}. */
     public void start(final long newBase)
     {
+        assert !isStarted : "The start position of a stream was set twice";
         isStarted = true;
+        clear(newBase);
+    }
+
+    private void clear(final long newBase)
+    {
         base = newBase;
         contiguous = newBase;
         highest = newBase;
@@ -219,6 +225,7 @@ public final class ReceiveWindow
     /** Records messages that were missing and have been added to the log's index. */
     void accept(final long first, final long last)
     {
+        assert isStarted && first > contiguous : "A message was accepted twice or before the start position";
         acceptedCount += last - first + 1;
         extendTo(last);
         if (first == contiguous + 1)
@@ -234,6 +241,7 @@ public final class ReceiveWindow
     /** Stops waiting for the start of the first hole, up to the given sequence number. */
     void skipTo(final long last)
     {
+        assert last > contiguous && endOfHole(contiguous + 1, last) == last : "A gap covers a received message";
         lostCount += last - contiguous;
         highestSkipped = last;
         advanceTo(last);
@@ -257,5 +265,6 @@ public final class ReceiveWindow
         contiguous = last < highest ? nextMissing(last + 1) - 1 : last;
         rangeCount -= contiguous > last ? 1 : 0;
         restored = contiguous >= restoredEnd ? null : restored;
+        assert missingCount() >= 0 && outOfOrderCount() >= 0 : "A message is not either received, lost or missing";
     }
 }

@@ -107,6 +107,7 @@ final class ResponseWriter
     /** Sends the response packet, which must not be empty. */
     void sendTo(final Peer peer)
     {
+        assert canSend(peer) : "A pull response exceeds the limits of its path";
         final boolean requestsAck = peer.path().needsAck(length);
         counters.add(CounterDescriptor.SEND_TOO_LONG, exceedsMtu(peer) ? 1 : 0);
         final long packetNumber = sender.seal(PacketFlyweight.PULL_RESPONSE, length, requestsAck, clock.nowUs());

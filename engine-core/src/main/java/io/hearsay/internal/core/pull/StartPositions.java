@@ -129,7 +129,7 @@ public final class StartPositions implements OriginHandler
      */
     public void onFirstMessage(final Origin origin)
     {
-        origin.startNew(clock.nowNs());
+        origin.onBegun(clock.nowNs());
         start(origin, 0, 0);
     }
 

@@ -80,6 +80,19 @@ public final class PushWriter
         }
     }
 
+    /** Returns true if the path of every recipient allows a push now. */
+    boolean canPushToTargets()
+    {
+        for (int i = 0; i < targetCount; i++)
+        {
+            if (!targets[i].path().canPush(clock.nowNs()))
+            {
+                return false;
+            }
+        }
+        return true;
+    }
+
     boolean hasTargets()
     {
         return targetCount > 0;

@@ -163,6 +163,7 @@ public final class Pusher
             return;
         }
 
+        assert writer.canPushToTargets() : "A push exceeds the limits of its path";
         writer.send(origin);
         if (!writer.hasTargets())
         {

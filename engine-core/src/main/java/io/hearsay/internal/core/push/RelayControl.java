@@ -133,6 +133,7 @@ public final class RelayControl
     /** Sends the batches in the sender's packet, which end with the given sequence number. */
     void send(final long lastSequence, final int length)
     {
+        assert window.canSend(receiveWindow, clock.nowNs()) : "A relayed push exceeds the end-to-end limits";
         relay.publish(length, burst & 0xFFFF, hasBacklog());
         burstLength += length;
         if (burstLength >= Math.min(MAX_BURST_LENGTH, window.window() / BURSTS_PER_WINDOW))

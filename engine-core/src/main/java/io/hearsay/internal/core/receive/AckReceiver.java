@@ -84,6 +84,7 @@ public final class AckReceiver
         {
             return false;
         }
+        assert peer.id() == packet.sender : "Only a member's own ACK may advance its progress";
         final DirectBuffer buffer = packet.buffer;
         final int body = packet.body;
         if (streams.onAck(peer, buffer, body, packet.bodyLength))

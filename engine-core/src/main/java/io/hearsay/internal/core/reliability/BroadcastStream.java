@@ -174,6 +174,8 @@ public final class BroadcastStream extends OutboundStream
     @Override
     boolean onSettled(final long last, final boolean isConfirmed)
     {
+        assert !expectsMember() : "A message settled while a node was presumed live";
+        assert !isConfirmed || isReceivedByAll(last) : "A broadcast was confirmed although a member is missing it";
         final long count = last - settled();
         int memberCount = 1;
         boolean isAcked = false;

@@ -210,6 +210,20 @@ public abstract class OutboundStream
         return work;
     }
 
+    /** Returns true if every member has acknowledged the unsettled messages up to {@code last}, and skipped none. */
+    final boolean isReceivedByAll(final long last)
+    {
+        for (int i = 0; i < members.size(); i++)
+        {
+            final PeerProgress progress = progressOf(members.get(i));
+            if (progress.position() < last || progress.highestSkipped() > settled)
+            {
+                return false;
+            }
+        }
+        return !members.isEmpty() || vacancy() == Vacancy.ALONE;
+    }
+
     private long endOfEvicted(final long after, final long limit)
     {
         return store.index().next(origin.index(), after + 1, limit) - 1;

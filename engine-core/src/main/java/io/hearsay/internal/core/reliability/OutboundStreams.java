@@ -183,7 +183,7 @@ public final class OutboundStreams implements PeerHandler
         final boolean wasChanged = isChanged;
         isChanged = false;
         updatedNs = clock.nowNs();
-        int work = wasChanged || !broadcast.isDrained() ? broadcast.update() : 0;
+        int work = wasChanged || !broadcast.isDrained() ? updateBroadcast() : 0;
         if (broadcast.settled() > 0)
         {
             broadcast.origin().onBegun(clock.nowNs());
@@ -206,6 +206,40 @@ public final class OutboundStreams implements PeerHandler
             }
         }
         return work;
+    }
+
+    private int updateBroadcast()
+    {
+        assert areMembersTheLivePeers() : "The members of the broadcast stream differ from the live peers";
+        assert isProgressWithinStream() : "A member's progress is outside the broadcast stream";
+        return broadcast.update();
+    }
+
+    private boolean areMembersTheLivePeers()
+    {
+        final ArrayList<Peer> members = broadcast.members();
+        for (int i = 0; i < members.size(); i++)
+        {
+            if (!peers.isLive(members.get(i)))
+            {
+                return false;
+            }
+        }
+        return members.size() == peers.livePeerCount();
+    }
+
+    private boolean isProgressWithinStream()
+    {
+        final ArrayList<Peer> members = broadcast.members();
+        for (int i = 0; i < members.size(); i++)
+        {
+            final long position = members.get(i).broadcastProgress().position();
+            if (position < 0 || position > broadcast.origin().window.highest())
+            {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Returns the time of the next update. */

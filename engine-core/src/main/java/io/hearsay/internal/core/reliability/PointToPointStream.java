@@ -51,6 +51,7 @@ final class PointToPointStream extends OutboundStream
         final UnsafeBuffer buffer = store.log().buffer();
         if (isConfirmed)
         {
+            assert isReceivedByAll(last) : "A message was confirmed although its destination is missing it";
             counters.add(CounterDescriptor.MESSAGES_CONFIRMED, last - settled());
             return true;
         }

@@ -56,7 +56,7 @@ class NumberExhaustionTest
         final Origin localOrigin = fixture.agent.state().localNode.origin();
         fixture.run(MS_NS);
         final long last = Origin.MAX_SEQUENCE - (1L << 31) + 1;
-        localOrigin.window.start(last);
+        localOrigin.restoreLoss(last);
         localOrigin.sendWindow().reset(last);
 
         fixture.run(MS_NS);

@@ -10,7 +10,6 @@ import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -133,8 +132,7 @@ class OriginTableTest
                 {
                     final long tombstone = tested.tombstone(id);
                     assertTrue(tombstone == 0 || tombstone == tombstones.get(id));
-                    final Origin origin = tested.add(id, 0);
-                    assertNotNull(origin);
+                    final Origin origin = addStarted(tested, id);
                     origin.accept(origin.window.base() + 1, 5, 0);
                     known.put(id, origin.window.highest());
                 }
@@ -159,9 +157,19 @@ class OriginTableTest
         assertEquals(known.size() == 8, tested.isFull());
     }
 
+    private static Origin addStarted(final OriginTable origins, final long id)
+    {
+        final Origin origin = origins.add(id, 0);
+        if (!origin.window.isStarted())
+        {
+            origin.window.start(0);
+        }
+        return origin;
+    }
+
     private int addTombstone(final long id, final long highest)
     {
-        final Origin origin = table.add(id, 0);
+        final Origin origin = addStarted(table, id);
         if (highest > origin.window.base())
         {
             origin.accept(origin.window.base() + 1, (int)(highest - origin.window.base()), 0);

@@ -30,7 +30,7 @@ class PullResponderTest
     @Test
     void shouldStartSearchAtLowestRetainedSequence()
     {
-        final Origin origin = node.store.origins().add(9, 0);
+        final Origin origin = addStream(9);
         retain(origin, 200_000_000_000L);
         request(addPeer(3, 77), 9, 1, Long.MAX_VALUE);
 
@@ -42,7 +42,7 @@ class PullResponderTest
     @Test
     void shouldSkipLongHoleWithoutDelayingOtherPeers()
     {
-        final Origin origin = node.store.origins().add(9, 0);
+        final Origin origin = addStream(9);
         final long last = 1L << 39;
         retain(origin, 1);
         retain(origin, last);
@@ -58,9 +58,9 @@ class PullResponderTest
     @Test
     void shouldAddRequestToPendingRanges()
     {
-        final Origin origin = node.store.origins().add(9, 0);
+        final Origin origin = addStream(9);
         retain(origin, 1);
-        final Origin other = node.store.origins().add(10, 0);
+        final Origin other = addStream(10);
         retain(other, 5);
         final Peer peer = addPeer(3, 77);
         request(peer, 9, 1, 1);
@@ -74,7 +74,7 @@ class PullResponderTest
     @Test
     void shouldWaitWhileReceiveWindowIsClosed()
     {
-        retain(node.store.origins().add(9, 0), 1);
+        retain(addStream(9), 1);
         final Peer peer = addPeer(3, 77);
         peer.path().onWindowUpdate(0, 0, 1);
         request(peer, 9, 1, 1);
@@ -97,6 +97,13 @@ class PullResponderTest
         final UnsafeBuffer buffer = new UnsafeBuffer(new byte[RangeFlyweight.LENGTH]);
         RangeFlyweight.put(buffer, 0, origin, first, last);
         responder.onRequest(peer, buffer, 0, RangeFlyweight.LENGTH);
+    }
+
+    private Origin addStream(final long id)
+    {
+        final Origin origin = node.store.origins().add(id, 0);
+        origin.window.start(0);
+        return origin;
     }
 
     private void retain(final Origin origin, final long sequence)

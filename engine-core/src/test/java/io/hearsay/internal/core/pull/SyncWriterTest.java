@@ -103,6 +103,10 @@ class SyncWriterTest
 
     private void retain(final Origin stream, final long first, final int count)
     {
+        if (!stream.window.isStarted())
+        {
+            stream.window.start(0);
+        }
         node.store.index().put(stream.index(), first, count, 8);
         stream.accept(first, count, 0);
     }

@@ -138,7 +138,7 @@ class OutboundStreamsTest
         assertEquals(5, window.released());
         assertOutcomes(0, 0);
 
-        streams.onNotLive(silent);
+        markFailed(silent);
         run(0);
         assertOutcomes(5, 0);
         assertEquals(2, broadcast.memberCountAfter(broadcast.settledNumber()));
@@ -195,7 +195,7 @@ class OutboundStreamsTest
     {
         final Peer returning = fixture.addPeer(3);
         final Peer member = fixture.addPeer(4);
-        streams.onNotLive(returning);
+        markFailed(returning);
         for (int sequence = 1; sequence <= 100; sequence++)
         {
             publish(1);
@@ -203,7 +203,7 @@ class OutboundStreamsTest
         }
         assertEquals(100, window.released());
 
-        streams.onLive(returning);
+        fixture.node.peers.onPacket(returning.address(), returning.id(), LENGTH, fixture.nowNs());
         run(0);
         assertTrue(window.released() > 0 && window.released() < 80, "released " + window.released());
         for (long sequence = window.released() + 1; sequence <= 100; sequence++)
@@ -353,6 +353,11 @@ class OutboundStreamsTest
         AckFlyweight.putStream(body, AckFlyweight.POINT_TO_POINT_OFFSET, pointToPoint, 0);
         streams.onAck(member, body, 0, AckFlyweight.LENGTH);
         run(0);
+    }
+
+    private void markFailed(final Peer member)
+    {
+        fixture.node.peers.detector().onDeparted(member, fixture.nowNs());
     }
 
     private void run(final long ns)
