@@ -24,6 +24,7 @@ final class ArrivalDelivery implements Delivery
     private final LogCursor cursor;
     private final MissedMessages missed;
     private final long attachedAt;
+    private final long start;
     private final DeliveryLatency latency;
 
     /** Number of messages already delivered from the record at the cursor. */
@@ -55,6 +56,7 @@ final class ArrivalDelivery implements Delivery
         this.deliversLocal = port.deliversLocal();
         followsJournal = port.replays() && port.follows();
         this.attachedAt = attachedAt;
+        this.start = start;
         missed = new MissedMessages(counters, ring);
         cursor = port.isObserver() ? new LogCursor(this::onUnreadEvicted) : new LogCursor();
         log.add(cursor, start);
@@ -140,7 +142,9 @@ final class ArrivalDelivery implements Delivery
         {
             return false;
         }
-        return !RecordDescriptor.isReport(logBuffer, gap) || RecordDescriptor.isReportFor(logBuffer, gap, clientId);
+        return RecordDescriptor.isReport(logBuffer, gap) ?
+            RecordDescriptor.isReportFor(logBuffer, gap, clientId) :
+            !RecordDescriptor.isRepeatedGap(logBuffer, gap, start);
     }
 
     private boolean isWanted(final UnsafeBuffer logBuffer, final int record)

@@ -48,6 +48,7 @@ final class OrderedDelivery implements Delivery, OrderedReader
     private final long clientId;
     private final boolean deliversLocal;
     private final long attachedAt;
+    private final long start;
     private final boolean isObserver;
     private final MissedMessages missed;
     private final LogCursor cursor;
@@ -81,7 +82,8 @@ final class OrderedDelivery implements Delivery, OrderedReader
         missed = new MissedMessages(counters, ring);
         cursor = isObserver ? new LogCursor(this::onUnreadEvicted) : new LogCursor();
         wakeCursor = isObserver ? new LogCursor(record -> {}) : new LogCursor();
-        log.add(cursor, port.fromRetained() ? log.tail() : log.head());
+        start = port.fromRetained() ? log.tail() : log.head();
+        log.add(cursor, start);
         log.add(wakeCursor, cursor.position());
         if (!isObserver)
         {
@@ -245,7 +247,7 @@ final class OrderedDelivery implements Delivery, OrderedReader
 
         if (gap >= 0)
         {
-            if (!ring.writeGap(logBuffer, gap))
+            if (!RecordDescriptor.isRepeatedGap(logBuffer, gap, start) && !ring.writeGap(logBuffer, gap))
             {
                 return BACK_PRESSURED;
             }
@@ -366,7 +368,8 @@ final class OrderedDelivery implements Delivery, OrderedReader
 
         final int index = RecordDescriptor.originIndex(logBuffer, record);
         final long first = RecordDescriptor.first(logBuffer, record);
-        final boolean isWanted = RecordDescriptor.kind(logBuffer, record) == RecordDescriptor.GAP ||
+        final boolean isWanted = RecordDescriptor.kind(logBuffer, record) == RecordDescriptor.GAP ?
+            !RecordDescriptor.isRepeatedGap(logBuffer, record, start) :
             topics.isSubscribed(BatchFlyweight.topic(logBuffer, record + RecordDescriptor.BODY_OFFSET));
         if (isWanted && !isDone(logBuffer, record) && retainedIndex.get(index, first) < 0)
         {

@@ -74,6 +74,9 @@ public final class RecordDescriptor
     public static final int ATTACHMENT_OFFSET = SOURCE_OFFSET + Integer.BYTES;
     public static final int SENT_AT_OFFSET = ATTACHMENT_OFFSET;
     public static final int CLIENT_OFFSET = ATTACHMENT_OFFSET;
+
+    /** In a stream's gap record, the log position after an earlier report of the same messages, or 0. */
+    public static final int REPORT_END_OFFSET = ATTACHMENT_OFFSET;
     public static final int BODY_OFFSET = ATTACHMENT_OFFSET + Long.BYTES;
     public static final int ALIGNMENT = 8;
 
@@ -142,6 +145,12 @@ public final class RecordDescriptor
     {
         final long addressee = buffer.getLong(offset + CLIENT_OFFSET);
         return addressee == clientId || addressee == ALL_CLIENTS;
+    }
+
+    /** Returns true if a stream's gap record repeats a report for a reader that started at the given log position. */
+    public static boolean isRepeatedGap(final DirectBuffer buffer, final int offset, final long startPosition)
+    {
+        return startPosition < buffer.getLong(offset + REPORT_END_OFFSET);
     }
 
     /** Returns true if a record is a gap for broadcasts that no peer could supply. A journal stores these gaps. */

@@ -213,7 +213,8 @@ public final class MessageStore implements EvictionHandler
         final long first = origin.window.contiguous() + 1;
         DeliveryDescriptor.putGap(log.buffer(), offset + RecordDescriptor.BODY_OFFSET, origin.publisher(), first, last,
             DeliveryDescriptor.GAP_CAUSE_LOST);
-        log.append(offset, GAP_RECORD_LENGTH, RecordDescriptor.GAP, 0, origin.index(), Origin.NONE);
+        final long reportEnd = last <= origin.sync.reportedUpTo() ? origin.sync.reportEnd() : 0;
+        log.append(offset, GAP_RECORD_LENGTH, RecordDescriptor.GAP, 0, origin.index(), Origin.NONE, reportEnd);
         index.putGap(origin.index(), first, offset);
         origin.onGapAppended();
         origin.skipTo(last);

@@ -171,6 +171,13 @@ public final class Origin
         window.extendTo(sequence);
     }
 
+    /** Applies a status from the publisher, which proves that messages exist up to the given sequence number. */
+    public void onPublisherStatus(final long highest, final long nowNs)
+    {
+        extendTo(highest, nowNs);
+        sync.onPublisherStatus(highest);
+    }
+
     /** Returns an upper bound on a message's publication time, so that a repaired message does not appear to be new. */
     private long publishedByNs(final long sequence, final long nowNs)
     {

@@ -6,6 +6,7 @@ public final class SyncState
     private boolean isChanged;
     private boolean isRepairing;
     private long reportedUpTo;
+    private long reportEnd;
 
     void reset()
     {
@@ -41,10 +42,28 @@ public final class SyncState
         isRepairing = value;
     }
 
-    /** Records that clients were notified of a gap in messages that only a peer's status shows to exist. */
-    public void onGapReported(final long last)
+    /**
+     * Records that clients were notified of a gap in messages that only a peer's status shows to exist.
+     *
+     * @param contiguous the sequence number up to which no message is missing.
+     * @param logPosition the log position after the notification.
+     */
+    public void onGapReported(final long contiguous, final long last, final long logPosition)
     {
+        reportEnd = reportedUpTo > contiguous ? reportEnd : logPosition;
         reportedUpTo = Math.max(reportedUpTo, last);
+    }
+
+    /** Discards a report that includes unpublished messages, so that a false status cannot hide a later loss. */
+    void onPublisherStatus(final long highest)
+    {
+        reportedUpTo = highest < reportedUpTo ? 0 : reportedUpTo;
+    }
+
+    /** Returns the log position after the oldest notification that may cover a missing message. */
+    public long reportEnd()
+    {
+        return reportEnd;
     }
 
     public long reportedUpTo()

@@ -19,7 +19,8 @@ import io.hearsay.internal.core.rings.DeliveryDescriptor;
  * <li>Requests have not filled any part of the hole for {@code gapTimeout}.</li>
  * </ul>
  * If only another peer's status shows that the messages exist, the gap is reported but the receive window does not
- * move. A false status therefore cannot make this node discard real messages.
+ * move. A false status therefore cannot make this node discard real messages. If the messages are later proven to
+ * exist and are declared lost, the window moves without a second notification.
  */
 final class LossDetector
 {
@@ -120,8 +121,10 @@ final class LossDetector
     {
         final long next = origin.window.contiguous() + 1;
         final long beforeAdvertised = availability.hasAdvertiser(next) ? availability.advertiserFirst() - 1 : limit;
-        final long last =
-            origin.window.endOfHole(next, Math.min(Math.min(limit, beforeAdvertised), origin.window.highest()));
+        // Messages that were reported before they were proven to exist get a separate record, which clients skip.
+        final boolean isReported = next <= origin.sync.reportedUpTo();
+        final long end = Math.min(origin.window.highest(), isReported ? origin.sync.reportedUpTo() : Long.MAX_VALUE);
+        final long last = origin.window.endOfHole(next, Math.min(Math.min(limit, beforeAdvertised), end));
         if (!store.appendGap(origin, last))
         {
             return false;
@@ -132,7 +135,7 @@ final class LossDetector
             restartGrace();
         }
         skippedNs = clock.nowNs();
-        counters.add(CounterDescriptor.GAPS_DECLARED, last - next + 1);
+        counters.add(CounterDescriptor.GAPS_DECLARED, isReported ? 0 : last - next + 1);
         return true;
     }
 
@@ -145,7 +148,7 @@ final class LossDetector
             return false;
         }
         counters.add(CounterDescriptor.GAPS_DECLARED, Math.max(0, last - first + 1));
-        origin.sync.onGapReported(last);
+        origin.sync.onGapReported(origin.window.contiguous(), last, store.log().head());
         restartTimeout();
         return true;
     }

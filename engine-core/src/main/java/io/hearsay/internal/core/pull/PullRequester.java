@@ -96,7 +96,7 @@ public final class PullRequester implements OriginHandler
         // Only the publisher is trusted to prove that messages exist.
         if (peer.id() == origin.publisher())
         {
-            origin.extendTo(highest, clock.nowNs());
+            origin.onPublisherStatus(highest, clock.nowNs());
         }
         repairAt(origin.index()).onStatus(origin, peer, first, highest);
         activateIfNeeded(origin);

@@ -140,6 +140,22 @@ class LossDetectorTest
             0, availability.advertisedUpTo(1, origin.sync.reportedUpTo()), "the messages are no longer requested");
     }
 
+    /** Applications have reacted to the false report before the messages were published. */
+    @Test
+    void shouldReportRealLossAgainIfPublisherRefutesUnverifiedReport()
+    {
+        availability.onPeerStatus(other, 1, 1_000, 1);
+        checkAfter(0);
+        assertTrue(checkAfter(TIMEOUT_NS));
+
+        publisherStatus(6, 10);
+        checkAfter(0);
+        assertTrue(checkAfter(GRACE_NS));
+
+        assertEquals(List.of("1-1000", "1-5"), fixture.gaps());
+        assertEquals(1_005, fixture.count(CounterDescriptor.GAPS_DECLARED));
+    }
+
     @Test
     void shouldNotMoveWindowUntilGapCanBeReported()
     {
@@ -156,7 +172,7 @@ class LossDetectorTest
 
     private void publisherStatus(final long first, final long highest)
     {
-        origin.window.extendTo(highest);
+        origin.onPublisherStatus(highest, fixture.nowNs());
         availability.onPublisherStatus(first, highest);
     }
 

@@ -66,6 +66,24 @@ class GapDeclarationScenarioTest
         cluster.assertNoErrors();
     }
 
+    @Test
+    void shouldNotRepeatUnverifiedGapWhenPublisherConfirmsIt()
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(1).start(1);
+        final SimulatedNode node = cluster.node(0);
+        node.attach(new SimulatedClient().ordered(true));
+        reportUnverifiedGap(cluster, 5);
+        node.attach(new SimulatedClient());
+        node.attach(new SimulatedClient().ordered(true));
+
+        advertiseFromFakeOrigin(cluster, 0, 2, 10, 9);
+        cluster.run(2 * SECOND_NS);
+
+        // The clients that attached after the first notification must receive the second.
+        node.clients().forEach((client) -> assertEquals("[2-5, 6-9]", ranges(client)));
+        assertEquals(8, node.counter(CounterDescriptor.GAPS_DECLARED));
+    }
+
     /**
      * With a limited fanout, the origin evicts acknowledged messages while other nodes are still pulling them from
      * relays.
@@ -308,6 +326,21 @@ class GapDeclarationScenarioTest
     {
         ScriptedPeers.spoof(cluster, "10.8.0.1:1", FAKE_ORIGIN, number)
             .advertise(cluster.node(target).address(), FAKE_ORIGIN, first, last);
+    }
+
+    /** Makes node 0 report the messages from 2 to {@code last}, which only a third node has advertised. */
+    private static void reportUnverifiedGap(final SimulatedCluster cluster, final long last)
+    {
+        pushFromFakeOrigin(cluster, 0, 1, 1);
+        cluster.run(MS_NS);
+        ScriptedPeers.spoof(cluster, "10.8.0.2:1", FAKE_ORIGIN + 1, 1)
+            .advertise(cluster.node(0).address(), FAKE_ORIGIN, last + 1, last);
+        cluster.runUntil(() -> !cluster.node(0).client().gaps().isEmpty(), 15 * SECOND_NS);
+    }
+
+    private static String ranges(final SimulatedClient client)
+    {
+        return client.gaps().stream().map((gap) -> gap.first() + "-" + gap.last()).toList().toString();
     }
 
     private static void assertGap(final ReceivedGap gap, final long origin, final long first, final long last)
