@@ -33,13 +33,16 @@ import java.util.function.Function;
         MembersCommand.class, StatCommand.class, RowCommand.Peers.class, RowCommand.Origins.class,
         RowCommand.Clients.class, LatencyCommand.class, ErrorsCommand.class, MetricsCommand.class,
         JournalCommand.class})
-public final class HearsayCommand implements Runnable
+public final class HearsayCommand implements Runnable, ProcessContext.Owner
 {
     @Spec
     private CommandSpec spec;
 
-    private HearsayCommand()
+    private final ProcessContext process;
+
+    private HearsayCommand(final ProcessContext process)
     {
+        this.process = process;
     }
 
     public static void main(final String[] args)
@@ -48,16 +51,21 @@ public final class HearsayCommand implements Runnable
         System.setProperty("slf4j.internal.verbosity", "ERROR");
         // Idle connections to the metrics server would otherwise be able to use up the node's file descriptors.
         System.getProperties().putIfAbsent("jdk.httpserver.maxConnections", "512");
-        final PrintStream out = StandardOutput.INSTANCE.buffered();
+        final PrintStream out = ProcessContext.REAL.output().buffered();
         System.setOut(out);
         final int code = commandLine().execute(args);
         out.flush();
-        System.exit(StandardOutput.INSTANCE.exitCode(new PrintWriter(System.err, true), code));
+        System.exit(ProcessContext.REAL.output().exitCode(new PrintWriter(System.err, true), code));
     }
 
     static CommandLine commandLine()
     {
-        final CommandLine commandLine = new CommandLine(new HearsayCommand());
+        return commandLine(ProcessContext.REAL);
+    }
+
+    static CommandLine commandLine(final ProcessContext process)
+    {
+        final CommandLine commandLine = new CommandLine(new HearsayCommand(process));
         HelpLayout.install(commandLine);
         // Picocli would replace an argument such as @cluster.key with the file's contents, which could publish a key.
         commandLine.setExpandAtFiles(false);
@@ -126,6 +134,12 @@ public final class HearsayCommand implements Runnable
         }
 
         return ex.getMessage() == null ? ex.toString() : ex.getMessage();
+    }
+
+    @Override
+    public ProcessContext process()
+    {
+        return process;
     }
 
     @Override

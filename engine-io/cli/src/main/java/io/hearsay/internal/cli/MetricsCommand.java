@@ -51,7 +51,7 @@ final class MetricsCommand implements Callable<Integer>
         final InetSocketAddress address = LocalAddress.parseBind(bind);
         final Path chosen = target.runningOrTerminated();
         final CountDownLatch stopped = new CountDownLatch(1);
-        final StopSignal signal = new StopSignal(stopped::countDown);
+        final StopSignal signal = new StopSignal(ProcessContext.of(spec), stopped::countDown);
         try
         {
             serve(address, chosen, stopped);

@@ -142,11 +142,12 @@ final class NodeCommand implements Callable<Integer>
 
         final GossipEngine.Context context = context();
         final InetSocketAddress metricsBind = forMetrics(() -> LocalAddress.parseBind(metrics));
-        final PrintStream out = StandardOutput.INSTANCE.buffered();
+        final ProcessContext process = ProcessContext.of(spec);
+        final PrintStream out = process.output().buffered();
         final PrintWriter err = spec.commandLine().getErr();
         final MessagePrinter printer = new MessagePrinter(out, err, isJson, Terminal.isStandardOutput());
         final ClientConsole console = new ClientConsole(out, err);
-        final StopSignal signal = new StopSignal(console::stop);
+        final StopSignal signal = new StopSignal(process, console::stop);
         try (GossipEngine engine = GossipEngine.launch(context);
             GossipClient client = attach(engine, printer, printer);
             MetricsServer server = forMetrics(() -> MetricsCommand.start(metricsBind, engine.directory(), err)))
@@ -158,7 +159,7 @@ final class NodeCommand implements Callable<Integer>
                 console.report(MetricsCommand.describe(metricsBind, engine.directory(), server));
             }
             return console.runNode(client, printer, new LinePublisher(
-                StandardInput.open(),
+                process.input().get(),
                 client,
                 new LinePublisher.Options(topic, GossipClient.RELIABLE, true, false),
                 err));

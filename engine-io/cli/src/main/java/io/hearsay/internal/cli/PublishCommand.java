@@ -60,13 +60,14 @@ final class PublishCommand implements Callable<Integer>
         }
 
         final PrintWriter err = spec.commandLine().getErr();
-        final ClientConsole console = new ClientConsole(StandardOutput.INSTANCE.buffered(), err);
-        final StopSignal signal = new StopSignal(console::stop);
+        final ProcessContext process = ProcessContext.of(spec);
+        final ClientConsole console = new ClientConsole(process.output().buffered(), err);
+        final StopSignal signal = new StopSignal(process, console::stop);
         try (GossipClient client = GossipClient.connect(target.running(), new ClientContext().publishOnly(true)))
         {
             final int flags = isBestEffort ? GossipClient.BEST_EFFORT : GossipClient.RELIABLE;
             final LinePublisher publisher = new LinePublisher(
-                StandardInput.open(), client, new LinePublisher.Options(topic, flags, false, isSingleMessage), err);
+                process.input().get(), client, new LinePublisher.Options(topic, flags, false, isSingleMessage), err);
             publisher.start();
             final int exitCode = console.publish(client, publisher);
             return exitCode == 0 && isConfirmed ? console.awaitConfirmed(client, publisher.position()) : exitCode;

@@ -54,8 +54,9 @@ final class SendCommand implements Callable<Integer>
     public Integer call() throws IOException
     {
         final PrintWriter err = spec.commandLine().getErr();
-        final ClientConsole console = new ClientConsole(StandardOutput.INSTANCE.buffered(), err);
-        final StopSignal signal = new StopSignal(console::stop);
+        final ProcessContext process = ProcessContext.of(spec);
+        final ClientConsole console = new ClientConsole(process.output().buffered(), err);
+        final StopSignal signal = new StopSignal(process, console::stop);
         final long[] lostCount = {0};
         final ClientContext context = new ClientContext().topics(NO_TOPIC).observer(true).gapHandler(
             (node, first, last, cause) ->
@@ -64,7 +65,7 @@ final class SendCommand implements Callable<Integer>
         {
             final long node = MemberSnapshot.require(destination, client.members()).nodeId();
             final LinePublisher publisher = new LinePublisher(
-                StandardInput.open(),
+                process.input().get(),
                 client,
                 new LinePublisher.Options(topic, GossipClient.RELIABLE, false, false, node),
                 err);

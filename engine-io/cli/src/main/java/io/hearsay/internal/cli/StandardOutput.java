@@ -1,13 +1,10 @@
 package io.hearsay.internal.cli;
 
 import java.io.BufferedOutputStream;
-import java.io.FileDescriptor;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
-import java.nio.channels.Channels;
 import java.nio.channels.ClosedChannelException;
 import java.nio.charset.Charset;
 import java.util.Locale;
@@ -20,9 +17,6 @@ import org.agrona.CloseHelper;
  */
 final class StandardOutput extends OutputStream
 {
-    static final StandardOutput INSTANCE =
-        new StandardOutput(Channels.newOutputStream(new FileOutputStream(FileDescriptor.out).getChannel()));
-
     private final OutputStream out;
     private IOException failure;
 

@@ -80,7 +80,7 @@ final class StatusView
         }
 
         final boolean isTerminal = !isJson && Terminal.isStandardOutput();
-        final StopSignal signal = new StopSignal(stopped::countDown);
+        final StopSignal signal = new StopSignal(ProcessContext.of(spec), stopped::countDown);
         try
         {
             do

@@ -22,19 +22,19 @@ final class StopSignal
     private volatile int exitCode = SIGNAL_EXIT_CODE;
 
     /** Installs a shutdown hook that calls <code>onStop</code> on a separate thread. */
-    StopSignal(final Runnable onStop)
+    StopSignal(final ProcessContext process, final Runnable onStop)
     {
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(onStop), "hearsay-shutdown"));
+        process.shutdownHooks().accept(new Thread(() -> stop(process.output(), onStop), "hearsay-shutdown"));
     }
 
-    private void stop(final Runnable onStop)
+    private void stop(final StandardOutput output, final Runnable onStop)
     {
         onStop.run();
         try
         {
             if (!done.await(OUTPUT_TIMEOUT_S, TimeUnit.SECONDS))
             {
-                StandardOutput.INSTANCE.close();
+                output.close();
             }
             if (done.await(SHUTDOWN_TIMEOUT_S, TimeUnit.SECONDS) && exitCode != SIGNAL_EXIT_CODE)
             {

@@ -204,8 +204,9 @@ final class TableCommand implements Runnable
         @Option(names = "--json", description = "Print one JSON object per line.") final boolean isJson)
         throws IOException
     {
-        final PrintStream out = StandardOutput.INSTANCE.buffered();
-        final StopSignal signal = new StopSignal(() -> isStopped = true);
+        final ProcessContext process = ProcessContext.of(spec);
+        final PrintStream out = process.output().buffered();
+        final StopSignal signal = new StopSignal(process, () -> isStopped = true);
         try
         {
             return withTable(name, (client, table) -> watch(client, table, isJson, out));

@@ -99,12 +99,13 @@ final class TailCommand implements Callable<Integer>
             context.topics(topics.stream().mapToInt(TopicArgument::number).toArray());
         }
 
-        final PrintStream out = StandardOutput.INSTANCE.buffered();
+        final ProcessContext process = ProcessContext.of(spec);
+        final PrintStream out = process.output().buffered();
         final PrintWriter err = spec.commandLine().getErr();
         final MessagePrinter printer = isRaw ? MessagePrinter.raw(out, err) :
             new MessagePrinter(out, err, isJson, Terminal.isStandardOutput());
         final ClientConsole console = new ClientConsole(out, err);
-        final StopSignal signal = new StopSignal(console::stop);
+        final StopSignal signal = new StopSignal(process, console::stop);
         try (GossipClient client = GossipClient.connect(target.running(), context.gapHandler(printer)))
         {
             return console.print(client, filter(printer), count == null ? ClientConsole.UNLIMITED : count);
