@@ -12,6 +12,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.hearsay.cache.NearCache;
 import io.hearsay.internal.core.testing.Await;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -52,6 +53,7 @@ class BlockedStagesTest extends HearsayFixture
         }
     }
 
+    @Tag("long")
     @Test
     void shouldCompleteEveryKindOfFutureWhileAllThreadsAreBlocked() throws Exception
     {

@@ -7,6 +7,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.core.testing.Seeded;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -65,7 +66,7 @@ class EngineThreadCallbackTest extends HearsayFixture
     @Test
     void shouldLoseNothingWhenListenersPublishDuringAFlood()
     {
-        final int count = 30_000;
+        final int count = Seeded.count(6_000, 30_000);
         final List<Hearsay> cluster = List.of(join("a"), join("b"), join("c"));
         final AtomicInteger received = new AtomicInteger();
         for (final Hearsay node : cluster)

@@ -23,7 +23,10 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** Base class for tests of {@link Hearsay} nodes on real sockets and threads. The first node is the only seed. */
+/**
+ * Base class for tests of {@link Hearsay} nodes that need real sockets or threads. The first node is the only seed.
+ * Other tests of the API run in virtual time in the test kit.
+ */
 @Timeout(90)
 public abstract class HearsayFixture
 {
@@ -70,7 +73,12 @@ public abstract class HearsayFixture
         final HearsayBuilder builder = TestEngines.builder(parent.resolve(name)).name(name)
             .engine(context -> options.apply(context.errorHandler(errors::add)));
         builder.callbacksOnEngineThread(usesEngineThread);
-        if (!nodes.isEmpty())
+        if (nodes.isEmpty())
+        {
+            // The first node of a cluster waits for two probe intervals before its initial sync is complete.
+            builder.option("hearsay.probeInterval", "20ms");
+        }
+        else
         {
             builder.seeds(nodes.get(0).engine().localAddress());
         }

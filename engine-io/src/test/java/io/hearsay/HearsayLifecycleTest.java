@@ -11,15 +11,12 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.testing.Await;
-import org.agrona.IoUtil;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -27,7 +24,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Tests the startup, gap reporting, reattachment, health and shutdown of a {@link Hearsay} node.
+ * Tests the startup, reattachment, failure and shutdown of a {@link Hearsay} node on real threads.
  */
 class HearsayLifecycleTest extends HearsayFixture
 {
@@ -49,20 +46,6 @@ class HearsayLifecycleTest extends HearsayFixture
     }
 
     @Test
-    void shouldJoinThroughOneSeedAndStayConnectedWithoutIt() throws InterruptedException
-    {
-        final Hearsay seed = join("seed");
-        final Hearsay b = join("b");
-        join("c").topic("x").subscribe(message -> events.add(message.value()));
-        join("d").endpoint("name").serveSync(request -> "d");
-
-        seed.close();
-        b.topic("x").publish(get(request(b, "d", "name", "", LONG)));
-
-        assertEquals("d", events.take());
-    }
-
-    @Test
     void shouldLeaveNothingBehindIfJoinFails()
     {
         assertThrows(IllegalArgumentException.class, () -> join("a", context -> context.externalAgent(true)));
@@ -70,38 +53,6 @@ class HearsayLifecycleTest extends HearsayFixture
         {
             throw new ArithmeticException();
         })));
-    }
-
-    @Test
-    void shouldReportGapBeforeLaterMessagesAfterOutage() throws InterruptedException
-    {
-        final Hearsay a = join("a");
-        final Hearsay b = join("b", context -> freezable(context).option("hearsay.gapTimeout", "1s"));
-        join("c");
-        b.topic("invalidate").subscribe(message -> events.add(message.value()));
-        b.onGap(gap ->
-        {
-            if (gap.nodeId() == a.engine().nodeId() && gap.count() > 0)
-            {
-                events.add("gap");
-            }
-        });
-
-        freeze();
-        awaitProblem(b, "stuck");
-        Await.until(() -> !a.awaitMembers(3, Duration.ZERO), "b to fail");
-        a.topic("invalidate").publish("lost");
-        IntStream.range(0, 40).forEach(i -> get(a.topic("prices").publish("x".repeat(500_000))));
-        release.countDown();
-
-        assertEquals("gap", events.take());
-        do
-        {
-            a.topic("invalidate").publish("later"); // This message can also be lost while the log is full.
-        }
-        while (!"later".equals(events.take()));
-        awaitError("Delivery gap");
-        awaitHealthy(b);
     }
 
     @Test
@@ -146,17 +97,6 @@ class HearsayLifecycleTest extends HearsayFixture
     }
 
     @Test
-    void shouldExpireFuturesWhileEngineIsStuck()
-    {
-        final Hearsay a = join("a", context ->
-            freezable(context).option("hearsay.deliveryTimeout", "500ms").option("hearsay.gapTimeout", "500ms"));
-        freeze();
-
-        assertFails(TimeoutException.class, request(a, "a", "x", "", Duration.ofMillis(10)));
-        assertFails("not confirmed within 11000 ms", a.topic("x").publish(""));
-    }
-
-    @Test
     void shouldFailFuturesAndHealthWhenEngineDies()
     {
         final Hearsay a = join("a", context -> onEngineCycle(context, () ->
@@ -177,32 +117,6 @@ class HearsayLifecycleTest extends HearsayFixture
         assertFails(NodeClosedException.class, request);
         assertEquals(List.of("the engine has stopped"), a.health().problems());
         awaitError("fatal");
-    }
-
-    @Test
-    void shouldSendRequestsToAMemberThatRestartedUnderItsNameAtANewAddress()
-    {
-        final Hearsay a = join("a");
-        join("pricing", this::freezable);
-        freeze();
-        final Hearsay restarted = build("restarted", context -> context.nodeName("pricing")).start();
-        restarted.endpoint("price").serveSync(request -> "1.08");
-        Await.until(
-            () -> a.members().stream().anyMatch(member ->
-            member.nodeId() == restarted.engine().nodeId() && member.state() == Member.State.ALIVE),
-            "the new member");
-
-        assertEquals("1.08", get(request(a, "pricing", "price", "EURUSD", LONG)));
-    }
-
-    @Test
-    void shouldBeUnhealthyIfDirectoryIsDeleted()
-    {
-        final Hearsay a = join("a");
-
-        IoUtil.delete(a.engine().directory().toFile(), false);
-
-        awaitProblem(a, "directory");
     }
 
     @Test

@@ -23,6 +23,7 @@ import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.broadcast.BroadcastTransmitter;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -184,6 +185,7 @@ class EngineControlTest
         assertRejected("sends plaintext", control, target -> target.useKey(ids(target.keys()).get(0)));
     }
 
+    @Tag("long")
     @Test
     void shouldKeepRunningDuringKeyDerivation() throws IOException
     {
@@ -211,7 +213,7 @@ class EngineControlTest
     @Test
     void shouldAddAKeyFromMemory()
     {
-        final GossipEngine engine = launch(context("a").passphrase(PASSPHRASE).cluster("prod").externalAgent(true));
+        final GossipEngine engine = launch(context("a").key(new byte[ClusterKey.LENGTH]).cluster("prod").externalAgent(true));
         final AgentInvoker invoker = invoker(engine.agent());
         final String idInCluster;
         try (ClusterKey key = ClusterKey.take(newBytes()); ClusterKey named = key.forCluster("prod"))

@@ -138,7 +138,7 @@ class EngineDeathTest
             directory, context().reattach(true).deliverLocal(true).history(History.inMemory())));
         nonReattaching = closeable(GossipClient.connect(directory, context()));
 
-        Seeded.run(Seeded.count(2, 3), random ->
+        Seeded.run(Seeded.count(1, 3), random ->
         {
             killAndAwaitNotConnected(engine[0], nodeId[0], random);
             engine[0] = startEngine();

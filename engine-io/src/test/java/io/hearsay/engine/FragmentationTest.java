@@ -9,6 +9,7 @@ import java.util.zip.CRC32;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.core.testing.Seeded;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
@@ -72,11 +73,11 @@ class FragmentationTest
     {
         final GossipEngine engine = launch(context("a").journal(directory.resolve("journal")));
         final GossipClient publisher = connect(engine, new ClientContext().publishOnly(true));
-        for (int i = 0; i < 20; i++)
+        for (int i = 0; i < Seeded.count(4, 20); i++)
         {
             offer(publisher, i % 2 == 0 ? 10 + i : MIB - i, publisher);
         }
-        for (int i = 0; i < 20; i++)
+        for (int i = 0; i < Seeded.count(4, 20); i++)
         {
             received.clear();
             final GossipClient client =

@@ -16,6 +16,7 @@ import java.util.SplittableRandom;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.core.testing.Seeded;
 import io.hearsay.internal.crypto.cipher.Algorithm;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.AgentInvoker;
@@ -123,7 +124,7 @@ class HostileDatagramTest
     {
         final SplittableRandom random = new SplittableRandom(SEED);
         final byte[] genuine = capture(KEY, Algorithm.AES_256_OCB);
-        for (int i = 0; i < 2_000; i++)
+        for (int i = 0; i < Seeded.count(200, 2_000); i++)
         {
             final byte[] noise = new byte[random.nextInt(1, 1_400)];
             random.nextBytes(noise);

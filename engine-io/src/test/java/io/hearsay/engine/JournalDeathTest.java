@@ -18,6 +18,7 @@ import io.hearsay.internal.journal.SkipCause;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,7 +34,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 @Timeout(180)
 class JournalDeathTest
 {
-    private static final int KILLS = Seeded.count(6, 30);
+    private static final int KILLS = Seeded.count(2, 30);
     private static final String UNLIMITED = Long.toString(Long.MAX_VALUE);
 
     @TempDir
@@ -106,7 +107,7 @@ class JournalDeathTest
         final long[] removed = new long[1];
         try (ClientLedger ledger = new ClientLedger(ledger()))
         {
-            Seeded.run(KILLS / 2, random ->
+            Seeded.run(Seeded.count(1, 15), random ->
             {
                 final ChildJvm child = start(JournalProcess.command(
                     journal().toString(),
@@ -115,7 +116,7 @@ class JournalDeathTest
                     UNLIMITED,
                     Integer.toString(3 * JournalProcess.SEGMENT_LENGTH)));
                 assertEquals("ready", child.line());
-                final long killAt = next[0] + 5_000 + random.nextInt(1_000);
+                final long killAt = next[0] + Seeded.count(15_000, 5_000) + random.nextInt(1_000);
                 Await.until(() -> ledger.accepted(0) >= killAt, "the child to append");
                 child.kill();
 
@@ -291,6 +292,7 @@ class JournalDeathTest
         assertEquals("ready", child.line());
     }
 
+    @Tag("system")
     @Test
     void shouldReportFullDiskAndKeepRunning()
     {

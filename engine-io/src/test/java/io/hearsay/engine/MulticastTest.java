@@ -10,6 +10,7 @@ import java.util.List;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.EngineProperty;
 import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.core.testing.Seeded;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -65,7 +66,7 @@ class MulticastTest
         // Multicast is used only after probes have verified that it reaches the peers.
         final UnsafeBuffer message = new UnsafeBuffer(new byte[100]);
         // Retry each message, because a peer that acknowledges late temporarily receives unicast copies.
-        for (int i = 0; i < 1_000; i++)
+        for (int i = 0; i < Seeded.count(100, 1_000); i++)
         {
             Await.until(() -> pushesFor(message) == 1, "delivery with a single multicast datagram");
         }

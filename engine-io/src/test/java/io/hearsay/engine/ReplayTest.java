@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 
 import io.hearsay.GapCause;
 import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.core.testing.Seeded;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.journal.Journal;
 import io.hearsay.internal.journal.JournalContext;
@@ -212,11 +213,12 @@ class ReplayTest
     @Test
     void shouldReportResumablePositionAfterPartialPoll()
     {
+        final int count = Seeded.count(200, COUNT);
         launch();
-        publish(COUNT);
+        publish(count);
         final GossipClient client = connect(new ClientContext().history(History.inJournal()).deliverLocal(true));
         long lastPosition = 0;
-        while (received < COUNT)
+        while (received < count)
         {
             Await.until(() -> client.poll(this::onMessage, 7) > 0, "messages");
             final long position = client.replayedPosition();
@@ -233,7 +235,7 @@ class ReplayTest
                     return !values.isEmpty() || !other.isReplaying();
                 }, "a message or the end");
             }
-            assertTrue(values.isEmpty() ? received == COUNT : values.get(0) == received, values + " after " + received);
+            assertTrue(values.isEmpty() ? received == count : values.get(0) == received, values + " after " + received);
         }
         Await.until(() -> client.poll(this::onMessage, 7) == 0 && !client.isReplaying(), "live delivery");
     }

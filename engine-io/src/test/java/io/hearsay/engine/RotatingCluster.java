@@ -13,6 +13,7 @@ import java.util.function.UnaryOperator;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.core.testing.Seeded;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
@@ -185,9 +186,9 @@ final class RotatingCluster implements Agent, AutoCloseable
             {
                 command.accept(control);
             }
-            awaitTraffic(20);
+            awaitTraffic(Seeded.count(3, 20));
         }
-        awaitTraffic(100);
+        awaitTraffic(Seeded.count(10, 100));
     }
 
     /** Waits until every node has received the given number of additional messages from every other node. */

@@ -7,12 +7,12 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.testing.Seeded;
 import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.crypto.keys.ClusterKey;
 import io.hearsay.internal.crypto.keys.KeyFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -107,6 +107,7 @@ class RotationTest
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
     }
 
+    @Tag("long")
     @ParameterizedTest
     @MethodSource("algorithms")
     void shouldChangeAlgorithmByRollingRestartsWithoutLoss(final String next) throws IOException
@@ -153,7 +154,7 @@ class RotationTest
     {
         return Stream.of(Algorithm.values())
             .filter(algorithm -> algorithm.isKeyed() && algorithm != Algorithm.AES_256_OCB)
-            .map(Algorithm::label).limit(Seeded.count(1, Integer.MAX_VALUE));
+            .map(Algorithm::label);
     }
 
     private static List<String> ids(final List<KeyStatus> entries)

@@ -27,6 +27,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.bouncycastle.crypto.generators.Argon2BytesGenerator;
 import org.bouncycastle.crypto.params.Argon2Parameters;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -74,6 +75,7 @@ class SecretsOnDiskTest
         assertNoSecrets(KEY, written);
     }
 
+    @Tag("long")
     @Test
     void shouldNotLeakPassphraseOrDerivedKey() throws IOException, GeneralSecurityException
     {

@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.hearsay.internal.core.testing.Allocation;
 import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.core.testing.Seeded;
 import io.hearsay.internal.shm.EngineFileDescriptor;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.AgentRunner;
@@ -35,7 +36,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 @Timeout(120)
 class WakeUpTest
 {
-    private static final int ROUND_TRIPS = 1_500;
+    private static final int ROUND_TRIPS = Seeded.count(200, 1_500);
     private static final long NEVER_NS = TimeUnit.DAYS.toNanos(1);
 
     @TempDir

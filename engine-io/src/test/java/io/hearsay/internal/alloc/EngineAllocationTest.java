@@ -14,11 +14,13 @@ import io.hearsay.engine.MessageHandler;
 import io.hearsay.engine.SharedTable;
 import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.testing.Allocation;
+import io.hearsay.internal.core.testing.Seeded;
 import io.hearsay.internal.engine.EngineAgent;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,7 +38,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class EngineAllocationTest
 {
     private static final int NODES = 3;
-    private static final int MESSAGES = 100_000;
+    private static final int MESSAGES = Seeded.count(20_000, 100_000);
     private static final int MAX_BATCHES = 12;
     private static final long MAX_IDLE_CYCLES = 1_000_000L;
     private static final long BUSY_CYCLE_NS = 20_000;
@@ -79,6 +81,7 @@ class EngineAllocationTest
         }
     }
 
+    @Tag("long")
     @Test
     void shouldAllocateNothingForFragmentedMessages(@TempDir final Path directory)
     {
@@ -124,6 +127,7 @@ class EngineAllocationTest
         assertTrue(changes[0] >= sent);
     }
 
+    @Tag("long")
     @Test
     void shouldAllocateNothingWhenPausesCauseRetransmissions(@TempDir final Path directory)
     {

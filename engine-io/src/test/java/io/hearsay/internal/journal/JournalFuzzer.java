@@ -11,10 +11,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.hearsay.internal.core.testing.FuzzBytes;
+import io.hearsay.internal.core.testing.Seeded;
 import io.hearsay.internal.shm.FuzzedFile;
 import io.hearsay.internal.shm.InvalidFileException;
 import org.agrona.IoUtil;
@@ -301,6 +303,7 @@ class JournalFuzzer
                 }
             }
         }
-        return seeds;
+        // The stride has no common factor with the loop lengths, so the short run still varies each parameter.
+        return IntStream.range(0, seeds.size()).filter(i -> i % Seeded.count(17, 1) == 0).mapToObj(seeds::get).toList();
     }
 }

@@ -35,7 +35,7 @@ class JournalModelTest
     @Test
     void shouldMatchModel()
     {
-        Seeded.run(Seeded.count(3, 8), random ->
+        Seeded.run(Seeded.count(1, 8), random ->
         {
             appended.clear();
             next.clear();

@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
 
+import io.hearsay.internal.core.testing.Seeded;
 import io.hearsay.internal.shm.InvalidFileException;
 import org.agrona.IoUtil;
 import org.junit.jupiter.api.AfterEach;
@@ -240,7 +241,7 @@ class RecoveryTest
         fixture.fill(2, 1, 600);
         final List<String> indexes = fixture.names(".index");
         assertEquals(4, indexes.size());
-        for (int damaged = 0; damaged < 1 << 4; damaged++)
+        for (int damaged = 0; damaged < 1 << 4; damaged += Seeded.count(5, 1))
         {
             for (int kind = 0; kind < 3; kind++)
             {

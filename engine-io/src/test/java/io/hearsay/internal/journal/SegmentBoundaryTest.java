@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.hearsay.internal.core.testing.Seeded;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.IoUtil;
 import org.junit.jupiter.api.Test;
@@ -52,9 +53,9 @@ class SegmentBoundaryTest
     void shouldRollSegmentWithAnyRemainingSpace()
     {
         int number = 0;
-        for (int left = 0; left <= 112; left += 8)
+        for (int left = 0; left <= 112; left += Seeded.count(56, 8))
         {
-            for (int payloadLength = 0; payloadLength <= 104; payloadLength += payloadLength < 24 ? 1 : 13)
+            for (int payloadLength = 0; payloadLength <= 104; payloadLength += step(payloadLength))
             {
                 if (left > 64 && payloadLength % 4 != 0)
                 {
@@ -70,6 +71,11 @@ class SegmentBoundaryTest
                 IoUtil.delete(parent.resolve("journal-1").toFile(), true);
             }
         }
+    }
+
+    private static int step(final int payloadLength)
+    {
+        return payloadLength < 24 ? Seeded.count(8, 1) : Seeded.count(80, 13);
     }
 
     private void check(final JournalFixture fixture, final int left, final int payloadLength, final String description)

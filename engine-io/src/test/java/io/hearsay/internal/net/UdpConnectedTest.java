@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class UdpConnectedTest
 {
-    private static final int ROUND_TRIPS = Seeded.count(20_000, 100_000);
+    private static final int ROUND_TRIPS = Seeded.count(5_000, 100_000);
     private final NetFixture net = new NetFixture();
     private final List<DatagramChannel> peers = new ArrayList<>();
     private final ByteBuffer datagram = ByteBuffer.allocateDirect(8);

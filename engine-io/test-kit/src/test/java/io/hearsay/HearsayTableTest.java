@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-import io.hearsay.internal.core.testing.Await;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
@@ -23,8 +23,8 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** Tests replicated tables through the high-level API, on real sockets and threads. */
-class HearsayTableTest extends HearsayFixture
+/** Tests replicated tables through the high-level API. */
+class HearsayTableTest extends SimulatedFixture
 {
     private void record(final Table<String> table)
     {
@@ -62,23 +62,23 @@ class HearsayTableTest extends HearsayFixture
     }
 
     @Test
-    void shouldReportOldAndNewValuesAndSkipUndecodableOnes() throws InterruptedException
+    void shouldReportOldAndNewValuesAndSkipUndecodableOnes()
     {
         final Hearsay a = join("a");
         final Table<Integer> table = a.table("t", Codec.json(Integer.class));
         get(table.put("k", 1));
         table.watch(change -> events.add(change.cause() + " " + change.oldValue() + " " + change.newValue()));
-        assertEquals("PUT null 1", events.take());
+        assertEquals("PUT null 1", take(events));
 
         table.put("k", 2);
-        assertEquals("PUT 1 2", events.take());
+        assertEquals("PUT 1 2", take(events));
         table.remove("k");
-        assertEquals("REMOVED 2 null", events.take());
+        assertEquals("REMOVED 2 null", take(events));
         a.table("t").put("k", "garbage");
         assertThrows(CodecException.class, () -> table.get("k"));
         awaitError("key k");
         table.put("k", 3);
-        assertEquals("PUT null 3", events.take());
+        assertEquals("PUT null 3", take(events));
 
         for (final String key : List.of("k", "never decodable"))
         {
@@ -88,7 +88,7 @@ class HearsayTableTest extends HearsayFixture
         }
         table.remove("never decodable");
         table.put("k", 4);
-        assertEquals("PUT 3 4", events.take());
+        assertEquals("PUT 3 4", take(events));
     }
 
     @Test
@@ -153,12 +153,13 @@ class HearsayTableTest extends HearsayFixture
                 receipts.add(sessions.put(round + "-" + i, "user"));
                 receipts.add(sessions.remove(round + "-" + i));
             }
-            receipts.forEach(HearsayFixture::get);
+            receipts.forEach(SimulatedFixture::get);
         }
 
         assertEquals(0, b.table("sessions").asMap().size());
     }
 
+    @Tag("long")
     @Test
     void shouldHold100000EntriesAndCopyThemToANewNode()
     {
@@ -197,7 +198,7 @@ class HearsayTableTest extends HearsayFixture
 
         IntStream.range(50, 300).forEach(i -> table.remove("key-" + i));
         awaitHealthy(b);
-        Await.until(() -> contents(table).equals(contents(b.table("t"))), "the replicas to converge");
+        await(() -> contents(table).equals(contents(b.table("t"))), "the replicas to converge");
     }
 
     @Test
@@ -220,7 +221,7 @@ class HearsayTableTest extends HearsayFixture
     }
 
     @Test
-    void shouldNotifyAWatcherWhenItsSnapshotIsComplete() throws InterruptedException
+    void shouldNotifyAWatcherWhenItsSnapshotIsComplete()
     {
         final Hearsay a = join("a");
         get(a.table("t").putAll(entries(1_000, 1)));
@@ -230,7 +231,7 @@ class HearsayTableTest extends HearsayFixture
         b.start();
 
         int count = 0;
-        while (!events.take().equals("complete"))
+        while (!take(events).equals("complete"))
         {
             count++;
         }
@@ -238,24 +239,24 @@ class HearsayTableTest extends HearsayFixture
     }
 
     @Test
-    void shouldReportTheCauseOfEachRemoval() throws InterruptedException
+    void shouldReportTheCauseOfEachRemoval()
     {
         final Hearsay a = join("a");
         final Hearsay b = join("b");
         record(a.table("t"));
-        assertEquals("complete", events.take());
+        assertEquals("complete", take(events));
         for (final String key : List.of("removed", "expiring", "owned"))
         {
             b.table("t").putEphemeral(key, "1");
-            assertEquals(key + "=1", events.take());
+            assertEquals(key + "=1", take(events));
         }
 
         b.table("t").remove("removed");
-        assertEquals("removed REMOVED", events.take());
+        assertEquals("removed REMOVED", take(events));
         b.table("t").put("expiring", "2", Duration.ofMillis(200));
-        Await.until(() -> events.remove("expiring EXPIRED"), "the expiry");
+        await(() -> events.remove("expiring EXPIRED"), "the expiry");
         b.close();
-        Await.until(() -> events.remove("owned OWNER_ABSENT"), "the ephemeral entry to disappear");
+        await(() -> events.remove("owned OWNER_ABSENT"), "the ephemeral entry to disappear");
 
         assertEquals(0, a.table("t").asMap().size());
         assertThrows(IllegalArgumentException.class, () -> a.table("t").put("key", "value", Duration.ZERO));
@@ -267,19 +268,19 @@ class HearsayTableTest extends HearsayFixture
         final Table<String> table = join("a").table("t");
         get(table.putAll(Map.of("kept", "1", "removed", "1")));
         table.watch(change -> events.add(change.key() + "=" + change.newValue() + " " + block()));
-        Await.until(() -> blocked.get() > 0, "the watcher to block");
+        awaitBlocked();
 
         table.remove("removed");
         IntStream.range(0, 20_000).forEach(i -> table.remove("x".repeat(200) + i));
         get(table.remove("last"));
-        release.countDown();
+        release();
 
-        Await.until(() -> events.contains("removed=null released"), "the removal");
+        await(() -> events.contains("removed=null released"), "the removal");
         assertEquals(3, events.size(), events::toString);
     }
 
     @Test
-    void shouldReportTheWriterOfEachValue() throws InterruptedException
+    void shouldReportTheWriterOfEachValue()
     {
         final Hearsay a = join("a");
         final Hearsay b = join("b");
@@ -287,11 +288,11 @@ class HearsayTableTest extends HearsayFixture
 
         a.table("t").watch(change -> events.add("" + change.writerId()));
 
-        assertEquals("" + b.self().nodeId(), events.take());
+        assertEquals("" + b.self().nodeId(), take(events));
         a.table("t").put("k", "2");
-        assertEquals("" + a.self().nodeId(), events.take());
+        assertEquals("" + a.self().nodeId(), take(events));
         a.table("t").remove("k");
-        assertEquals("0", events.take());
+        assertEquals("0", take(events));
     }
 
     @Test
@@ -306,7 +307,7 @@ class HearsayTableTest extends HearsayFixture
         get(b.table("t").remove("removed"));
         assertNull(reader.get("removed"));
         b.close();
-        Await.until(() -> reader.get("owned") == null, "the ephemeral entry to be hidden");
+        await(() -> reader.get("owned") == null, "the ephemeral entry to be hidden");
     }
 
     @Test

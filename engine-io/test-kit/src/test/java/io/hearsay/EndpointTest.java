@@ -9,15 +9,14 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-import io.hearsay.internal.core.testing.Await;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** Tests requests on real sockets and threads. */
-class EndpointTest extends HearsayFixture
+/** Tests requests and the choice of their responders. */
+class EndpointTest extends SimulatedFixture
 {
     private static final Codec<Integer> NUMBER = Codec.json(Integer.class);
 
@@ -64,7 +63,7 @@ class EndpointTest extends HearsayFixture
         assertFails(RemoteFailureException.class, a.endpoint("typed").request(member, "x", NEVER));
         assertFails(CodecException.class, a.endpoint("plumless", Codec.text(), NUMBER).request(member, "x", NEVER));
         b.close();
-        Await.until(() -> a.members().size() == 1, "b to leave");
+        await(() -> a.members().size() == 1, "b to leave");
         assertFails(MemberUnreachableException.class, a.endpoint("silent").request(member, "", NEVER));
     }
 
@@ -84,7 +83,7 @@ class EndpointTest extends HearsayFixture
 
         b.close();
         assertEquals(Set.of("c"), responders(name));
-        Await.until(() -> name.servers().size() == 1, "the advertisement to be removed");
+        await(() -> name.servers().size() == 1, "the advertisement to be removed");
     }
 
     private static Set<String> responders(final Endpoint<String, String> endpoint)
@@ -114,7 +113,7 @@ class EndpointTest extends HearsayFixture
     }
 
     @Test
-    void shouldFailAPendingRequestWhenItsMemberLeaves() throws InterruptedException
+    void shouldFailAPendingRequestWhenItsMemberLeaves()
     {
         final Hearsay a = join("a");
         final Hearsay b = join("b");
@@ -124,7 +123,7 @@ class EndpointTest extends HearsayFixture
             return new CompletableFuture<>();
         });
         final CompletableFuture<String> response = request(a, "b", "slow", "received", NEVER);
-        assertEquals("received", events.take());
+        assertEquals("received", take(events));
 
         b.close();
 

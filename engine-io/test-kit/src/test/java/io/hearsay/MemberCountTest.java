@@ -9,8 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** Tests the member counts of receipts and the <code>minMembers</code> option on real sockets. */
-class MemberCountTest extends HearsayFixture
+/** Tests the member counts of receipts and the <code>minMembers</code> option. */
+class MemberCountTest extends SimulatedFixture
 {
     @Test
     void shouldCountPublisherInSingleNodeCluster()
