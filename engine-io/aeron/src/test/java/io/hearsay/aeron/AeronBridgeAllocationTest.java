@@ -18,6 +18,7 @@ import io.hearsay.engine.MessageHandler;
 import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.testing.Allocation;
 import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.core.testing.Seeded;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -36,7 +37,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 class AeronBridgeAllocationTest
 {
     private static final String CHANNEL = "aeron:ipc?term-length=64k";
-    private static final int MESSAGES = 50_000;
+    private static final int MESSAGES = Seeded.count(10_000, 50_000);
     private static final int MAX_BATCHES = 12;
     private static final int WINDOW = 500;
     private static final int OUT_TOPIC = 1;

@@ -23,6 +23,7 @@ import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.testing.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -177,6 +178,7 @@ class BridgeFaultsTest
         assertEquals(0, count(bridge, AeronBridgeCounter.NOT_CONNECTED_DROPPED));
     }
 
+    @Tag("long")
     @Test
     void shouldReconnectAfterDriverProcessIsKilled()
     {

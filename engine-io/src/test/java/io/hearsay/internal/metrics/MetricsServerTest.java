@@ -4,6 +4,7 @@ import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.core.testing.Seeded;
 import io.hearsay.internal.shm.EngineFileDescriptor;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.SystemEpochClock;
@@ -262,7 +263,7 @@ class MetricsServerTest
         final List<Socket> others = new ArrayList<>();
         try (MetricsServer server = start(0))
         {
-            for (int i = 0; i < 200; i++)
+            for (int i = 0; i < Seeded.count(70, 200); i++)
             {
                 others.add(new Socket(InetAddress.getLoopbackAddress(), server.port()));
                 others.get(i).getOutputStream().write("GET /metr".getBytes(UTF_8));

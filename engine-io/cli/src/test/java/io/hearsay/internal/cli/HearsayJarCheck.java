@@ -59,7 +59,7 @@ class HearsayJarCheck
             "--insecure", "--bind", "127.0.0.1:0", "--dir", directory.resolve("node").toString(),
             "--journal", directory.resolve("journal").toString());
         // JDK 24 and later first print warnings about the use of sun.misc.Unsafe by chronicle-bytes.
-        final String line = processes.start(command, (builder) -> {}).errorReader(UTF_8).lines()
+        final String line = processes.fork(command, (builder) -> {}).errorReader(UTF_8).lines()
             .filter((text) -> !text.startsWith("WARNING: ")).findFirst().orElse(null);
         assertFalse(line == null || line.contains("SLF4J"), line);
         assertTrue(line.startsWith("hearsay: node ") && line.contains(" ready "), line);
@@ -73,7 +73,7 @@ class HearsayJarCheck
         final String root = Files.createDirectory(directory.resolve("root")).toString();
         assumeTrue(
             Files.isExecutable(Path.of("/usr/bin/setpriv")) && "root".equals(System.getProperty("user.name")) &&
-                processes.start(List.of("unshare", "--mount", "mount", "-t", "tmpfs", "tmpfs", root), (builder) -> {})
+                processes.fork(List.of("unshare", "--mount", "mount", "-t", "tmpfs", "tmpfs", root), (builder) -> {})
                     .waitFor() == 0,
             "Emulating a pod requires root, unshare, mount and setpriv");
 
@@ -88,7 +88,7 @@ class HearsayJarCheck
         command.addAll(List.of("--bind", "127.0.0.1:0"));
         command.set(command.indexOf("dns:limits:7400"), "dns:localhost:1"); // The sandbox has no DNS server.
 
-        final BufferedReader err = processes.start(command, (builder) -> {}).errorReader(UTF_8);
+        final BufferedReader err = processes.fork(command, (builder) -> {}).errorReader(UTF_8);
         final String address = awaitMatch(err, "ready at ([^,]*),");
         final URI ready = URI.create(awaitMatch(err, "at (http:.*)/metrics") + "/ready");
         assertEquals(503, status(ready));

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -16,7 +17,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /**
- * Starts CLI commands in child processes and kills the processes after each test.
+ * Starts CLI commands and ends them after each test. A command runs in this JVM, unless the test needs a real signal,
+ * file descriptor or heap limit.
  */
 final class HearsayProcesses implements AfterEachCallback
 {
@@ -25,20 +27,29 @@ final class HearsayProcesses implements AfterEachCallback
 
     private final List<Process> processes = new ArrayList<>();
 
+    /** Starts a command on a thread of this JVM. */
     Process start(final String... args) throws IOException
     {
-        return start(builder -> {}, args);
+        final Process process = new CommandThread(args);
+        processes.add(process);
+        return process;
     }
 
-    Process start(final Consumer<ProcessBuilder> redirection, final String... args) throws IOException
+    /** Starts a command in a child process. */
+    Process fork(final String... args) throws IOException
+    {
+        return fork(builder -> {}, args);
+    }
+
+    Process fork(final Consumer<ProcessBuilder> redirection, final String... args) throws IOException
     {
         final List<String> command = ChildJvm.command(HearsayCommand.class, args);
         command.remove(ChildJvm.SMALL_HEAP); // Deriving a key from a passphrase needs a larger heap.
         command.addAll(1, ChildJvm.moduleFlags());
-        return start(command, redirection);
+        return fork(command, redirection);
     }
 
-    Process start(final List<String> command, final Consumer<ProcessBuilder> redirection) throws IOException
+    Process fork(final List<String> command, final Consumer<ProcessBuilder> redirection) throws IOException
     {
         final ProcessBuilder builder = new ProcessBuilder(command);
         redirection.accept(builder);
@@ -65,9 +76,7 @@ final class HearsayProcesses implements AfterEachCallback
         }
     }
 
-    /**
-     * Behaves like {@link #run}, but executes the command in this JVM. The command must not use the process's streams.
-     */
+    /** Behaves like {@link #run} on the calling thread. The command must use only picocli's writers. */
     static String call(final int exitCode, final String... args)
     {
         final StringWriter out = new StringWriter();
@@ -82,6 +91,8 @@ final class HearsayProcesses implements AfterEachCallback
     @Override
     public void afterEach(final ExtensionContext context) throws InterruptedException
     {
+        // End clients before the nodes that they are attached to.
+        Collections.reverse(processes);
         for (final Process process : processes)
         {
             process.destroyForcibly().waitFor();

@@ -46,7 +46,7 @@ class JournalCommandTest
             append(journal, 0xAB, 1, true, NOON_MS, "one".getBytes(UTF_8), "w\u00f6r\u001bld\"".getBytes(UTF_8));
             for (int i = 1; i <= 150; i++)
             {
-                append(journal, 0xCD, i, false, NOON_MS + 1_000 * i, new byte[8_000]);
+                append(journal, 0xCD, i, false, NOON_MS + 1_000 * i, "x".repeat(8_000).getBytes(UTF_8));
             }
             assertTrue(journal.appendGap(17, NOON_MS + 200_000) > 0);
         }

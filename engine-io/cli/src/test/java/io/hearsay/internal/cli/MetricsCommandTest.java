@@ -76,7 +76,7 @@ class MetricsCommandTest
         final Path path = directory.resolve("engine");
         try (GossipEngine engine = GossipEngine.launch(TestEngines.context(path)))
         {
-            final Process process = processes.start("metrics", "--bind", "127.0.0.1:0", "--dir", path.toString());
+            final Process process = processes.fork("metrics", "--bind", "127.0.0.1:0", "--dir", path.toString());
             final String line = process.errorReader(UTF_8).readLine();
             assertTrue(line.startsWith("hearsay: Serving metrics for " + path + " at http://127.0.0.1:"), line);
             final String text = get(line.substring(line.indexOf("http:")));

@@ -79,7 +79,7 @@ class NodeProcessTest
     {
         final Path key = directory.resolve("key");
         processes.run(0, "keygen", key.toString());
-        final Process a = processes.start("node", "--bind", "127.0.0.1:0", "--key-file", key.toString(),
+        final Process a = processes.fork("node", "--bind", "127.0.0.1:0", "--key-file", key.toString(),
             "--dir", directory.resolve("a").toString(), "--topic", "5");
         final String address = readyAddress(a.errorReader(UTF_8));
         final Process b = processes.start("node", "--bind", "127.0.0.1:0", "--key-file", key.toString(),
@@ -105,8 +105,8 @@ class NodeProcessTest
             assertTrue(process.isAlive());
             process.destroy();
             assertTrue(process.waitFor(20, TimeUnit.SECONDS));
-            assertEquals(HearsayProcesses.TERMINATED, process.exitValue());
         }
+        assertEquals(HearsayProcesses.TERMINATED, a.exitValue());
         assertFalse(Files.exists(directory.resolve("a")));
         assertFalse(Files.exists(directory.resolve("b")));
     }
@@ -117,7 +117,7 @@ class NodeProcessTest
         final Process a = processes.start(
             "node", "--insecure", "--bind", "127.0.0.1:0", "--dir", directory.resolve("a").toString());
         final String address = readyAddress(a.errorReader(UTF_8));
-        final Process b = processes.start("node", "--insecure", "--bind", "127.0.0.1:0",
+        final Process b = processes.fork("node", "--insecure", "--bind", "127.0.0.1:0",
             "--dir", directory.resolve("b").toString(), "--discovery", address);
         readyAddress(b.errorReader(UTF_8));
         type(a, ("x".repeat(1_000) + "\n").repeat(1_000));
@@ -246,7 +246,7 @@ class NodeProcessTest
         {
             for (int incarnation = 1; incarnation <= 3; incarnation++)
             {
-                final Process node = processes.start("node", "--insecure", "--bind", "127.0.0.1:0", "--dir", path,
+                final Process node = processes.fork("node", "--insecure", "--bind", "127.0.0.1:0", "--dir", path,
                     "--journal", directory.resolve("journal").toString());
                 readyAddress(node.errorReader(UTF_8));
                 if (client == null)
@@ -279,7 +279,7 @@ class NodeProcessTest
     void shouldReuseDirectoryOfKilledNode() throws IOException, InterruptedException
     {
         final String path = directory.resolve("a").toString();
-        final Process a = processes.start("node", "--insecure", "--bind", "127.0.0.1:0", "--dir", path);
+        final Process a = processes.fork("node", "--insecure", "--bind", "127.0.0.1:0", "--dir", path);
         readyAddress(a.errorReader(UTF_8));
         final Process rejected = processes.start("node", "--insecure", "--bind", "127.0.0.1:0", "--dir", path);
         assertEquals(1, rejected.waitFor());

@@ -1,6 +1,7 @@
 package io.hearsay.internal.cli;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -9,15 +10,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.TimeUnit;
 
-import io.hearsay.internal.core.testing.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -75,27 +73,14 @@ class SecretsInOutputTest
 
     private void assertNothingPrinted(final String option, final String file) throws IOException, InterruptedException
     {
-        final Path printed = directory.resolve("printed");
         final Process process = processes.start(
-            (builder) -> builder.redirectErrorStream(true).redirectOutput(printed.toFile()),
             "node", "--bind", "127.0.0.1:0", "--dir", directory.resolve("node").toString(), option, file);
-        Await.until(() -> read(printed).contains(" ready at ") || !process.isAlive(), "the node is ready");
+        final String ready = process.errorReader(UTF_8).readLine();
+        assertTrue(ready.contains(" ready at "), "The node did not start");
         process.destroy();
-        assertTrue(process.waitFor(20, TimeUnit.SECONDS));
-        assertTrue(read(printed).contains(" ready at "), "The node did not start");
-        assertNothingSecret(read(printed));
-    }
-
-    private static String read(final Path file)
-    {
-        try
-        {
-            return Files.readString(file);
-        }
-        catch (final IOException ex)
-        {
-            throw new UncheckedIOException(ex);
-        }
+        assertNothingSecret(
+            ready + process.errorReader(UTF_8).lines().toList() + process.inputReader(UTF_8).lines().toList());
+        assertEquals(0, process.waitFor());
     }
 
     private void assertRejected(final String... args)

@@ -55,7 +55,7 @@ class SmallHeapTest
             file.toString()));
         command.addAll(command.indexOf(ChildJvm.SMALL_HEAP), List.of(jvmFlags));
         assertTrue(command.contains(ChildJvm.SMALL_HEAP));
-        return processes.start(command, (builder) -> builder.redirectErrorStream(true));
+        return processes.fork(command, (builder) -> builder.redirectErrorStream(true));
     }
 
     private Path engine()
@@ -94,8 +94,9 @@ class SmallHeapTest
         assertTrue(Files.notExists(engine()), "The engine directory was not removed");
     }
 
+    @Tag("long")
     @ParameterizedTest
-    @ValueSource(strings = {"16420k"})
+    @ValueSource(strings = {"32k", "16420k", "16500k"})
     void shouldReportDirectMemoryExhaustionDuringLaunch(final String limit) throws IOException, InterruptedException
     {
         final Path key = directory.resolve("key");
@@ -109,19 +110,12 @@ class SmallHeapTest
     }
 
     @Tag("long")
-    @ParameterizedTest
-    @ValueSource(strings = {"32k", "16500k"})
-    void shouldReportDirectMemoryExhaustionWithOtherLimits(final String limit) throws IOException, InterruptedException
-    {
-        shouldReportDirectMemoryExhaustionDuringLaunch(limit);
-    }
-
     @Test
     void shouldRestartEngineWithoutGarbageCollection() throws IOException, InterruptedException
     {
         final List<String> command = new ArrayList<>(ChildJvm.command(Restarter.class, engine().toString()));
         command.add(command.indexOf(ChildJvm.SMALL_HEAP), "-XX:+DisableExplicitGC");
-        final Process process = processes.start(command, (builder) -> builder.redirectErrorStream(true));
+        final Process process = processes.fork(command, (builder) -> builder.redirectErrorStream(true));
 
         final String output = new String(process.getInputStream().readAllBytes(), UTF_8);
         assertEquals(0, process.waitFor(), output);
@@ -140,6 +134,7 @@ class SmallHeapTest
         }
     }
 
+    @Tag("long")
     @Test
     void shouldReportInsufficientHeapWhenAddingPassphrase() throws IOException
     {

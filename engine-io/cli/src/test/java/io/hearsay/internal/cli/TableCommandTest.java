@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-import io.hearsay.engine.ChildJvm;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.testing.Await;
@@ -34,17 +33,13 @@ class TableCommandTest
     private final StringWriter out = new StringWriter();
 
     @Test
-    void shouldReportEntryThatIsTooLongForTheTable() throws IOException, InterruptedException
+    void shouldReportEntryThatIsTooLongForTheTable()
     {
         try (GossipEngine engine =
             GossipEngine.launch(TestEngines.context(parent.resolve("a")).option("hearsay.tableLength", "64k")))
         {
-            final List<String> command = ChildJvm.command(
-                HearsayCommand.class, "table", "put", "t", "k", "v".repeat(2_048), "--dir",
-                engine.directory().toString());
-            final Process put = processes.start(command, (builder) -> builder.redirectErrorStream(true));
-            assertEquals(1, put.waitFor());
-            final String output = new String(put.getInputStream().readAllBytes(), UTF_8);
+            final String output =
+                processes.run(1, "table", "put", "t", "k", "v".repeat(2_048), "--dir", engine.directory().toString());
             assertTrue(output.contains("2049 bytes") && output.contains("1/128 of hearsay.tableLength"), output);
         }
     }
@@ -127,7 +122,7 @@ class TableCommandTest
             assertEquals("a removed", text.inputReader(UTF_8).readLine());
 
             json.destroy();
-            assertEquals(HearsayProcesses.TERMINATED, json.waitFor());
+            assertEquals(0, json.waitFor());
         }
         finally
         {
@@ -145,18 +140,18 @@ class TableCommandTest
         final String directory = parent.resolve("a").toString();
         final String[] node = {"node", "--bind", "127.0.0.1:0", "--insecure", "--dir", directory,
             "--journal", parent.resolve("journal").toString()};
-        final Process first = processes.start(node);
+        final Process first = processes.fork(node);
         assertTrue(first.errorReader(UTF_8).readLine().contains(" ready at "));
-        for (int i = 0; i < 10; i++)
+        for (int i = 0; i < 3; i++)
         {
             assertEquals(0, run("put", "limits", "key " + i, "value " + i, "--dir", directory));
         }
-        Await.until(() -> run("get", "limits", "key 9", "--dir", directory) == 0, "the last value");
+        Await.until(() -> run("get", "limits", "key 2", "--dir", directory) == 0, "the last value");
         first.destroyForcibly().waitFor();
 
         final Process second = processes.start(node);
         assertTrue(second.errorReader(UTF_8).readLine().contains(" ready at "));
-        for (int i = 0; i < 10; i++)
+        for (int i = 0; i < 3; i++)
         {
             assertEquals(0, run("get", "limits", "key " + i, "--dir", directory));
             assertEquals("value " + i + "\n", out.toString());

@@ -19,6 +19,7 @@ import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.testing.Await;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -31,7 +32,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
- * Runs CLI commands as separate processes against running and killed engines.
+ * Runs CLI commands that use their standard streams against running and killed engines.
  */
 @Timeout(90)
 class ToolProcessTest
@@ -157,7 +158,7 @@ class ToolProcessTest
 
         tails.get(0).destroy();
         assertTrue(tails.get(0).waitFor(20, TimeUnit.SECONDS));
-        assertEquals(HearsayProcesses.TERMINATED, tails.get(0).exitValue());
+        assertEquals(0, tails.get(0).exitValue());
         engine.destroy();
         assertTrue(tails.get(1).waitFor(20, TimeUnit.SECONDS));
         assertEquals(1, tails.get(1).exitValue());
@@ -208,7 +209,7 @@ class ToolProcessTest
     @Test
     void shouldInspectRunningAndKilledEngine() throws IOException, InterruptedException
     {
-        final Process engine = processes.start("node", "--insecure", "--bind", "127.0.0.1:0", "--dir", node());
+        final Process engine = processes.fork("node", "--insecure", "--bind", "127.0.0.1:0", "--dir", node());
         assertTrue(engine.errorReader(UTF_8).readLine().contains(" ready at "));
         final String alive = processes.run(0, "stat", "--dir", node(), "clients");
         assertTrue(alive.lines().limit(2).anyMatch(line -> line.contains("pid " + engine.pid() + ", up ")), alive);
@@ -275,7 +276,7 @@ class ToolProcessTest
     {
         final File full = new File("/dev/full");
         assumeTrue(full.exists(), "This test requires /dev/full.");
-        final Process help = processes.start(builder -> builder.redirectOutput(full), "stat", "--help");
+        final Process help = processes.fork(builder -> builder.redirectOutput(full), "stat", "--help");
 
         assertEquals(
             "hearsay: Cannot write to standard output: No space left on device",
@@ -283,13 +284,14 @@ class ToolProcessTest
         assertEquals(1, help.waitFor());
     }
 
+    @Tag("system")
     @Test
     void shouldPublishNothingIfTheInputIsClosed() throws IOException, InterruptedException
     {
         assumeTrue(Files.exists(Path.of("/proc/self/fd")), "This test requires the /proc file system.");
         try (GossipEngine engine = launch())
         {
-            final Process publish = processes.start(
+            final Process publish = processes.fork(
                 builder -> builder.command().addAll(0, List.of("/bin/sh", "-c", "exec \"$@\" <&-", "sh")),
                 "publish", "--dir", engine.directory().toString());
 
