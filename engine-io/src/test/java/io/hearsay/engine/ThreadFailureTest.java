@@ -260,6 +260,7 @@ class ThreadFailureTest
     {
         final GossipEngine.Context context = context()
             .discovery(() -> List.of("no address"))
+            .option("hearsay.closeTimeout", "0s") // No peer will confirm the message.
             .errorHandler(error ->
             {
                 errors.add(error);
