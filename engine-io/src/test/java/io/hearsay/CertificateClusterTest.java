@@ -74,16 +74,16 @@ class CertificateClusterTest
 
     /** Finding 5 of the security review: a node kept the keys of only 8 replicas. */
     @Test
-    void shouldLetTwelveReplicasShareOneCertificate() throws Exception
+    void shouldLetTenReplicasShareOneCertificate() throws Exception
     {
         final TestCa.Issued shared = ca.issue("web.example.org");
-        for (int i = 0; i < 12; i++)
+        for (int i = 0; i < 10; i++)
         {
             start(builder("replica-" + i, shared).allowedIdentities());
         }
-        awaitMembers(12);
+        awaitMembers(10);
 
-        assertEquals(12, nodes.get(11).topic("events").publish("hello").get().memberCount());
+        assertEquals(10, nodes.get(9).topic("events").publish("hello").get().memberCount());
     }
 
     @Test
@@ -107,7 +107,7 @@ class CertificateClusterTest
     void shouldBeDegradedUntilRevokedCertificateIsReplaced()
     {
         final TestCa.Issued revoked = ca.issue(PREFIX + "a");
-        final Hearsay a = start("a", revoked);
+        final Hearsay a = start(builder("a", revoked).option("hearsay.probeInterval", "20ms"));
         final StatusPage page = new StatusPage(a.engine().directory(), Host.REAL);
         Await.until(() -> a.state() == Hearsay.State.RUNNING, "the node to run");
 

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.testing.Await;
+import org.agrona.IoUtil;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -117,6 +118,16 @@ class HearsayLifecycleTest extends HearsayFixture
         assertFails(NodeClosedException.class, request);
         assertEquals(List.of("the engine has stopped"), a.health().problems());
         awaitError("fatal");
+    }
+
+    @Test
+    void shouldBeUnhealthyIfDirectoryIsDeleted()
+    {
+        final Hearsay a = join("a");
+
+        IoUtil.delete(a.engine().directory().toFile(), false);
+
+        awaitProblem(a, "directory");
     }
 
     @Test

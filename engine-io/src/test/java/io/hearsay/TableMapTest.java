@@ -22,7 +22,7 @@ class TableMapTest extends HearsayFixture
     @TestFactory
     DynamicNode shouldBehaveLikeAMap()
     {
-        final Hearsay node = join("a");
+        final Hearsay node = join("a", context -> context.option("hearsay.tableLength", "1m"));
         return convert(MapTestSuiteBuilder.using(new TestStringMapGenerator()
         {
             @Override

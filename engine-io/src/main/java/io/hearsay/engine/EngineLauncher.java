@@ -207,7 +207,10 @@ final class EngineLauncher
         final Host.Endpoint simulated = inputs.host.open(address);
         if (simulated != null)
         {
-            return simulated;
+            return new Host.Endpoint(
+                inputs.transportDecorator.apply(simulated.transport()),
+                simulated.address(),
+                simulated.advertisedAddress());
         }
 
         final UdpTransport udp =

@@ -213,7 +213,8 @@ class EngineControlTest
     @Test
     void shouldAddAKeyFromMemory()
     {
-        final GossipEngine engine = launch(context("a").key(new byte[ClusterKey.LENGTH]).cluster("prod").externalAgent(true));
+        final GossipEngine engine =
+            launch(context("a").key(new byte[ClusterKey.LENGTH]).cluster("prod").externalAgent(true));
         final AgentInvoker invoker = invoker(engine.agent());
         final String idInCluster;
         try (ClusterKey key = ClusterKey.take(newBytes()); ClusterKey named = key.forCluster("prod"))

@@ -110,7 +110,8 @@ class MulticastTest
 
     private void launch(final int number, final String group)
     {
-        final GossipEngine engine = GossipEngine.launch(context(number).option(EngineProperty.MULTICAST.key(), group));
+        final GossipEngine engine = GossipEngine.launch(context(number)
+            .option(EngineProperty.MULTICAST.key(), group).option("hearsay.closeTimeout", "0s"));
         engines.add(engine);
         final AgentInvoker invoker = new AgentInvoker(errors::add, null, engine.agent());
         invoker.start();

@@ -38,7 +38,7 @@ class BlockedCallbackTest extends SimulatedFixture
     void shouldDeliverToOtherListenersWhileOneIsBlocked()
     {
         final Hearsay a = join("a");
-        final Hearsay b = join("b");
+        final Hearsay b = join("b", context -> smallQueue(context).option("hearsay.logLength", "1m"));
         final StatusPage page = new StatusPage(b.engine().directory(), host("b"));
         b.topic("slow").subscribe(message -> events.add(block() + " " + message.value()));
         b.topic("later").subscribe(message -> events.add("later"));
@@ -46,7 +46,7 @@ class BlockedCallbackTest extends SimulatedFixture
 
         a.topic("slow").publish("1");
         a.topic("slow").publish("2");
-        for (int i = 0; i < 300; i++) // Publish more data than the message log and the delivery ring can hold.
+        for (int i = 0; i < 30; i++) // Publish more data than the message log and the delivery ring can hold.
         {
             get(a.topic("prices").publish("x".repeat(100_000)));
         }

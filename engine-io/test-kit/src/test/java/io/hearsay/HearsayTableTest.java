@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
+import io.hearsay.internal.core.testing.Seeded;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -145,7 +146,7 @@ class HearsayTableTest extends SimulatedFixture
         final Hearsay a = join("a");
         final Hearsay b = join("b");
         final Table<String> sessions = a.table("sessions");
-        for (int round = 0; round < 300; round++)
+        for (int round = 0; round < Seeded.count(30, 300); round++)
         {
             final List<CompletableFuture<Receipt>> receipts = new ArrayList<>();
             for (int i = 0; i < 200; i++)

@@ -4,12 +4,11 @@ import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 
-import org.agrona.IoUtil;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-/** Tests a node whose seed leaves, whose engine is stuck or whose files are lost. */
+/** Tests a node whose engine is stuck, or whose peers leave or restart. */
 class NodeOutageTest extends SimulatedFixture
 {
     @Test
@@ -29,9 +28,9 @@ class NodeOutageTest extends SimulatedFixture
     @Test
     void shouldReportGapBeforeLaterMessagesAfterOutage()
     {
-        final Hearsay a = join("a");
+        final Hearsay a = join("a", context -> context.option("hearsay.logLength", "1m"));
         final Hearsay b = join("b", this::freezable);
-        join("c");
+        join("c", context -> context.option("hearsay.logLength", "1m"));
         b.topic("invalidate").subscribe(message -> events.add(message.value()));
         b.onGap(gap ->
         {
@@ -45,7 +44,7 @@ class NodeOutageTest extends SimulatedFixture
         awaitProblem(b, "stuck");
         await(() -> !a.awaitMembers(3, Duration.ZERO), "b to fail");
         a.topic("invalidate").publish("lost");
-        IntStream.range(0, 40).forEach(i -> get(a.topic("prices").publish("x".repeat(500_000))));
+        IntStream.range(0, 40).forEach(i -> get(a.topic("prices").publish("x".repeat(40_000))));
         release();
 
         assertEquals("gap", take(events));
@@ -82,15 +81,5 @@ class NodeOutageTest extends SimulatedFixture
             "the new member");
 
         assertEquals("1.08", get(request(a, "pricing", "price", "EURUSD", LONG)));
-    }
-
-    @Test
-    void shouldBeUnhealthyIfDirectoryIsDeleted()
-    {
-        final Hearsay a = join("a");
-
-        IoUtil.delete(a.engine().directory().toFile(), false);
-
-        awaitProblem(a, "directory");
     }
 }

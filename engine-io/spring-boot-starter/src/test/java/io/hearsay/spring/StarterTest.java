@@ -67,6 +67,7 @@ class StarterTest
         arguments.add("--hearsay.bind=127.0.0.1:0");
         arguments.add("--hearsay.key-file="); // An empty value overrides any key file that the application configures.
         arguments.add("--hearsay.insecure=true");
+        arguments.add("--hearsay.probe-interval=20ms"); // The first node waits for two intervals before it is up.
         arguments.add("--hearsay.directory=" + directory.resolve(name));
         arguments.add("--hearsay.node-name=" + name);
         final ConfigurableApplicationContext application = new SpringApplicationBuilder(Application.class)

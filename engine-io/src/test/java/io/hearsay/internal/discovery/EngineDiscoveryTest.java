@@ -21,6 +21,7 @@ import io.hearsay.internal.core.testing.Await;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.SystemNanoClock;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -140,6 +141,7 @@ class EngineDiscoveryTest
         awaitPeers(1);
     }
 
+    @Tag("long")
     @Test
     void shouldReportBlockedLookupAndJoinWhenItCompletes()
     {

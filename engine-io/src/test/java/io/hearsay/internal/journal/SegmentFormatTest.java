@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.SplittableRandom;
@@ -201,7 +202,7 @@ class SegmentFormatTest
             {
                 final ByteBuffer forged = ByteBuffer.wrap(bytes.clone()).putInt(offset, value);
                 forged.putInt(bytes.length - 4, crcOf(forged.array(), 0, bytes.length - 4));
-                Files.write(file, forged.array());
+                Files.write(file, forged.array(), StandardOpenOption.WRITE); // Truncating would flush the file.
                 rejectedCount += isRejected(file) ? 1 : 0;
             }
         }

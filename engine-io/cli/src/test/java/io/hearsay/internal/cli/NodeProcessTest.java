@@ -215,7 +215,7 @@ class NodeProcessTest
         final String[] node = {
             "node", "--insecure", "--bind", "127.0.0.1:0", "--dir", directory.resolve("b").toString(), "--journal"};
         assertEquals(
-            "hearsay: Cannot open journal " + journal + ": " + journal + " is locked by another process. " +
+            "hearsay: Cannot open journal " + journal + ": " + journal + " is already locked by this process. " +
             "Each engine needs a separate journal directory.\n", processes.run(1, append(node, journal)));
         final Path file = Files.createFile(directory.resolve("file"));
         final String line = processes.run(1, append(node, file.toString()));

@@ -113,31 +113,35 @@ class ToolProcessTest
     }
 
     @Test
-    void shouldReportConfirmationInExitCode() throws IOException, InterruptedException
+    void shouldExitWithOneIfDeliveryIsNotConfirmed() throws IOException, InterruptedException
     {
         try (GossipEngine engine = GossipEngine.launch(TestEngines.context(Path.of(node())).discovery("127.0.0.1:9")
-            .option(EngineOption.DELIVERY_TIMEOUT.key(), TimeUnit.SECONDS.toNanos(3)).errorHandler(error -> {})))
+            .option(EngineOption.DELIVERY_TIMEOUT.key(), "100ms").errorHandler(error -> {})))
         {
-            final Process isolated = processes.start("publish", "--dir", node(), "--confirm");
+            final Process isolated = processes.start("publish", "--dir", engine.directory().toString(), "--confirm");
             isolated.getOutputStream().write("unconfirmed".getBytes(UTF_8));
             isolated.getOutputStream().close();
             assertEquals(1, isolated.waitFor());
             assertTrue(
                 isolated.errorReader(UTF_8).readLine()
                     .startsWith("hearsay: Delivery was not confirmed: no other node"));
+        }
+    }
 
-            try (GossipEngine other = GossipEngine.launch(TestEngines.context(directory.resolve("other"))
+    @Test
+    void shouldExitWithZeroIfDeliveryIsConfirmed() throws IOException, InterruptedException
+    {
+        try (GossipEngine engine = launch();
+            GossipEngine other = GossipEngine.launch(TestEngines.context(directory.resolve("other"))
                 .discovery(engine.localAddress())))
-            {
-                assertTrue(engine.awaitMembers(2, TimeUnit.SECONDS.toNanos(30)));
-                final Process publish = processes.start("publish", "--dir", node(), "--confirm");
-                publish.getOutputStream().write("one\ntwo\n".getBytes(UTF_8));
-                publish.getOutputStream().close();
-                assertEquals(0, publish.waitFor());
-                assertEquals("", new String(publish.getErrorStream().readAllBytes(), UTF_8));
-                assertTrue(other.counter("messages-by-push") +
-                    other.counter("messages-by-pull") >= 2);
-            }
+        {
+            assertTrue(engine.awaitMembers(2, TimeUnit.SECONDS.toNanos(30)));
+            final Process publish = processes.start("publish", "--dir", node(), "--confirm");
+            publish.getOutputStream().write("one\ntwo\n".getBytes(UTF_8));
+            publish.getOutputStream().close();
+            assertEquals(0, publish.waitFor());
+            assertEquals("", new String(publish.getErrorStream().readAllBytes(), UTF_8));
+            assertTrue(other.counter("messages-by-push") + other.counter("messages-by-pull") >= 2);
         }
     }
 

@@ -36,7 +36,8 @@ class CatalogTest
     {
         assertTrue(SpringBootVersion.getVersion().startsWith("3.5."));
         try (ConfigurableApplicationContext application = Catalog.start(
-            "", "management.endpoint.health.group.readiness.include=hearsay", "spring.jmx.enabled=true"))
+            "", "management.endpoint.health.group.readiness.include=hearsay", "spring.jmx.enabled=true",
+            "hearsay.probe-interval=20ms"))
         {
             final HealthEndpoint endpoint = application.getBean(HealthEndpoint.class);
             final Hearsay node = application.getBean(Hearsay.class);
