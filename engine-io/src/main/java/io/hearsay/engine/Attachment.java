@@ -268,7 +268,13 @@ final class Attachment
     long idleNs()
     {
         final long slackNs = current.isConnected() ? current.heartbeatSlackNs : 0;
-        return heartbeatDeadlineNs + slackNs - host.nanoTime();
+        return heartbeatDelayNs() + slackNs;
+    }
+
+    /** Returns the nanoseconds until the next heartbeat is due. */
+    long heartbeatDelayNs()
+    {
+        return heartbeatDeadlineNs - host.nanoTime();
     }
 
     private int maintainIfDue()

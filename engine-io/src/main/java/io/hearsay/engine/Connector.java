@@ -218,7 +218,7 @@ final class Connector
         {
             try
             {
-                return ClientFile.create(directory, new ClientInfo(
+                return ClientFile.create(host.disk(directory), directory, new ClientInfo(
                     engine.commands().nextCorrelationId() + 1,
                     ProcessHandle.current().pid(),
                     context.publicationRingLengthOr(info.publicationRingLength()),

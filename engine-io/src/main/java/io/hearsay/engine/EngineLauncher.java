@@ -20,6 +20,7 @@ import io.hearsay.internal.engine.EngineResources;
 import io.hearsay.internal.engine.LogMemory;
 import io.hearsay.internal.engine.Wakeups;
 import io.hearsay.internal.host.ChannelSelector;
+import io.hearsay.internal.host.Disk;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.journal.Journal;
 import io.hearsay.internal.keys.KeyringCommands;
@@ -296,7 +297,8 @@ final class EngineLauncher
             // exists, and they need the path to replay the journal.
             directory.journal(inputs.journal.directory());
         }
-        final EngineFile file = undoable(EngineFile.create(directory.path(), new EngineInfo(
+        final Disk disk = inputs.host.disk(directory.path());
+        final EngineFile file = undoable(EngineFile.create(disk, directory.path(), new EngineInfo(
             ProcessHandle.current().pid(),
             inputs.host.time(),
             nodeId,
@@ -330,7 +332,7 @@ final class EngineLauncher
             counterReader,
             errors,
             new EngineClock(inputs.host::nanoTime, inputs.host::time),
-            undoable(new LogMemory(inputs.settings.getInt(EngineOption.LOG_LENGTH))),
+            undoable(new LogMemory(inputs.host, inputs.settings.getInt(EngineOption.LOG_LENGTH))),
             table,
             journal,
             inputs.settings.get(EngineOption.CLOSE_TIMEOUT),

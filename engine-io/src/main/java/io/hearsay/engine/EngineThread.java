@@ -36,7 +36,7 @@ final class EngineThread implements AutoCloseable
         this.host = host;
         this.agent = agent;
         this.errorHandler = errorHandler;
-        if (host.tryRun(this::cycle, agent::idleNs, agent::abort))
+        if (host.tryRun(this::cycle, agent::prepareSleep, agent::abort))
         {
             runner = null;
             return;
@@ -52,6 +52,7 @@ final class EngineThread implements AutoCloseable
     {
         try
         {
+            agent.onAwake();
             return isReleased() ? Host.TERMINATED : agent.doWork();
         }
         catch (final Exception ex)

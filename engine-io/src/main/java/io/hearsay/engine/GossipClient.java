@@ -145,9 +145,11 @@ public final class GossipClient implements AutoCloseable
         JvmFlags.require();
         context.conclude();
         final GossipClient client = new GossipClient(new Connector(directory, context, host));
-        if (!context.isManualKeepAlive() && !host.tryRun(client.attachment::doWork, client.attachment::close))
+        final Attachment attachment = client.attachment;
+        if (!context.isManualKeepAlive() &&
+            !host.tryRun(attachment::doWork, attachment::heartbeatDelayNs, attachment::close))
         {
-            ClientHeartbeat.add(client.attachment);
+            ClientHeartbeat.add(attachment);
         }
 
         return client;

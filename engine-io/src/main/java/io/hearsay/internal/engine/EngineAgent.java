@@ -189,13 +189,31 @@ public final class EngineAgent implements Agent
             return;
         }
 
-        file.onSleep();
-        final long idleNs = idleNs();
+        final long idleNs = prepareSleep();
         if (idleNs >= MIN_SLEEP_NS)
         {
             wakeups.select(idleNs);
         }
-        file.onAwake();
+        onAwake();
+    }
+
+    /** Asks the clients to wake the engine when they add input, and returns {@link #idleNs()}. */
+    public long prepareSleep()
+    {
+        if (!isReleased)
+        {
+            file.onSleep();
+        }
+        return idleNs();
+    }
+
+    /** Withdraws the request of {@link #prepareSleep()}. */
+    public void onAwake()
+    {
+        if (!isReleased)
+        {
+            file.onAwake();
+        }
     }
 
     /** Returns the nanoseconds until the next cycle must run unless input arrives, or 0 if input has arrived. */

@@ -1,9 +1,8 @@
 package io.hearsay.internal.engine;
 
-import java.nio.ByteBuffer;
-
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Unit;
+import io.hearsay.internal.host.Host;
 import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -20,11 +19,11 @@ public final class LogMemory implements AutoCloseable
      *
      * @throws IllegalStateException if the JVM does not have enough direct memory.
      */
-    public LogMemory(final int logLength)
+    public LogMemory(final Host host, final int logLength)
     {
         try
         {
-            buffer = new UnsafeBuffer(ByteBuffer.allocateDirect(logLength));
+            buffer = new UnsafeBuffer(host.allocateDirect(logLength));
         }
         catch (final OutOfMemoryError ex)
         {

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.function.LongSupplier;
 
 /**
- * The storage device that holds a journal or a table file. The files are always real. The test kit overrides the
+ * The storage device that holds a journal or an engine directory. The files are always real. The test kit overrides the
  * default methods to simulate a device that is full, hangs or loses power.
  */
 public interface Disk
@@ -19,6 +19,12 @@ public interface Disk
     default int segmentLength()
     {
         return 64 * 1024 * 1024;
+    }
+
+    /** Returns true if the device may become full, so that a file needs its blocks before it is mapped. */
+    default boolean needsPreallocation()
+    {
+        return true;
     }
 
     /**

@@ -6,6 +6,7 @@ import org.agrona.ErrorHandler;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
@@ -116,6 +117,7 @@ public interface Host extends NanoClock, EpochClock
      * Works like {@link #tryRun(IntSupplier, Runnable)} for a thread that sleeps when it is idle.
      *
      * @param idleNs returns the nanoseconds until the cycle must run again, or 0 if it has input other than datagrams.
+     *     It is called after a cycle without work, and again after each {@link #wake()} until the cycle runs.
      */
     default boolean tryRun(final IntSupplier cycle, final LongSupplier idleNs, final Runnable abort)
     {
@@ -181,6 +183,12 @@ public interface Host extends NanoClock, EpochClock
     default <T> CompletableFuture<T> newFuture()
     {
         return new CompletableFuture<>();
+    }
+
+    /** Allocates zeroed direct memory, which the caller frees with <code>BufferUtil.free</code>. */
+    default ByteBuffer allocateDirect(final int length)
+    {
+        return ByteBuffer.allocateDirect(length);
     }
 
     /** Returns the device that holds a directory. */

@@ -48,6 +48,8 @@ public final class Journal implements MessageJournal, AutoCloseable
     private final ErrorHandler errorHandler;
     /** The maintenance thread, or null if the caller or a simulation runs the journal's maintenance work instead. */
     private Thread thread;
+    /** The state of {@link #signal} before the latest maintenance cycle. */
+    private long token;
     private volatile boolean isFailed;
     private volatile boolean isClosed;
     private final Signal signal;
@@ -121,7 +123,7 @@ public final class Journal implements MessageJournal, AutoCloseable
 
     private void start(final Host host)
     {
-        if (host.tryRun(() -> isClosed ? Host.TERMINATED : maintenance.doWork(), this::close))
+        if (host.tryRun(this::cycle, this::idleNs, this::close))
         {
             return;
         }
@@ -133,11 +135,22 @@ public final class Journal implements MessageJournal, AutoCloseable
             errorHandler).start(maintenance.roleName());
     }
 
+    private int cycle()
+    {
+        token = signal.prepare();
+        return isClosed ? Host.TERMINATED : maintenance.doWork();
+    }
+
+    private long idleNs()
+    {
+        return signal.prepare() == token ? maintenance.idleNs() : 0;
+    }
+
     private void runMaintenance()
     {
-        for (long token = signal.prepare(); !isClosed; token = signal.prepare())
+        for (int work = cycle(); work != Host.TERMINATED; work = cycle())
         {
-            if (maintenance.doWork() == 0)
+            if (work == 0)
             {
                 Thread.interrupted();
                 signal.await(token, maintenance.idleNs());

@@ -21,7 +21,7 @@ final class Workers implements WorkerHost
         /** The maximum number of tasks that a worker runs in one call to {@link #doWork()}. */
         static final int TASK_LIMIT = 256;
 
-        private volatile Thread thread;
+        private volatile Runnable unparker;
         private volatile boolean needsSignal;
 
         /** Wakes the thread that the worker shares with others, or is null if the worker does not share one. */
@@ -44,8 +44,15 @@ final class Workers implements WorkerHost
             else if (needsSignal)
             {
                 needsSignal = false;
-                LockSupport.unpark(thread);
+                unparker.run();
             }
+        }
+
+        /** Runs one iteration on a simulated thread, which may then sleep unless it was signaled in the meantime. */
+        private int cycle()
+        {
+            needsSignal = true;
+            return doWork();
         }
 
         private void run()
@@ -76,11 +83,12 @@ final class Workers implements WorkerHost
     @Override
     public synchronized void start(final String name, final Worker worker)
     {
-        if (!host.tryRun(worker::doWork, () -> {}))
+        worker.unparker = host::wake;
+        if (!host.tryRun(worker::cycle, () -> worker.needsSignal ? Long.MAX_VALUE : 0, () -> {}))
         {
             final Thread thread = new Thread(worker::run, name);
             thread.setDaemon(true);
-            worker.thread = thread;
+            worker.unparker = () -> LockSupport.unpark(thread);
             thread.start();
             threads.removeIf(other -> !other.isAlive());
             threads.add(thread);

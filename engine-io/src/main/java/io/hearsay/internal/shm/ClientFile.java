@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Objects;
 
+import io.hearsay.internal.host.Disk;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
@@ -81,9 +82,15 @@ public final class ClientFile implements AutoCloseable
 
     public static ClientFile create(final Path directory, final ClientInfo info) throws IOException
     {
+        return create(Disk.REAL, directory, info);
+    }
+
+    /** Works like {@link #create(Path, ClientInfo)} on a device that may be simulated. */
+    public static ClientFile create(final Disk disk, final Path directory, final ClientInfo info) throws IOException
+    {
         final Path path = directory.resolve(fileName(info.id()));
         final ClientFile file;
-        try (FileChannel channel = MappedFiles.create(path, length(info)))
+        try (FileChannel channel = MappedFiles.create(disk, path, length(info)))
         {
             file = mapNew(path, channel, info);
         }

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
 import io.hearsay.internal.core.counters.StatusDescriptor;
+import io.hearsay.internal.host.Disk;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.AtomicBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -89,13 +90,19 @@ public final class EngineFile implements AutoCloseable
     /** Creates the file of a new engine under a temporary name, and renames it atomically once it is complete. */
     public static EngineFile create(final Path directory, final EngineInfo info) throws IOException
     {
+        return create(Disk.REAL, directory, info);
+    }
+
+    /** Works like {@link #create(Path, EngineInfo)} on a device that may be simulated. */
+    public static EngineFile create(final Disk disk, final Path directory, final EngineInfo info) throws IOException
+    {
         final Path temporary = directory.resolve(FILE_NAME + TEMPORARY_SUFFIX);
         Files.deleteIfExists(temporary);
         final int statusLength = StatusDescriptor.length(info.statusRows(), info.clientRows());
         final long length = metadataOffset(COMMAND_RING_LENGTH, RESPONSES_LENGTH) +
             METADATA_LENGTH + VALUES_LENGTH + ERROR_LOG_LENGTH + statusLength;
         final EngineFile file;
-        try (FileChannel channel = MappedFiles.create(temporary, length))
+        try (FileChannel channel = MappedFiles.create(disk, temporary, length))
         {
             file = new EngineFile(
                 channel.map(READ_WRITE, 0, length),

@@ -11,6 +11,7 @@ import java.nio.file.attribute.FileAttribute;
 import java.util.Set;
 
 import io.hearsay.internal.crypto.keys.PathCheck;
+import io.hearsay.internal.host.Disk;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
@@ -35,25 +36,28 @@ public final class MappedFiles
      * Creates a zero-filled file. If writing fails, deletes the file and throws an exception that reports the required
      * and the available disk space.
      */
-    static FileChannel create(final Path file, final long length) throws IOException
+    static FileChannel create(final Disk disk, final Path file, final long length) throws IOException
     {
-        return create(file, length, length);
+        return create(disk, file, length, length);
     }
 
-    /** Works like {@link #create(Path, long)}, but leaves a hole between the given length and the file's length. */
-    static FileChannel create(final Path file, final long length, final long fileLength) throws IOException
+    /** Works like {@link #create(Disk, Path, long)}, but leaves a hole after the given length. */
+    static FileChannel create(final Disk disk, final Path file, final long length, final long fileLength)
+        throws IOException
     {
         final ByteBuffer zeros = DirectMemory.allocate(BLOCK_LENGTH);
         final FileChannel channel = FileChannel.open(
             file, Set.of(READ, WRITE, CREATE_NEW), ownerOnly(file, "rw-------"));
         try
         {
-            for (long position = 0; position < length;)
+            final long allocatedLength = disk.needsPreallocation() ? length : 0;
+            disk.beforeWrite(file, 0, allocatedLength);
+            for (long position = 0; position < allocatedLength;)
             {
                 zeros.clear().limit((int)Math.min(BLOCK_LENGTH, length - position));
                 position += channel.write(zeros, position);
             }
-            channel.write(zeros.clear().limit(fileLength > length ? 1 : 0), Math.max(0, fileLength - 1));
+            channel.write(zeros.clear().limit(fileLength > allocatedLength ? 1 : 0), Math.max(0, fileLength - 1));
 
             return channel;
         }

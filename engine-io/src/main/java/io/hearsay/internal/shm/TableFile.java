@@ -167,9 +167,8 @@ public final class TableFile implements TableMemory, AutoCloseable
         final Path temporary = path.resolveSibling(FILE_NAME + ".new");
         Files.deleteIfExists(temporary);
         final int initialLength = MEMORY_OFFSET + new TableLayout(tableLength).initialLength();
-        try (FileChannel channel = MappedFiles.create(temporary, initialLength, fileLength(tableLength)))
+        try (FileChannel channel = MappedFiles.create(disk, temporary, initialLength, fileLength(tableLength)))
         {
-            disk.beforeWrite(temporary, 0, initialLength);
             final ByteBuffer header = ByteBuffer.allocate(LENGTH_OFFSET + Integer.BYTES).order(ByteOrder.nativeOrder());
             header.putLong(MAGIC_OFFSET, MAGIC).putInt(VERSION_OFFSET, LAYOUT_VERSION);
             header.putInt(LENGTH_OFFSET, tableLength);
@@ -286,7 +285,7 @@ public final class TableFile implements TableMemory, AutoCloseable
         try
         {
             writing.disk.beforeWrite(writing.path.toPath(), MEMORY_OFFSET + offset, length);
-            for (int done = 0; done < length; done += BLOCK_LENGTH)
+            for (int done = 0; done < length && writing.disk.needsPreallocation(); done += BLOCK_LENGTH)
             {
                 final int count = Math.min(BLOCK_LENGTH, length - done);
                 writing.file.seek(MEMORY_OFFSET + offset + done);

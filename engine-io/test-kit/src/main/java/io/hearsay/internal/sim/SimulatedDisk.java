@@ -31,13 +31,19 @@ public final class SimulatedDisk
      */
     public static final int SEGMENT_LENGTH = 1024 * 1024;
 
-    /** The device for all other directories. It has no faults, so it does not need to sync. */
+    /** The device for all other directories. It has no faults, so it needs neither syncs nor preallocation. */
     static final Disk FAULTLESS = new Disk()
     {
         @Override
         public int segmentLength()
         {
             return SEGMENT_LENGTH;
+        }
+
+        @Override
+        public boolean needsPreallocation()
+        {
+            return false;
         }
 
         @Override

@@ -24,14 +24,16 @@ import io.hearsay.internal.host.Host;
 final class SimulatedExecutor extends AbstractExecutorService implements ScheduledExecutorService
 {
     private final SimulatedHost host;
+    private final Runnable afterTask;
     private final PriorityQueue<Task<?>> tasks = new PriorityQueue<>();
     private long nextOrder;
     private boolean isShutdown;
 
-    SimulatedExecutor(final SimulatedHost host)
+    SimulatedExecutor(final SimulatedHost host, final Runnable afterTask)
     {
         this.host = host;
-        host.tryRun(this::cycle, tasks::clear);
+        this.afterTask = afterTask;
+        host.runExecutor(this::cycle, this::idleNs, tasks::clear);
     }
 
     private final class Task<V> extends FutureTask<V> implements ScheduledFuture<V>
@@ -100,7 +102,13 @@ final class SimulatedExecutor extends AbstractExecutorService implements Schedul
         }
 
         tasks.remove().run();
+        afterTask.run();
         return 1;
+    }
+
+    private long idleNs()
+    {
+        return tasks.isEmpty() ? (isShutdown ? 0 : Long.MAX_VALUE) : tasks.peek().getDelay(TimeUnit.NANOSECONDS);
     }
 
     private <V> Task<V> add(final Task<V> task)
@@ -117,7 +125,7 @@ final class SimulatedExecutor extends AbstractExecutorService implements Schedul
     private void enqueue(final Task<?> task)
     {
         tasks.add(task);
-        host.wakeAfter(task.getDelay(TimeUnit.NANOSECONDS));
+        host.wake();
     }
 
     @Override
@@ -176,6 +184,7 @@ final class SimulatedExecutor extends AbstractExecutorService implements Schedul
     {
         isShutdown = true;
         tasks.removeIf(task -> task.periodNs != 0);
+        host.wake();
     }
 
     @Override
@@ -184,6 +193,7 @@ final class SimulatedExecutor extends AbstractExecutorService implements Schedul
         isShutdown = true;
         final List<Runnable> left = new ArrayList<>(tasks);
         tasks.clear();
+        host.wake();
         return left;
     }
 

@@ -10,6 +10,10 @@ import io.hearsay.internal.simnet.SimulatedTransport;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,18 +31,23 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
+import static java.nio.file.StandardOpenOption.CREATE_NEW;
+import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 /**
  * A simulated process on a simulated machine. Each of its threads is simulated by repeatedly running one iteration of
  * the thread's work loop.
  * <p>
- * The interval between iterations grows while the thread is idle. The thread wakes promptly when a datagram arrives for
- * it or another thread of the process has done work. The intervals are randomized, so each random seed interleaves the
- * threads differently.
+ * A thread that reports its deadline runs only while it has work, when it is woken and at that deadline, so a missing
+ * wake-up or deadline has an effect. Any other thread polls: it runs after every duty cycle of the process that has
+ * done work, and at the {@linkplain Simulation#maxIdleNs(long) maximum idle time}. The intervals between duty cycles
+ * are randomized, so each random seed interleaves the threads differently.
  */
 public final class SimulatedHost implements Host
 {
     static final long MIN_IDLE_NS = 10_000;
-    private static final int BACKOFF_FACTOR = 4;
     private static final int POLLS_PER_WAIT = 8;
     /**
      * The limit, in simulated time, for a blocking call that specifies no timeout. The call fails when it reaches this
@@ -64,7 +73,7 @@ public final class SimulatedHost implements Host
     private final List<DutyCycle> threads = new ArrayList<>();
     /** Interrupts each thread that is blocked in a system call, in the order in which they blocked. */
     private final List<Runnable> blockedCalls = new ArrayList<>();
-    private final Timer idleTimer = new IdleTimer();
+    private final Timer inputCheck = new InputCheck();
     private final String address;
     private SimulatedTransport transport;
     /** The thread that most recently started a duty cycle. */
@@ -204,19 +213,29 @@ public final class SimulatedHost implements Host
         return threads.size();
     }
 
-    /** Schedules all of this host's simulated threads to run promptly, because new work may be available. */
+    /** Makes all of this host's sleeping threads check for input. */
     @Override
     public void wake()
     {
+        inputCheck.scheduleAfter(0);
+    }
+
+    /** Runs the threads that have no other means of noticing a change. */
+    void wakePollingThreads()
+    {
         for (int i = 0; i < threads.size(); i++)
         {
-            threads.get(i).wake();
+            if (threads.get(i).sleepNs == null)
+            {
+                threads.get(i).wake();
+            }
         }
     }
 
-    void wakeAfter(final long delayNs)
+    /** Starts a thread whose deadlines are exact, because they are the timers of an executor. */
+    void runExecutor(final IntSupplier cycle, final LongSupplier idleNs, final Runnable abort)
     {
-        network.schedule(Math.max(0, delayNs), this::wake);
+        start(new DutyCycle(cycle, idleNs, true, abort));
     }
 
     /** Blocks the calling thread in a system call until a time has passed and it can run, or the host is killed. */
@@ -288,11 +307,10 @@ public final class SimulatedHost implements Host
     @Override
     public void pause(final long durationNs)
     {
-        // Wake the other simulated threads at the start of a wait, because the caller may be waiting for work that it
-        // just submitted to them. A zero duration marks the first pause of a wait loop.
+        // The caller may be waiting for work that it has just submitted. A zero duration marks the start of a wait.
         if (durationNs == 0)
         {
-            wake();
+            wakePollingThreads();
         }
 
         long remainingNs = Math.max(MIN_IDLE_NS, durationNs);
@@ -317,23 +335,20 @@ public final class SimulatedHost implements Host
     @Override
     public boolean tryRun(final IntSupplier cycle, final LongSupplier idleNs, final Runnable abort)
     {
-        final DutyCycle thread = new DutyCycle(cycle, idleNs, abort);
-        threads.add(thread);
-        thread.wake();
+        start(new DutyCycle(cycle, idleNs, false, abort));
         return true;
     }
 
     @Override
     public ScheduledExecutorService newScheduler(final String threadName)
     {
-        return new SimulatedExecutor(this);
+        return new SimulatedExecutor(this, () -> {});
     }
 
-    /** The hook is not needed, because a simulated thread that has done work wakes all others. */
     @Override
     public ExecutorService newExecutor(final String threadName, final int capacity, final Runnable afterTask)
     {
-        return new SimulatedExecutor(this);
+        return new SimulatedExecutor(this, afterTask);
     }
 
     @Override
@@ -360,6 +375,21 @@ public final class SimulatedHost implements Host
         return mount != null && mount.contains(directory) ? mount : SimulatedDisk.FAULTLESS;
     }
 
+    /** Maps a sparse file, which is much faster than zeroing memory that a short simulation never uses. */
+    @Override
+    public ByteBuffer allocateDirect(final int length)
+    {
+        try (FileChannel channel = FileChannel.open(
+            simulation.directory().resolve("memory"), READ, WRITE, CREATE_NEW, DELETE_ON_CLOSE))
+        {
+            return channel.map(FileChannel.MapMode.READ_WRITE, 0, length);
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+    }
+
     @Override
     public Endpoint open(final String bind)
     {
@@ -371,6 +401,12 @@ public final class SimulatedHost implements Host
             transport.multicast(SimulatedNetwork.MAX_DATAGRAM_LENGTH);
         }
         return new Endpoint(transport, address, other -> address);
+    }
+
+    private void start(final DutyCycle thread)
+    {
+        threads.add(thread);
+        thread.wake();
     }
 
     private void onPolled(final byte[] packet)
@@ -402,7 +438,7 @@ public final class SimulatedHost implements Host
     {
         if (receiver == null)
         {
-            wake();
+            threads.forEach(DutyCycle::wake);
         }
         else
         {
@@ -427,11 +463,6 @@ public final class SimulatedHost implements Host
 
         abstract void onExpiry();
 
-        final boolean isScheduled()
-        {
-            return dueNs != NOT_SCHEDULED;
-        }
-
         final void scheduleWithin(final long intervalNs)
         {
             final long startNs = runnableNs();
@@ -442,7 +473,7 @@ public final class SimulatedHost implements Host
             }
         }
 
-        void scheduleAfter(final long delayNs)
+        final void scheduleAfter(final long delayNs)
         {
             if (dueNs > network.nowNs() + delayNs)
             {
@@ -455,42 +486,43 @@ public final class SimulatedHost implements Host
         public final void run()
         {
             // The event is obsolete if the host was killed, or if the timer has been moved to a different time.
-            if (!isDead && network.nowNs() == dueNs)
+            if (isDead || network.nowNs() != dueNs)
             {
-                dueNs = NOT_SCHEDULED;
-                final Host previous = CURRENT.get();
-                CURRENT.set(SimulatedHost.this);
-                try
-                {
-                    onExpiry();
-                }
-                finally
-                {
-                    CURRENT.set(previous);
-                }
+                return;
+            }
+
+            dueNs = NOT_SCHEDULED;
+            if (runnableNs() > network.nowNs())
+            {
+                scheduleWithin(MIN_IDLE_NS);
+                return;
+            }
+
+            final Host previous = CURRENT.get();
+            CURRENT.set(SimulatedHost.this);
+            try
+            {
+                onExpiry();
+            }
+            finally
+            {
+                CURRENT.set(previous);
             }
         }
     }
 
-    /**
-     * Runs all threads that have reached the maximum idle time. Most duty cycles in a simulation are idle, so one event
-     * per host is considerably cheaper than one event per thread.
-     */
-    private final class IdleTimer extends Timer
+    /** Asks each sleeping thread whether a wake-up was meant for it, which is much cheaper than a duty cycle. */
+    private final class InputCheck extends Timer
     {
         @Override
         void onExpiry()
         {
-            if (!threads.isEmpty())
-            {
-                scheduleWithin(simulation.maxIdleNs()); // Reschedule first, because a thread may block.
-            }
             for (int i = 0; i < threads.size(); i++)
             {
                 final DutyCycle thread = threads.get(i);
-                if (!thread.isRunning && !thread.isScheduled())
+                if (thread.isAsleep && (thread.sleepNs == null || !thread.trySleep()))
                 {
-                    thread.onExpiry();
+                    thread.wake();
                 }
             }
         }
@@ -499,19 +531,19 @@ public final class SimulatedHost implements Host
     private final class DutyCycle extends Timer
     {
         private final IntSupplier cycle;
-        private final Runnable abort;
-        private long idleNs = MIN_IDLE_NS;
-        private boolean isRunning;
-
         /** Returns the time until the thread's deadline, or is null if the thread polls. */
         private final LongSupplier sleepNs;
-        private boolean isBusy = true;
+        private final boolean isExact;
+        private final Runnable abort;
+        private boolean isRunning;
+        private boolean isAsleep;
         private int futileCount;
 
-        DutyCycle(final IntSupplier cycle, final LongSupplier sleepNs, final Runnable abort)
+        DutyCycle(final IntSupplier cycle, final LongSupplier sleepNs, final boolean isExact, final Runnable abort)
         {
-            this.sleepNs = sleepNs;
             this.cycle = cycle;
+            this.sleepNs = sleepNs;
+            this.isExact = isExact;
             this.abort = abort;
         }
 
@@ -519,6 +551,7 @@ public final class SimulatedHost implements Host
         {
             if (!isRunning)
             {
+                isAsleep = false;
                 scheduleWithin(simulation.cycleNs());
             }
         }
@@ -526,58 +559,41 @@ public final class SimulatedHost implements Host
         @Override
         void onExpiry()
         {
-            if (cpuLimit.isActive(network.nowNs()) && runnableNs() > network.nowNs())
-            {
-                scheduleWithin(MIN_IDLE_NS);
-                return;
-            }
-            if (sleepNs != null && !isBusy && !isSuspended() && trySleep())
-            {
-                return;
-            }
-
-            final int work = isSuspended() ? 0 : doWork();
+            isAsleep = false;
+            final int work = doWork();
             afterCycle(work);
-            isBusy = work > 0;
-            futileCount = work == 0 && !isSuspended() ? futileCount + 1 : 0;
+            futileCount = work == 0 ? futileCount + 1 : 0;
             if (work == TERMINATED)
             {
                 threads.remove(this);
             }
-            else if (sleepNs != null)
+            else if (work == 0 && sleepNs == null)
             {
-                if (isBusy || isSuspended() || !trySleep())
-                {
-                    scheduleWithin(simulation.cycleNs());
-                }
+                isAsleep = true;
+                scheduleWithin(simulation.maxIdleNs());
             }
-            else
+            else if (work > 0 || isDead || isSuspended() || !trySleep())
             {
-                // If a test has raised the maximum idle time above the default, an idle thread sleeps for that maximum
-                // instead of backing off gradually. Fewer wakeups make long periods faster to simulate.
-                final long maxIdleNs = simulation.maxIdleNs();
-                idleNs = work > 0 ? MIN_IDLE_NS : maxIdleNs > Simulation.DEFAULT_MAX_IDLE_NS ?
-                    maxIdleNs : Math.min(maxIdleNs, BACKOFF_FACTOR * idleNs);
-                (idleNs == maxIdleNs ? idleTimer : this).scheduleWithin(idleNs);
+                wake();
             }
             if (work != 0)
             {
-                SimulatedHost.this.wake();
+                wakePollingThreads();
             }
         }
 
         /** Schedules the thread for its deadline. Returns false if it has to run now. */
         private boolean trySleep()
         {
-            final boolean hasDatagram = (receiver == null || receiver == this) && isBound() && transport.isReadable();
-            final long durationNs = isDead ? Long.MAX_VALUE : hasDatagram ? 0 : sleepNs.getAsLong();
+            final long durationNs = receiver == this && transport.isReadable() ? 0 : sleepNs.getAsLong();
             if (durationNs > 0)
             {
+                isAsleep = true;
                 futileCount = 0;
                 // A selector's timeout has whole milliseconds. A test can also ask for fewer wake-ups.
                 final long minNs = simulation.maxIdleNs() > Simulation.DEFAULT_MAX_IDLE_NS ? simulation.maxIdleNs() :
                     durationNs < MIN_SLEEP_NS ? 0 : TimeUnit.MILLISECONDS.toNanos(1);
-                scheduleAfter(Math.max(minNs, Math.min(durationNs, MAX_WAIT_NS)));
+                scheduleAfter(Math.max(isExact ? 0 : minNs, Math.min(durationNs, MAX_WAIT_NS)));
             }
             else if (futileCount == MAX_FUTILE_CYCLES)
             {

@@ -151,7 +151,10 @@ public final class Simulation implements AutoCloseable
         return host;
     }
 
-    /** Sets the longest time that an idle simulated thread sleeps. Its timers can fire up to this much late. */
+    /**
+     * Sets the longest time that an idle polling thread sleeps. A value above the default also becomes the shortest
+     * sleep of threads with a deadline, whose timers then fire up to this much late.
+     */
     public void maxIdleNs(final long intervalNs)
     {
         maxIdleNs = intervalNs;
@@ -179,7 +182,7 @@ public final class Simulation implements AutoCloseable
     /** Advances virtual time, then rethrows the first failure of a simulated thread. */
     public void run(final Duration duration)
     {
-        hosts.forEach(SimulatedHost::wake);
+        hosts.forEach(SimulatedHost::wakePollingThreads);
         sleep(duration.toNanos());
         rethrowFailure();
     }
