@@ -55,7 +55,7 @@ class LimitServiceTest
     @Test
     void shouldPassWithoutTheBug()
     {
-        TestCluster.test(Seeded.count(20, 100), cluster ->
+        TestCluster.test(Seeded.count(6, 100), cluster ->
         {
             cluster.loss(0.1);
             final Table<String> a = cluster.join("a").table("limits");

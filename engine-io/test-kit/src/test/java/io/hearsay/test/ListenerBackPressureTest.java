@@ -5,11 +5,14 @@ import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.hearsay.Codec;
 import io.hearsay.GapCause;
 import io.hearsay.Hearsay;
+import io.hearsay.HearsayBuilder;
 import io.hearsay.Topic;
+import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.testing.Seeded;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -17,19 +20,23 @@ import org.junit.jupiter.api.Timeout;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** Checks in virtual time, with default options, how listeners that cannot keep up affect delivery. */
+/**
+ * Checks in virtual time how listeners that cannot keep up affect delivery. The long tier uses the default options. The
+ * first tier divides the lengths of the buffers and the messages by the same factor.
+ */
 @Timeout(120)
 class ListenerBackPressureTest
 {
     private static final int COUNT = 10_000;
+    private static final int DIVISOR = Seeded.count(32, 1);
 
     @Test
     void shouldDropOnlyTheMessagesOfTheSlowSubscription()
     {
         TestCluster.test(1, cluster ->
         {
-            final Hearsay a = cluster.join("a");
-            final Hearsay b = cluster.join("b");
+            final Hearsay a = join(cluster, "a");
+            final Hearsay b = join(cluster, "b");
             assertTrue(a.awaitMembers(2, Duration.ofSeconds(10)));
             final AtomicInteger received = new AtomicInteger();
             final Set<GapCause> gaps = EnumSet.noneOf(GapCause.class);
@@ -53,8 +60,8 @@ class ListenerBackPressureTest
         final int count = Seeded.count(3_000, COUNT); // Both counts exceed the capacity of the log.
         TestCluster.test(1, cluster ->
         {
-            final Hearsay a = cluster.join("a");
-            final Hearsay b = cluster.join("b");
+            final Hearsay a = join(cluster, "a");
+            final Hearsay b = join(cluster, "b");
             assertTrue(a.awaitMembers(2, Duration.ofSeconds(10)));
             final AtomicInteger received = new AtomicInteger();
             a.topic("out", Codec.bytes()).subscribe(message -> received.incrementAndGet());
@@ -68,11 +75,22 @@ class ListenerBackPressureTest
         });
     }
 
+    private static Hearsay join(final TestCluster cluster, final String name)
+    {
+        return cluster.start(name, () ->
+        {
+            final HearsayBuilder builder = Hearsay.builder();
+            Stream.of(EngineOption.LOG_LENGTH, EngineOption.PUBLICATION_RING_LENGTH, EngineOption.DELIVERY_RING_LENGTH)
+                .forEach(option -> builder.option(option.key(), Long.toString(option.defaultValue() / DIVISOR)));
+            return builder.build().start();
+        });
+    }
+
     private static void flood(final TestCluster cluster, final Topic<byte[]> topic, final int count)
     {
         for (int i = 0; i < count; i++)
         {
-            while (!topic.tryPublish(new byte[8_000]))
+            while (!topic.tryPublish(new byte[8_000 / DIVISOR]))
             {
                 cluster.run(Duration.ofMillis(10));
             }

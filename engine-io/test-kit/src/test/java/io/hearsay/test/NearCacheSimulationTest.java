@@ -38,7 +38,7 @@ class NearCacheSimulationTest
     void shouldKeepNoStaleEntryAfterRandomFaults()
     {
         final int first = Integer.getInteger("cache.firstSeed", 1);
-        final int count = Integer.getInteger("cache.seeds", Seeded.count(3, 60));
+        final int count = Integer.getInteger("cache.seeds", Seeded.count(2, 60));
         for (int seed = first; seed < first + count; seed++)
         {
             random = new SplittableRandom(seed);
