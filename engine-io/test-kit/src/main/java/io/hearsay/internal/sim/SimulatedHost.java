@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,7 +32,6 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
@@ -380,7 +380,7 @@ public final class SimulatedHost implements Host
     public ByteBuffer allocateDirect(final int length)
     {
         try (FileChannel channel = FileChannel.open(
-            simulation.directory().resolve("memory"), READ, WRITE, CREATE_NEW, DELETE_ON_CLOSE))
+            Files.createTempFile(simulation.directory(), "memory-", null), READ, WRITE, DELETE_ON_CLOSE))
         {
             return channel.map(FileChannel.MapMode.READ_WRITE, 0, length);
         }

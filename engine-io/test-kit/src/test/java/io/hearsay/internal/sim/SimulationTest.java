@@ -61,6 +61,37 @@ class SimulationTest
     }
 
     @Test
+    void shouldRunThreadOnlyOnInputOrAtItsDeadline()
+    {
+        try (Simulation simulation = Simulation.inline(1))
+        {
+            final SimulatedHost host = simulation.newHost("a", simulation.newAddress(), "", Map.of());
+            final SimulatedNetwork network = simulation.network();
+            final List<String> input = new ArrayList<>();
+            host.tryRun(
+                () ->
+                {
+                    events.add(ofNanos(network.nowNs()).toSeconds() + " s " + input);
+                    input.clear();
+                    return 0;
+                },
+                () -> input.isEmpty() ? ofSeconds(10).toNanos() : 0,
+                () -> {});
+            simulation.run(ofSeconds(1));
+
+            host.wake();
+            simulation.run(ofSeconds(1));
+            input.add("with wake-up");
+            host.wake();
+            simulation.run(ofSeconds(1));
+            input.add("without wake-up");
+            simulation.run(ofSeconds(10));
+
+            assertEquals(List.of("0 s []", "2 s [with wake-up]", "12 s [without wake-up]"), events);
+        }
+    }
+
+    @Test
     void shouldLimitThroughputOfStarvedHost()
     {
         try (Simulation simulation = Simulation.inline(1))
