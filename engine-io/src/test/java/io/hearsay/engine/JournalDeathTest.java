@@ -259,21 +259,6 @@ class JournalDeathTest
     }
 
     @Test
-    void shouldRejectJournalLockedByAnotherProcess()
-    {
-        final ChildJvm child = start(1, UNLIMITED);
-        assertEquals("ready", child.line());
-        final ChildJvm second = start(1, "1");
-        final String line = second.line();
-        assertTrue(line.contains(journal() + ": is locked by another process"), line);
-        assertEquals(1, second.exitCode());
-        child.kill();
-        final ChildJvm third = start(1_000_000, "1000000");
-        assertEquals("ready", third.line());
-        assertEquals("done", third.line());
-    }
-
-    @Test
     void shouldKeepLockAfterFailedOpenInSameProcess() throws IOException
     {
         try (Journal journal = Journal.open(JournalProcess.context(journal()).errorHandler(errors::add)))

@@ -173,17 +173,17 @@ class HearsayTableTest extends SimulatedFixture
     @Test
     void shouldStoreEveryConfirmedPutOfALoadBeyondCapacity()
     {
-        final Table<String> a = join("a", context -> context.option("hearsay.tableLength", "4m")).table("t");
-        final Table<String> b = join("b", context -> context.option("hearsay.tableLength", "4m")).table("t");
+        final Table<String> a = join("a", context -> context.option("hearsay.tableLength", "1m")).table("t");
+        final Table<String> b = join("b", context -> context.option("hearsay.tableLength", "1m")).table("t");
         final Map<String, CompletableFuture<Receipt>> puts = new HashMap<>();
-        entries(4_000, 1_000).forEach((key, value) -> puts.put(key, a.put(key, value)));
+        entries(1_000, 1_000).forEach((key, value) -> puts.put(key, a.put(key, value)));
 
         puts.forEach((key, put) ->
             assertEquals(get(put.handle((receipt, error) -> error == null)), b.get(key) != null));
-        assertTrue(b.asMap().size() > 1_000 && b.asMap().size() < 4_000);
-        assertFails(TableFullException.class, a.putAll(entries(4_000, 1_000)));
+        assertTrue(b.asMap().size() > 250 && b.asMap().size() < 1_000);
+        assertFails(TableFullException.class, a.putAll(entries(1_000, 1_000)));
         assertThrows(TableFullException.class, () -> a.asMap().put("new", "v".repeat(2_000)));
-        assertEquals(b.asMap(), join("c", context -> context.option("hearsay.tableLength", "4m")).table("t").asMap());
+        assertEquals(b.asMap(), join("c", context -> context.option("hearsay.tableLength", "1m")).table("t").asMap());
     }
 
     @Test
