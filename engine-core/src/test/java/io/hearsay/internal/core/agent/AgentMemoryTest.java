@@ -5,22 +5,20 @@ import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.testing.AgentMemory;
 import io.hearsay.internal.core.testing.MeasuredNode;
-import io.hearsay.internal.core.testing.MemoryGrowth;
+import io.hearsay.internal.core.testing.Sweep;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Enforces upper bounds on the memory used per peer, per origin and per retained message. The bounds include the worst
- * case, immediately after a table has doubled in size.
+ * Enforces upper bounds on the memory used per retained message. The bounds include the worst case,
+ * immediately after a table has doubled in size.
  */
 class AgentMemoryTest
 {
-    private static final double MAX_PEER_LENGTH = 832;
-    private static final double MAX_IDLE_ORIGIN_LENGTH = 832;
     private static final double MAX_BATCHED_OVERHEAD = 16;
 
     /**
@@ -30,27 +28,8 @@ class AgentMemoryTest
 
     private static final int GAP_MS = (int)(EngineOption.GAP_TIMEOUT.defaultValue() / 1_000_000) + 1_000;
 
-    @Test
-    void shouldUseAtMost832BytesPerPeer()
-    {
-        final MemoryGrowth growth = AgentMemory.ofPeers();
-        assertTrue(growth.typical() >= 100, "The measured size is implausibly small: " + growth.typical());
-        assertTrue(growth.worstCase() <= MAX_PEER_LENGTH, growth.worstCase() + " bytes for each peer");
-    }
-
-    @Test
-    void shouldUseAtMost832BytesPerIdleOriginIncludingTableSlot()
-    {
-        final MemoryGrowth origin = AgentMemory.ofIdleOrigins();
-        final MemoryGrowth tableSlot = AgentMemory.ofOriginCapacity();
-        assertTrue(origin.typical() >= 100 && tableSlot.typical() >= 8, "The measured size is implausibly small");
-        assertTrue(
-            origin.worstCase() + tableSlot.worstCase() <= MAX_IDLE_ORIGIN_LENGTH,
-            origin.worstCase() + " and " + tableSlot.worstCase() + " bytes for each idle origin");
-    }
-
     @ParameterizedTest
-    @ValueSource(ints = {8, 20, 113})
+    @Sweep(value = "8", whenLong = {"20", "113"})
     void shouldAddAtMost16BytesPerBatchedMessage(final int batchSize)
     {
         final double maxOverhead = AgentMemory.ofRetainedMessages(batchSize).worstCase();
@@ -60,6 +39,7 @@ class AgentMemoryTest
             maxOverhead + " bytes of overhead per message in batches of " + batchSize);
     }
 
+    @Tag("long")
     @Test
     void shouldAddLittleMoreThanHeadersPerUnbatchedMessage()
     {

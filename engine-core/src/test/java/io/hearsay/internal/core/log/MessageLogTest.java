@@ -161,7 +161,7 @@ class MessageLogTest
     @Test
     void shouldAcceptTheLargestRecordWhileHalfOfTheLogIsUnacked()
     {
-        Seeded.run(20, (random) ->
+        Seeded.run(Seeded.count(3, 20), (random) ->
         {
             final MessageLogModel model = new MessageLogModel(MessageLog.MIN_CAPACITY);
             for (int i = 0; i < 300; i++)
@@ -179,7 +179,7 @@ class MessageLogTest
     @Test
     void shouldBehaveLikeAListUnderRandomOperations()
     {
-        Seeded.run(10, (random) ->
+        Seeded.run(Seeded.count(3, 10), (random) ->
         {
             final MessageLogModel model = new MessageLogModel(MessageLog.MIN_CAPACITY << random.nextInt(3));
             for (int i = 0; i < 10_000; i++)

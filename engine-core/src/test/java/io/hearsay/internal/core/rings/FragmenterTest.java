@@ -2,6 +2,7 @@ package io.hearsay.internal.core.rings;
 
 import java.util.SplittableRandom;
 
+import io.hearsay.internal.core.testing.Seeded;
 import io.hearsay.internal.core.testing.TestPort;
 import io.hearsay.internal.core.wire.FragmentFlyweight;
 import org.agrona.BitUtil;
@@ -32,7 +33,7 @@ class FragmenterTest
     {
         final SplittableRandom random = new SplittableRandom(1);
         random.nextBytes(message.byteArray());
-        for (int i = 0; i < 5_000; i++)
+        for (int i = 0; i < Seeded.count(500, 5_000); i++)
         {
             final int length = random.nextInt(1_057, Fragmenter.maxMessageLength(ring) + 1);
             final long end = Fragmenter.write(ring, 7, PublicationDescriptor.BEST_EFFORT, message, 0, length);

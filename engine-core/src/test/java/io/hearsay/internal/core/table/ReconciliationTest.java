@@ -1,5 +1,6 @@
 package io.hearsay.internal.core.table;
 
+import io.hearsay.internal.core.testing.Seeded;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -182,7 +183,8 @@ class ReconciliationTest
     {
         final TestReplica large = new TestReplica(4, 16 * 1024 * 1024);
         final TestReplica copy = new TestReplica(5, 16 * 1024 * 1024);
-        IntStream.range(0, 100_000).forEach(i -> copy.receive(large.put("key-" + i, "v".repeat(20))));
+        final int count = Seeded.count(20_000, 100_000);
+        IntStream.range(0, count).forEach(i -> copy.receive(large.put("key-" + i, "v".repeat(20))));
         IntStream.range(0, 10).forEach(i -> large.put("key-" + i, "changed"));
 
         final long length = copy.pull(large).transferredLength;

@@ -44,7 +44,7 @@ class TableModelTest
     @Test
     void shouldConvergeWithoutLosingOrResurrectingValues()
     {
-        for (int seed = 0; seed < Integer.getInteger("table.seeds", Seeded.count(40, 150)); seed++)
+        for (int seed = 0; seed < Integer.getInteger("table.seeds", Seeded.count(10, 150)); seed++)
         {
             try
             {

@@ -99,7 +99,7 @@ class TableReaderTest
             }
         }, task -> new Thread(task).start());
 
-        for (int i = 1; i < Seeded.count(100_000, 400_000) && !reading.isDone(); i++)
+        for (int i = 1; i < Seeded.count(30_000, 400_000) && !reading.isDone(); i++)
         {
             replica.pass(1);
             replica.put("key-" + i % keyCount, (i + ",").repeat(20));

@@ -1,5 +1,6 @@
 package io.hearsay.internal.core.table;
 
+import io.hearsay.internal.core.testing.Seeded;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +60,8 @@ class TableRecoveryTest
         final TableLayout layout = new TableLayout(LENGTH);
         final byte[] earlier = new byte[layout.checkpoint(0)];
         int reportCount = 0;
-        for (int round = 0; round < 200; round++)
+        final int rounds = Seeded.count(20, 200);
+        for (int round = 0; round < rounds; round++)
         {
             memory.getBytes(0, earlier);
             write(random.nextInt(2_000), random);
@@ -87,7 +89,7 @@ class TableRecoveryTest
             assertEquals(expected, replica.values(), "round " + round);
             replica.table.complete();
         }
-        assertTrue(reportCount > 20, reportCount + " reports");
+        assertTrue(reportCount > rounds / 10, reportCount + " reports");
     }
 
     /** The first checkpoint of a process is written in the middle of a compaction, when it reserves its slot. */

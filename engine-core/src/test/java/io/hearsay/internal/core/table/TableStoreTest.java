@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.testing.Seeded;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,7 +27,7 @@ class TableStoreTest
     private static final int DEFAULT = (int)EngineOption.TABLE_LENGTH.defaultValue();
 
     @ParameterizedTest
-    @ValueSource(ints = {64 * 1024, SMALL, 16 * 1024 * 1024})
+    @ValueSource(ints = {64 * 1024, SMALL})
     void shouldBehaveLikeAMapUnderRandomOperations(final int tableLength)
     {
         final TestReplica replica = new TestReplica(1, tableLength);
@@ -60,6 +61,13 @@ class TableStoreTest
         assertEquals(expected, replica.values());
     }
 
+    @Tag("long")
+    @Test
+    void shouldBehaveLikeAMapWithTheLargestValues()
+    {
+        shouldBehaveLikeAMapUnderRandomOperations(16 * 1024 * 1024);
+    }
+
     @Test
     void shouldGrowOnDemandWithLessThan64BytesOfOverheadPerEntry()
     {
@@ -82,7 +90,7 @@ class TableStoreTest
     void shouldNotGrowUnderKeyChurn()
     {
         final TestReplica replica = new TestReplica(1, DEFAULT);
-        for (int i = 0; i < 100_000; i++)
+        for (int i = 0; i < Seeded.count(40_000, 100_000); i++)
         {
             replica.pass(1);
             assertNotNull(replica.put("session-" + i, "user"));

@@ -2,6 +2,8 @@ package io.hearsay.internal.crypto.identity;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.table.MemberEntry;
+import io.hearsay.internal.core.testing.Seeded;
+import io.hearsay.internal.core.testing.Sweep;
 import io.hearsay.internal.core.testing.TestCa;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.simnet.SimulatedLink;
@@ -15,7 +17,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Path;
 import java.time.Instant;
@@ -94,13 +95,13 @@ class CertificateScenarioTest
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
+    @Sweep(value = "true", whenLong = "false")
     void shouldReplaceKeysHourlyWithoutLoss(final boolean hasMulticast)
     {
         useMulticast(hasMulticast);
         cluster.start(3).nodes.run(3_599 * SECOND_NS - cluster.nodes.network().nowNs());
         final List<byte[]> packets = cluster.capture((from, to, packet) -> true);
-        publish(3_000);
+        publish(Seeded.count(600, 3_000), 3 * SECOND_NS);
         cluster.nodes.settle(SECOND_NS);
 
         final Set<Integer> early = keyIds(packets.subList(0, 100));
@@ -120,7 +121,7 @@ class CertificateScenarioTest
                 (step < 3 ? cluster.certificates : renewed).get(step % 3),
                 step < 6 ? new TestCa[]{cluster.ca, next} : new TestCa[]{next});
             cluster.node(step % 3).wake();
-            publish(1_200);
+            publish(Seeded.count(120, 1_200), 1_200 * MS_NS);
         }
 
         cluster.nodes.settle(SECOND_NS);
@@ -129,7 +130,7 @@ class CertificateScenarioTest
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
+    @Sweep(value = "true", whenLong = "false")
     void shouldRevokeMemberEverywhereWithinOneSecond(final boolean hasMulticast)
     {
         useMulticast(hasMulticast);
@@ -225,10 +226,15 @@ class CertificateScenarioTest
 
     private void publish(final int count)
     {
+        publish(count, count * MS_NS);
+    }
+
+    private void publish(final int count, final long durationNs)
+    {
         for (int i = 0; i < count; i++)
         {
             cluster.node(i % cluster.members.size()).client().offer("message " + i);
-            cluster.nodes.run(MS_NS);
+            cluster.nodes.run(durationNs / count);
         }
     }
 

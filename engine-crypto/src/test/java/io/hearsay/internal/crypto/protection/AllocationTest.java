@@ -24,8 +24,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 class AllocationTest
 {
     private static final int SENDERS = 5;
-    private static final int WARM_UP_ROUNDS = Seeded.count(1_000, 4_000);
-    private static final int BATCH_ROUNDS = Seeded.count(1_000, 4_000);
+    private static final int WARM_UP_ROUNDS = Seeded.count(200, 4_000);
+    private static final int BATCH_ROUNDS = Seeded.count(200, 4_000);
     private static final int BATCHES = 10;
     private static final int[] BODY_LENGTHS = {0, 20, 64, 1_400, 8_000};
 

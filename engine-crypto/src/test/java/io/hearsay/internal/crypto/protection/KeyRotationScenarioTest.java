@@ -6,16 +6,15 @@ import java.util.function.Consumer;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
+import io.hearsay.internal.core.testing.Sweep;
 import io.hearsay.internal.crypto.keys.ClusterKey;
 import io.hearsay.internal.crypto.testing.TestPacket;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.cluster.SimulatedClient;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -37,7 +36,7 @@ class KeyRotationScenarioTest
     private boolean isPublishing = true;
 
     @ParameterizedTest
-    @CsvSource({"5, 0.0, 1", "5, 0.05, 2"})
+    @Sweep(value = "5, 0.05, 2", whenLong = {"5, 0.0, 1", "12, 0.02, 3"})
     void shouldRotateKeyWithoutLoss(final int nodes, final double loss, final long seed)
     {
         start(nodes, loss, seed);
@@ -58,14 +57,6 @@ class KeyRotationScenarioTest
             assertTrue(entries.get(0).isSending());
             assertTrue(entries.get(0).packetsOpened() > 0);
         }
-    }
-
-    @Tag("long")
-    @ParameterizedTest
-    @CsvSource({"12, 0.02, 3"})
-    void shouldRotateKeyWithoutLossInLargeCluster(final int nodes, final double loss, final long seed)
-    {
-        shouldRotateKeyWithoutLoss(nodes, loss, seed);
     }
 
     @Test

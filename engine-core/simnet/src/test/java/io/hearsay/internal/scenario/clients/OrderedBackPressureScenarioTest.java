@@ -6,6 +6,7 @@ import java.util.stream.LongStream;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
+import io.hearsay.internal.core.testing.Sweep;
 import io.hearsay.internal.scenario.support.QuiescenceCheck;
 import io.hearsay.internal.scenario.support.Traffic;
 import io.hearsay.internal.simnet.SimulatedLink;
@@ -35,7 +36,9 @@ class OrderedBackPressureScenarioTest
     private static final double SLOW_RATE = 6_000;
 
     @ParameterizedTest
-    @CsvSource({"1, 0", "2, 0", "3, 0", "4, 0", "5, 0", "6, 0", "11, 0.05", "12, 0.05", "13, 0.05", "14, 0.05"})
+    @Sweep(
+        value = {"1, 0", "11, 0.05"},
+        whenLong = {"2, 0", "3, 0", "4, 0", "5, 0", "6, 0", "12, 0.05", "13, 0.05", "14, 0.05"})
     void shouldDeliverInOrderWhileLogsAreFull(final long seed, final double loss)
     {
         final SimulatedCluster cluster = startCluster(seed);
@@ -90,7 +93,7 @@ class OrderedBackPressureScenarioTest
     }
 
     @ParameterizedTest
-    @CsvSource({"31, 0", "32, 0", "33, 0.05"})
+    @Sweep(value = "33, 0.05", whenLong = {"31, 0", "32, 0"})
     void shouldMakeProgressWhenUnackedDataLeavesSpaceForOneMessage(final long seed, final double loss)
     {
         final int length = 8_000;

@@ -6,6 +6,7 @@ import java.util.stream.LongStream;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.testing.Seeded;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
@@ -118,7 +119,7 @@ class FailureDetectorAccuracyScenarioTest
         final List<String> others = cluster.nodes().stream().map(SimulatedNode::address).skip(1).toList();
         cluster.network().observer((nowNs, event, from, to, packet) ->
             assertEquals(NODES - 1, node.agent().state().peers.livePeerCount()));
-        for (int i = 0; i < 50; i++)
+        for (int i = 0; i < Seeded.count(3, 50); i++)
         {
             cluster.network().partition(List.of(node.address()), others);
             node.pause(MINUTE_NS);
@@ -132,7 +133,7 @@ class FailureDetectorAccuracyScenarioTest
     @ValueSource(booleans = {false, true})
     void shouldDetectCrashWithinFiveSeconds(final boolean isBusy)
     {
-        final int seeds = 200;
+        final int seeds = Seeded.count(20, 200);
         int lateCount = 0;
         for (int seed = 1; seed <= seeds; seed++)
         {

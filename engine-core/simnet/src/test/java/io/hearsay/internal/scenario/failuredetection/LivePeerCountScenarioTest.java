@@ -4,13 +4,13 @@ import java.util.List;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.testing.Sweep;
 import io.hearsay.internal.scenario.support.Traffic;
 import io.hearsay.internal.scenario.support.WireTap;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
@@ -104,7 +104,7 @@ class LivePeerCountScenarioTest
 
     /** The first message is offered before any peer is live, so it cannot be pushed immediately. */
     @ParameterizedTest
-    @ValueSource(ints = {2, 5, 20, 60})
+    @Sweep(value = {"2", "5", "20"}, whenLong = "60")
     void shouldDeliverFirstMessageWhenAllNodesStartConcurrently(final int nodeCount)
     {
         cluster.set(EngineOption.LOG_LENGTH, 1 << 20).start(nodeCount);

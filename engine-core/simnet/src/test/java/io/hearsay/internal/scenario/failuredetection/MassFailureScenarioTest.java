@@ -9,6 +9,7 @@ import java.util.stream.IntStream;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.testing.ScriptedPeer;
+import io.hearsay.internal.core.testing.Sweep;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.scenario.support.ScriptedPeers;
 import io.hearsay.internal.scenario.support.WireTap;
@@ -19,7 +20,6 @@ import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
@@ -79,7 +79,7 @@ class MassFailureScenarioTest
 
     /** The probe budget grows with the cluster, so the detection time does not. */
     @ParameterizedTest
-    @CsvSource({"300, 0", "300, 0.05"})
+    @Sweep(value = {"300, 0", "300, 0.05"}, whenLong = "900, 0.05")
     void shouldDetectFailureOfOneThirdOfPeersInTime(final int peerCount, final double loss)
     {
         final SimulatedCluster cluster = new SimulatedCluster(2).statusRows(0).withoutClients()
@@ -106,14 +106,6 @@ class MassFailureScenarioTest
             assertEquals(running.size(), node.counter(CounterDescriptor.PEERS_LIVE));
             cluster.run(10 * MS_NS);
         }
-    }
-
-    @Tag("long")
-    @ParameterizedTest
-    @CsvSource({"900, 0.05"})
-    void shouldDetectFailureOfOneThirdOfManyPeersInTime(final int peerCount, final double loss)
-    {
-        shouldDetectFailureOfOneThirdOfPeersInTime(peerCount, loss);
     }
 
     /** Makes the running peers acknowledge probes. They send no other packets, so only probes keep them live. */

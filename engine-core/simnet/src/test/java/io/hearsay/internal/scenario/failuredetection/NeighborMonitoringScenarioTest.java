@@ -4,6 +4,7 @@ import java.util.List;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.peer.MemberRing;
+import io.hearsay.internal.core.testing.Seeded;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.RangeFlyweight;
 import io.hearsay.internal.scenario.support.WireTap;
@@ -20,7 +21,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /** Tests failure detection in a cluster in which each node monitors only some of its peers. */
 class NeighborMonitoringScenarioTest
 {
-    private static final int SIZE = 48;
+    private static final int SIZE = Seeded.count(30, 48);
 
     private final SimulatedCluster cluster = new SimulatedCluster(1).withoutClients().statusRows(0);
 

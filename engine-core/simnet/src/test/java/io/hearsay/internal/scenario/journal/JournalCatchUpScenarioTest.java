@@ -6,6 +6,7 @@ import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
+import io.hearsay.internal.core.testing.Sweep;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.scenario.support.Traffic;
@@ -19,7 +20,6 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
@@ -40,7 +40,7 @@ class JournalCatchUpScenarioTest
     private static final int MESSAGES_PER_LOG = LOG_LENGTH / 250;
 
     @ParameterizedTest
-    @CsvSource({"1, 3, 0", "2, 3, 0.05", "3, 3, 0.2"})
+    @Sweep(value = "2, 3, 0.05", whenLong = {"1, 3, 0", "3, 3, 0.2", "4, 20, 0.05", "5, 20, 0"})
     void shouldCatchUpFromPeerJournals(final long seed, final int nodeCount, final double loss)
     {
         final SimulatedCluster cluster = cluster(seed, nodeCount, loss);
@@ -63,14 +63,6 @@ class JournalCatchUpScenarioTest
         assertTrue(elapsedNs < 30 * SECOND_NS, "Elapsed time: " + elapsedNs / MS_NS + " ms");
         cluster.settle(20 * SECOND_NS);
         cluster.assertNoErrors();
-    }
-
-    @Tag("long")
-    @ParameterizedTest
-    @CsvSource({"4, 20, 0.05", "5, 20, 0"})
-    void shouldCatchUpFromPeerJournalsInLargeCluster(final long seed, final int nodeCount, final double loss)
-    {
-        shouldCatchUpFromPeerJournals(seed, nodeCount, loss);
     }
 
     @Test
@@ -102,7 +94,7 @@ class JournalCatchUpScenarioTest
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {2, 6, 7, 12})
+    @Sweep(value = "6", whenLong = {"2", "7", "12"})
     void shouldCatchUpInOrderWhilePeersPublish(final long seed)
     {
         final SimulatedCluster cluster = cluster(seed, 3, 0.01);
@@ -152,6 +144,7 @@ class JournalCatchUpScenarioTest
     }
 
     /** Requests for recent losses queue up after a large backlog, and must not time out while they wait. */
+    @Tag("long")
     @Test
     void shouldNotDeclareGapForQueuedRequests()
     {
@@ -299,7 +292,7 @@ class JournalCatchUpScenarioTest
      * skipped.
      */
     @ParameterizedTest
-    @CsvSource({"41, 3"})
+    @Sweep(value = "41, 3", whenLong = "42, 20")
     void shouldContinueWhileDiskIsFull(final long seed, final int nodeCount)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed)
@@ -332,14 +325,6 @@ class JournalCatchUpScenarioTest
         assertTrue(skipped > 10 * MESSAGES_PER_LOG, "Too few messages were skipped: " + skipped);
         cluster.settle(20 * SECOND_NS);
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
-    }
-
-    @Tag("long")
-    @ParameterizedTest
-    @CsvSource({"42, 20"})
-    void shouldContinueWhileDiskIsFullInLargeCluster(final long seed, final int nodeCount)
-    {
-        shouldContinueWhileDiskIsFull(seed, nodeCount);
     }
 
     /**
@@ -417,7 +402,7 @@ class JournalCatchUpScenarioTest
     }
 
     @ParameterizedTest
-    @CsvSource({"1"})
+    @Sweep(value = "1", whenLong = "10000")
     void shouldDeliverToHealthyMemberWhileAnotherMemberCatchesUp(final long downtimeMs)
     {
         final SimulatedCluster cluster = cluster(66, 3, 0);
@@ -447,17 +432,9 @@ class JournalCatchUpScenarioTest
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
     }
 
-    @Tag("long")
-    @ParameterizedTest
-    @CsvSource({"10000"})
-    void shouldDeliverToHealthyMemberWhileFailedMemberCatchesUp(final long downtimeMs)
-    {
-        shouldDeliverToHealthyMemberWhileAnotherMemberCatchesUp(downtimeMs);
-    }
-
     /** The journals respond more slowly than the request timeout and accept only one read at a time. */
     @ParameterizedTest
-    @CsvSource({"61, 3, 50", "62, 3, 250"})
+    @Sweep(value = "61, 3, 50", whenLong = {"62, 3, 250", "63, 3, 700", "65, 20, 50"})
     void shouldCatchUpFromSlowJournal(final long seed, final int nodeCount, final long readDelayMs)
     {
         final SimulatedCluster cluster = cluster(seed, nodeCount, 0.01);
@@ -480,14 +457,6 @@ class JournalCatchUpScenarioTest
         final long copied = restarted.counter(CounterDescriptor.PAYLOAD_COPIES) - copies;
         assertTrue(copied < 25 * MESSAGES_PER_LOG, "Copies of " + 10 * MESSAGES_PER_LOG + " messages: " + copied);
         cluster.settle(20 * SECOND_NS);
-    }
-
-    @Tag("long")
-    @ParameterizedTest
-    @CsvSource({"63, 3, 700", "65, 20, 50"})
-    void shouldCatchUpFromSlowestJournalAndInLargeCluster(final long seed, final int nodeCount, final long readDelayMs)
-    {
-        shouldCatchUpFromSlowJournal(seed, nodeCount, readDelayMs);
     }
 
     @Test
@@ -513,7 +482,7 @@ class JournalCatchUpScenarioTest
 
     /** A journal read that never completes must time out and be retried without causing a gap. */
     @ParameterizedTest
-    @ValueSource(longs = {73, 74, 75})
+    @Sweep(value = "74", whenLong = {"73", "75"})
     void shouldRetryJournalReadsThatNeverComplete(final long seed)
     {
         final SimulatedCluster cluster = cluster(seed, 3, 0.01);

@@ -5,13 +5,13 @@ import java.util.List;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
+import io.hearsay.internal.core.testing.Sweep;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.cluster.SimulatedClient;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
@@ -30,7 +30,7 @@ class JournalStartPositionScenarioTest
     private static final int COUNT = 1_000;
 
     @ParameterizedTest
-    @CsvSource({"1, 3, 0", "2, 3, 0.05", "3, 6, 0.05"})
+    @Sweep(value = "2, 3, 0.05", whenLong = {"1, 3, 0", "3, 6, 0.05"})
     void shouldNotDeliverJournaledHistoryToNewNode(final long seed, final int nodeCount, final double loss)
     {
         final SimulatedCluster cluster = clusterWithDeadOrigin(seed, nodeCount, loss);
@@ -46,7 +46,7 @@ class JournalStartPositionScenarioTest
 
     /** The journal contains no message of the stream, so only the stored start position shows where to resume. */
     @ParameterizedTest
-    @CsvSource({"11, 0, false", "12, 0.05, false", "13, 0, true", "14, 0.05, true"})
+    @Sweep(value = {"11, 0, false", "14, 0.05, true"}, whenLong = {"12, 0.05, false", "13, 0, true"})
     void shouldResumeStreamOfWhichNoMessageWasJournaled(
         final long seed, final double loss, final boolean hasPublisherCrashed)
     {

@@ -6,13 +6,13 @@ import java.util.SplittableRandom;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.testing.Seeded;
+import io.hearsay.internal.core.testing.Sweep;
 import io.hearsay.internal.scenario.support.Traffic;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
@@ -25,7 +25,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  */
 class GracefulLeaveScenarioTest
 {
-    private static final int CLOSES = Seeded.count(200, 1_000);
+    private static final int CLOSES = Seeded.count(60, 1_000);
     private static final int MAX_MESSAGES = 10_000;
 
     @Test
@@ -54,7 +54,7 @@ class GracefulLeaveScenarioTest
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4})
+    @Sweep(value = "1", whenLong = {"2", "3", "4"})
     void shouldNotifyPeersImmediately(final long seed)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed)

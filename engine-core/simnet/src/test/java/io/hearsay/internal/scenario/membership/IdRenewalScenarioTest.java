@@ -3,6 +3,7 @@ package io.hearsay.internal.scenario.membership;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.testing.Sweep;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.scenario.support.ScriptedPeers;
 import io.hearsay.internal.scenario.support.WireTap;
@@ -12,7 +13,6 @@ import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
@@ -30,7 +30,7 @@ class IdRenewalScenarioTest
     private static final int NODES = 4;
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
+    @Sweep(value = "1", whenLong = {"2", "3", "4", "5", "6", "7", "8", "9", "10"})
     void shouldRenewIdOnConflict(final long seed)
     {
         final SimulatedCluster cluster = start(seed);
@@ -48,7 +48,7 @@ class IdRenewalScenarioTest
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {-20_000_000, -1_100_000, 1_100_000, 20_000_000})
+    @Sweep(value = {"-1100000", "1100000"}, whenLong = {"-20000000", "20000000"})
     void shouldRenewIdAfterClockStep(final long stepUs)
     {
         final SimulatedCluster cluster = start(stepUs);

@@ -2,13 +2,13 @@ package io.hearsay.internal.scenario.mtu;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.node.PacketSender;
+import io.hearsay.internal.core.testing.Sweep;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
@@ -27,7 +27,7 @@ class PathMtuDiscoveryScenarioTest
     private static final SimulatedLink LOW_MTU_LINK = SimulatedLink.LAN.withMaxLength(PATH_MTU);
 
     @ParameterizedTest
-    @CsvSource({"2, 1003", "4, 1003", "40, 200"})
+    @Sweep(value = {"2, 1003", "4, 1003"}, whenLong = "40, 200")
     void shouldDeliverWhenAllPathMtusAreBelowInterfaceMtu(final int nodes, final int messageCount)
     {
         final SimulatedCluster cluster = start(nodes).link(LOW_MTU_LINK);

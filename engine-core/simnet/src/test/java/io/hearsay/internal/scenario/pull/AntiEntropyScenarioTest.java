@@ -5,6 +5,7 @@ import java.util.List;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
+import io.hearsay.internal.core.testing.Sweep;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.scenario.support.WireTap;
 import io.hearsay.internal.simnet.SimulatedLink;
@@ -14,7 +15,6 @@ import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
@@ -118,7 +118,7 @@ class AntiEntropyScenarioTest
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    @Sweep(value = "1", whenLong = {"2", "3", "4", "5", "6", "7", "8"})
     void shouldDeliverMoreDataThanLogCapacity(final long seed)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed).set(EngineOption.LOG_LENGTH, 65_536)

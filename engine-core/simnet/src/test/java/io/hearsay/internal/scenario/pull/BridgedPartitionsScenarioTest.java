@@ -4,16 +4,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.testing.Sweep;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.RangeFlyweight;
 import io.hearsay.internal.scenario.support.WireTap;
 import io.hearsay.internal.simnet.cluster.SimulatedClient;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
@@ -35,7 +34,7 @@ class BridgedPartitionsScenarioTest
     private static final int ROUNDS = 20;
 
     @ParameterizedTest
-    @CsvSource({"1, 2", "3, 15"})
+    @Sweep(value = "1, 2", whenLong = {"3, 15", "2, 2", "4, 15"})
     void shouldConvergeAfterBridgeNodeRestarts(final long seed, final int absenceSeconds)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed).start(BRIDGE).journals().start(1);
@@ -77,14 +76,6 @@ class BridgedPartitionsScenarioTest
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
         cluster.assertNoErrors();
         assertOnlyMemberRecordsAreRefreshed(cluster);
-    }
-
-    @Tag("long")
-    @ParameterizedTest
-    @CsvSource({"2, 2", "4, 15"})
-    void shouldConvergeAfterBridgeNodeRestartsWithMoreSeeds(final long seed, final int absenceSeconds)
-    {
-        shouldConvergeAfterBridgeNodeRestarts(seed, absenceSeconds);
     }
 
     /** Without a journal, the bridge skips the messages that were confirmed meanwhile and cannot forward them. */

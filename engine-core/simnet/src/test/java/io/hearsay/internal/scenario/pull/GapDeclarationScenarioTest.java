@@ -7,6 +7,7 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.testing.ScriptedPeer;
+import io.hearsay.internal.core.testing.Seeded;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.scenario.support.ScriptedPeers;
 import io.hearsay.internal.scenario.support.WireTap;
@@ -118,7 +119,7 @@ class GapDeclarationScenarioTest
             .start(15);
         cluster.run(SECOND_NS);
 
-        for (int i = 0; i < 500; i++)
+        for (int i = 0; i < Seeded.count(200, 500); i++)
         {
             cluster.runUntil(() -> cluster.node(0).client().offer("x".repeat(600)), SECOND_NS);
         }

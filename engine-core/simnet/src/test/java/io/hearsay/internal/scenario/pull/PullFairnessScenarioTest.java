@@ -15,6 +15,7 @@ import io.hearsay.internal.scenario.support.WireTap;
 import io.hearsay.internal.simnet.NetworkEvent;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
@@ -120,6 +121,7 @@ class PullFairnessScenarioTest
         }
     }
 
+    @Tag("long")
     @Test
     void shouldServeMoreNodesThanResponseSlots()
     {

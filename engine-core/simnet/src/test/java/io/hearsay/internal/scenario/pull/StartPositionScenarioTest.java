@@ -7,6 +7,7 @@ import java.util.stream.LongStream;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
+import io.hearsay.internal.core.testing.Sweep;
 import io.hearsay.internal.scenario.support.QuiescenceCheck;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.cluster.ReceivedGap;
@@ -101,7 +102,7 @@ class StartPositionScenarioTest
     }
 
     @ParameterizedTest
-    @CsvSource({"11, 0", "12, 0.05", "13, 0.1", "14, 0.1", "15, 0.3"})
+    @Sweep(value = {"11, 0", "13, 0.1"}, whenLong = {"12, 0.05", "14, 0.1", "15, 0.3"})
     void shouldReceiveRemainderOfStreamInProgress(final long seed, final double loss)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed).set(EngineOption.LOG_LENGTH, SMALL_LOG_LENGTH)

@@ -7,6 +7,7 @@ import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
+import io.hearsay.internal.core.testing.Sweep;
 import io.hearsay.internal.core.wire.FragmentFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.scenario.support.WireTap;
@@ -57,7 +58,7 @@ class FragmentationScenarioTest
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5})
+    @Sweep(value = "1", whenLong = {"2", "3", "4", "5"})
     void shouldDeliverOneMebibyteToAllNodesUnderLoss(final long seed)
     {
         final SimulatedCluster cluster = start(seed, 5, SimulatedLink.LAN.withLoss(0.05));

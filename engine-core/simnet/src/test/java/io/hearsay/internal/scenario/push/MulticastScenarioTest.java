@@ -4,6 +4,7 @@ import java.util.function.Consumer;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
+import io.hearsay.internal.core.testing.Seeded;
 import io.hearsay.internal.scenario.support.Traffic;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.SimulatedTransport;
@@ -60,18 +61,19 @@ class MulticastScenarioTest
         cluster.link(SimulatedLink.LAN.withLoss(0.01));
         start((transport) -> transport.multicast(Integer.MAX_VALUE));
 
-        for (int i = 0; i < 20_000; i++)
+        final int count = Seeded.count(2_000, 20_000);
+        for (int i = 0; i < count; i++)
         {
-            if (i == 5_000)
+            if (i == count / 4)
             {
                 cluster.nodes().forEach((node) -> node.transport().multicast(0));
             }
-            if (i == 15_000)
+            if (i == count * 3 / 4)
             {
                 cluster.nodes().forEach((node) -> node.transport().multicast(Integer.MAX_VALUE));
             }
             offer(i);
-            cluster.run(MS_NS / 50);
+            cluster.run(400 * MS_NS / count);
         }
 
         cluster.runUntil(cluster::isComplete, SECOND_NS);

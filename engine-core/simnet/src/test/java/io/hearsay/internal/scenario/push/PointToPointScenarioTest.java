@@ -6,6 +6,7 @@ import java.util.stream.IntStream;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.testing.Sweep;
 import io.hearsay.internal.scenario.support.WireTap;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.SimulatedNetwork;
@@ -14,7 +15,6 @@ import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
@@ -32,7 +32,7 @@ class PointToPointScenarioTest
     private static final int MIB = 1024 * 1024;
 
     @ParameterizedTest
-    @ValueSource(ints = {3, 12, 40})
+    @Sweep(value = {"3", "12"}, whenLong = "40")
     void shouldSendOneDatagramAndOneAck(final int nodeCount)
     {
         final SimulatedCluster cluster = new SimulatedCluster(nodeCount).start(nodeCount).awaitMembers();
@@ -64,7 +64,7 @@ class PointToPointScenarioTest
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 0.05, true", "2, 0.05, false", "3, 0.3, true", "4, 0.3, false"})
+    @Sweep(value = {"2, 0.05, false", "3, 0.3, true"}, whenLong = {"1, 0.05, true", "4, 0.3, false"})
     void shouldDeliverOnceAndInOrderUnderLoss(final long seed, final double loss, final boolean isOrdered)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed).link(SimulatedLink.LAN.withLoss(loss)).start(4);
@@ -88,7 +88,7 @@ class PointToPointScenarioTest
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4})
+    @Sweep(value = "1", whenLong = {"2", "3", "4"})
     void shouldCompleteBothDirectionsWhenBothLogsAreFull(final long seed)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed)
@@ -197,7 +197,7 @@ class PointToPointScenarioTest
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4})
+    @Sweep(value = "1", whenLong = {"2", "3", "4"})
     void shouldDeliverFragmentedMessagesIntactAndInOrder(final long seed)
     {
         final SimulatedCluster cluster =
@@ -348,7 +348,7 @@ class PointToPointScenarioTest
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
+    @Sweep(value = "1", whenLong = {"2", "3"})
     void shouldSendPacketsOnlyBetweenSourceAndDestination(final long seed)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed)

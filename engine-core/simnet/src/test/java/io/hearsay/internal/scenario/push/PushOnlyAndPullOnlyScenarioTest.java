@@ -1,6 +1,7 @@
 package io.hearsay.internal.scenario.push;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.testing.Sweep;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.scenario.support.QuiescenceCheck;
 import io.hearsay.internal.scenario.support.Traffic;
@@ -23,7 +24,7 @@ class PushOnlyAndPullOnlyScenarioTest
     private static final int MESSAGES = 50;
 
     @ParameterizedTest
-    @CsvSource({"1, 2, 0", "2, 5, 0.1", "3, 12, 0", "4, 12, 0.1", "5, 20, 0.05"})
+    @Sweep(value = {"1, 2, 0", "2, 5, 0.1", "3, 12, 0"}, whenLong = {"4, 12, 0.1", "5, 20, 0.05"})
     void shouldDeliverAllMessagesUsingOnlyPull(final long seed, final int nodeCount, final double loss)
     {
         final SimulatedCluster cluster = startCluster(seed, nodeCount, loss);

@@ -5,7 +5,10 @@ import java.util.function.BooleanSupplier;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
+import io.hearsay.internal.core.testing.Seeded;
+import io.hearsay.internal.core.testing.Sweep;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.scenario.support.WireTap;
 import io.hearsay.internal.simnet.LinkRate;
@@ -15,7 +18,6 @@ import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
@@ -26,7 +28,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class RelayScenarioTest
 {
     private static final int SIZE = 16;
-    private static final int MESSAGES = 3_000;
+    private static final int MESSAGES = Seeded.count(1_000, 3_000);
     private static final int LENGTH = 1_000;
 
     @Test
@@ -89,13 +91,14 @@ class RelayScenarioTest
     @Test
     void shouldReachLargeClusterInTwoHopsWithOneCopyPerNode()
     {
-        final SimulatedCluster cluster = new SimulatedCluster(4).statusRows(0).start(80).awaitMembers();
+        final int size = Seeded.count(Topology.MAX_DIRECT_MEMBERS + 2, 80);
+        final SimulatedCluster cluster = new SimulatedCluster(4).statusRows(0).start(size).awaitMembers();
         final WireTap tap = WireTap.on(cluster);
 
         cluster.node(0).client().offer("single");
         cluster.runUntil(cluster.node(0).client()::isConfirmed, 2 * MS_NS);
 
-        assertEquals(79, tap.pushes().size());
+        assertEquals(size - 1, tap.pushes().size());
         assertEquals(2, tap.pushes().stream().mapToInt((push) -> push.ranges().get(0).hops()).max().orElse(0));
     }
 
@@ -156,6 +159,7 @@ class RelayScenarioTest
         assertTrue(elapsedNs < 2 * SECOND_NS, "Elapsed time: " + elapsedNs + " ns");
     }
 
+    @Tag("long")
     @Test
     void shouldAvoidRelayWithSlowUplink()
     {
@@ -169,7 +173,7 @@ class RelayScenarioTest
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false})
+    @Sweep(value = "false", whenLong = "true")
     void shouldPushDirectlyToMemberThatReachesOnlyThePublisher(final boolean isCutInBothDirections)
     {
         final SimulatedCluster cluster = start(new SimulatedCluster(12));
@@ -188,14 +192,6 @@ class RelayScenarioTest
 
         assertTrue(cluster.node(5).messages(CounterDescriptor.MESSAGES_BY_PUSH) > 2 * MESSAGES);
         assertTrue(elapsedNs < SECOND_NS, "Elapsed time: " + elapsedNs + " ns");
-    }
-
-    @Tag("long")
-    @ParameterizedTest
-    @ValueSource(booleans = {true})
-    void shouldPushDirectlyToMemberThatIsCutInBothDirections(final boolean isCutInBothDirections)
-    {
-        shouldPushDirectlyToMemberThatReachesOnlyThePublisher(isCutInBothDirections);
     }
 
     private static SimulatedCluster start(final SimulatedCluster cluster)

@@ -9,6 +9,7 @@ import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.cluster.SimulatedClient;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
@@ -155,6 +156,7 @@ class CongestionControlScenarioTest
         assertTrue(window >= 2 * 1_200, "The congestion window is below two datagrams: " + window);
     }
 
+    @Tag("long")
     @Test
     void shouldRecoverThroughputTwoSecondsAfterOutageOnHighLatencyLink()
     {

@@ -6,6 +6,7 @@ import java.util.stream.LongStream;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
+import io.hearsay.internal.core.testing.Sweep;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.scenario.support.QuiescenceCheck;
 import io.hearsay.internal.scenario.support.Traffic;
@@ -16,9 +17,7 @@ import io.hearsay.internal.simnet.cluster.ReceivedMessage;
 import io.hearsay.internal.simnet.cluster.SimulatedClient;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
@@ -41,7 +40,7 @@ class MutualBackPressureScenarioTest
     private static final int SLOW_RATE = 2_000;
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5})
+    @Sweep(value = "1", whenLong = {"2", "3", "4", "5"})
     void shouldCompleteWhenTwoNodesSaturateEachOther(final long seed)
     {
         final SimulatedCluster cluster = startWithSlowClients(seed, 2, MIN_BUFFER_LENGTH, SLOW_RATE);
@@ -54,7 +53,7 @@ class MutualBackPressureScenarioTest
     }
 
     @ParameterizedTest
-    @CsvSource({"41, 0", "42, 0", "43, 0.05", "44, 0.2"})
+    @Sweep(value = "43, 0.05", whenLong = {"41, 0", "42, 0", "44, 0.2"})
     void shouldNotDeadlockWhenBothLogsAreFull(final long seed, final double loss)
     {
         final SimulatedCluster cluster = startWithSlowClients(seed, 2, MIN_BUFFER_LENGTH, 0);
@@ -76,7 +75,7 @@ class MutualBackPressureScenarioTest
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {6, 7, 8})
+    @Sweep(value = "6", whenLong = {"7", "8"})
     void shouldCompleteWhenThreeNodesSaturateEachOther(final long seed)
     {
         final SimulatedCluster cluster = startWithSlowClients(seed, 3, MIN_BUFFER_LENGTH, 2 * SLOW_RATE);
@@ -89,7 +88,9 @@ class MutualBackPressureScenarioTest
     }
 
     @ParameterizedTest
-    @CsvSource({"24, 4, 0", "26, 5, 0", "30, 4, 0.05"})
+    @Sweep(
+        value = "30, 4, 0.05",
+        whenLong = {"24, 4, 0", "26, 5, 0", "25, 4, 0", "27, 8, 0", "28, 8, 0", "29, 8, 0", "31, 8, 0.05"})
     void shouldCompleteAllToAllTrafficWithFullLogs(final long seed, final int nodes, final double loss)
     {
         // Under loss, the clients have to be slower to remain the bottleneck.
@@ -105,16 +106,8 @@ class MutualBackPressureScenarioTest
         QuiescenceCheck.assertQuiescent(cluster, 2);
     }
 
-    @Tag("long")
     @ParameterizedTest
-    @CsvSource({"25, 4, 0", "27, 8, 0", "28, 8, 0", "29, 8, 0", "31, 8, 0.05"})
-    void shouldCompleteAllToAllTrafficWithMoreSeedsAndNodes(final long seed, final int nodes, final double loss)
-    {
-        shouldCompleteAllToAllTrafficWithFullLogs(seed, nodes, loss);
-    }
-
-    @ParameterizedTest
-    @ValueSource(longs = {32, 33})
+    @Sweep(value = "32", whenLong = "33")
     void shouldNotBeBlockedByCrashedPeer(final long seed)
     {
         final SimulatedCluster cluster = startWithSlowClients(seed, 8, MIN_BUFFER_LENGTH, 16 * SLOW_RATE);
@@ -135,7 +128,7 @@ class MutualBackPressureScenarioTest
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {34, 35})
+    @Sweep(value = "34", whenLong = "35")
     void shouldWaitForStalledClientUntilItIsDisconnected(final long seed)
     {
         final SimulatedCluster cluster = startWithSlowClients(seed, 4, MIN_BUFFER_LENGTH, 8 * SLOW_RATE);
@@ -191,7 +184,7 @@ class MutualBackPressureScenarioTest
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {12, 13, 14})
+    @Sweep(value = "12", whenLong = {"13", "14"})
     void shouldDeliverReliableMessagesDuringBestEffortOverload(final long seed)
     {
         final SimulatedCluster cluster = startWithSlowClients(seed, 2, MIN_BUFFER_LENGTH, SLOW_RATE);
@@ -223,7 +216,7 @@ class MutualBackPressureScenarioTest
     }
 
     @ParameterizedTest
-    @CsvSource({"15, true", "16, true", "17, false", "18, false", "19, true", "20, false"})
+    @Sweep(value = {"15, true", "20, false"}, whenLong = {"16, true", "17, false", "18, false", "19, true"})
     void shouldContinueWhenPeerStopsUnderLoad(final long seed, final boolean isGraceful)
     {
         final SimulatedCluster cluster = startWithSlowClients(seed, 3, MIN_BUFFER_LENGTH, 3 * SLOW_RATE);
@@ -257,7 +250,7 @@ class MutualBackPressureScenarioTest
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {21, 22, 23})
+    @Sweep(value = "21", whenLong = {"22", "23"})
     void shouldContinuePublishingWhenOnlyPeerCrashesUnderLoad(final long seed)
     {
         final SimulatedCluster cluster = startWithSlowClients(seed, 2, MIN_BUFFER_LENGTH, SLOW_RATE);

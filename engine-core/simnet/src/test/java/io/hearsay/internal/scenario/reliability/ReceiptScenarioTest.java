@@ -6,6 +6,7 @@ import java.util.SplittableRandom;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
+import io.hearsay.internal.core.testing.Sweep;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.scenario.support.WireTap;
 import io.hearsay.internal.simnet.SimulatedLink;
@@ -14,7 +15,6 @@ import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
@@ -233,7 +233,7 @@ class ReceiptScenarioTest
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {11, 12, 13, 14})
+    @Sweep(value = "11", whenLong = {"12", "13", "14"})
     void shouldNeverConfirmMessageMissingOnLiveNode(final long seed)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed)

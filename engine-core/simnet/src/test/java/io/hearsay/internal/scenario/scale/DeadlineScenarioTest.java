@@ -4,15 +4,14 @@ import java.util.List;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
+import io.hearsay.internal.core.testing.Sweep;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.cluster.SimulatedClient;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import io.hearsay.internal.simnet.cluster.TableClient;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
@@ -24,7 +23,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class DeadlineScenarioTest
 {
     @ParameterizedTest
-    @CsvSource({"3, 0", "8, 0", "12, 3"})
+    @Sweep(value = "3, 0", whenLong = {"8, 0", "12, 3"})
     void shouldHaveNoWorkBeforeTheDeadline(final int size, final int zones)
     {
         final SimulatedCluster cluster = new SimulatedCluster(size).auditDeadlines().journals()
@@ -49,7 +48,7 @@ class DeadlineScenarioTest
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 3})
+    @Sweep(value = {"1", "3"}, whenLong = "16")
     void shouldRunFewCyclesWhenIdle(final int size)
     {
         final SimulatedCluster cluster = new SimulatedCluster(size).start(size);
@@ -61,14 +60,6 @@ class DeadlineScenarioTest
 
         final long perSecond = (cluster.node(0).cycleCount() - before) / 10;
         assertTrue(perSecond <= 30 + 3 * size, perSecond + " cycles per second");
-    }
-
-    @Tag("long")
-    @ParameterizedTest
-    @ValueSource(ints = {16})
-    void shouldRunFewCyclesWhenIdleInLargeCluster(final int size)
-    {
-        shouldRunFewCyclesWhenIdle(size);
     }
 
     @ParameterizedTest

@@ -1,12 +1,11 @@
 package io.hearsay.internal.scenario.scale;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.testing.Sweep;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -21,7 +20,7 @@ class GossipLatencyScenarioTest
     private static final int MESSAGES = 300;
 
     @ParameterizedTest
-    @CsvSource({"1, 10", "2, 16"})
+    @Sweep(value = "1, 10", whenLong = {"2, 16", "3, 32", "4, 48", "5, 64"})
     void shouldBoundMedianAndTailLatency(final long seed, final int nodeCount)
     {
         final SimulatedCluster cluster = startCluster(seed, nodeCount, 0).mark();
@@ -41,17 +40,9 @@ class GossipLatencyScenarioTest
         cluster.assertNoErrors();
     }
 
-    @Tag("long")
-    @ParameterizedTest
-    @CsvSource({"3, 32", "4, 48", "5, 64"})
-    void shouldBoundMedianAndTailLatencyInLargeCluster(final long seed, final int nodeCount)
-    {
-        shouldBoundMedianAndTailLatency(seed, nodeCount);
-    }
-
     /** A lost pull request or response delays later messages, so loss recovery determines the tail latency. */
     @ParameterizedTest
-    @CsvSource({"11, 16"})
+    @Sweep(value = "11, 16", whenLong = {"12, 32", "13, 48"})
     void shouldBoundTailLatencyUnderLoss(final long seed, final int nodeCount)
     {
         final SimulatedCluster cluster = startCluster(seed, nodeCount, 0.05);
@@ -68,17 +59,9 @@ class GossipLatencyScenarioTest
         cluster.assertNoErrors();
     }
 
-    @Tag("long")
-    @ParameterizedTest
-    @CsvSource({"12, 32", "13, 48"})
-    void shouldBoundTailLatencyUnderLossInLargeCluster(final long seed, final int nodeCount)
-    {
-        shouldBoundTailLatencyUnderLoss(seed, nodeCount);
-    }
-
     /** Sending or receiving a sync costs about as much as a message, so the sync rate must be bounded. */
     @ParameterizedTest
-    @CsvSource({"21, 16"})
+    @Sweep(value = "21, 16", whenLong = {"22, 32", "23, 64"})
     void shouldLimitSyncRateDuringStream(final long seed, final int nodeCount)
     {
         final SimulatedCluster cluster = startCluster(seed, nodeCount, 0);
@@ -90,20 +73,12 @@ class GossipLatencyScenarioTest
         assertTrue(sent <= 3.5, "Syncs per node and message: " + sent);
     }
 
-    @Tag("long")
-    @ParameterizedTest
-    @CsvSource({"22, 32", "23, 64"})
-    void shouldLimitSyncRateDuringStreamInLargeCluster(final long seed, final int nodeCount)
-    {
-        shouldLimitSyncRateDuringStream(seed, nodeCount);
-    }
-
     /**
      * The sync rate limit must not delay a single message. A few outliers are allowed because random syncs can miss a
      * node.
      */
     @ParameterizedTest
-    @CsvSource({"31, 32"})
+    @Sweep(value = "31, 32", whenLong = "32, 64")
     void shouldSpreadSingleMessageWithoutRateLimitDelay(final long seed, final int nodeCount)
     {
         final SimulatedCluster cluster = startCluster(seed, nodeCount, 0);
@@ -120,14 +95,6 @@ class GossipLatencyScenarioTest
         }
 
         assertTrue(lateCount <= 8, "Too many messages exceeded the latency limit: " + lateCount);
-    }
-
-    @Tag("long")
-    @ParameterizedTest
-    @CsvSource({"32, 64"})
-    void shouldSpreadSingleMessageWithoutRateLimitDelayInLargeCluster(final long seed, final int nodeCount)
-    {
-        shouldSpreadSingleMessageWithoutRateLimitDelay(seed, nodeCount);
     }
 
     private static SimulatedCluster startCluster(final long seed, final int nodeCount, final double loss)

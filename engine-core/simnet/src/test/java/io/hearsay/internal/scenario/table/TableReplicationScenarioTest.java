@@ -13,6 +13,7 @@ import io.hearsay.internal.core.replication.InternalPublisher;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.table.EntryFlyweight;
 import io.hearsay.internal.core.table.MergeResult;
+import io.hearsay.internal.core.testing.Sweep;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.TableSyncFlyweight;
 import io.hearsay.internal.simnet.SimulatedLink;
@@ -23,7 +24,6 @@ import io.hearsay.internal.simnet.cluster.TableClient;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
@@ -91,7 +91,7 @@ class TableReplicationScenarioTest
 
     /** Two nodes join while other nodes update some keys continuously, so no two tables are ever identical. */
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
+    @Sweep(value = "1", whenLong = {"2", "3"})
     void shouldCompleteInitialSyncDuringContinuousWrites(final long seed)
     {
         final SimulatedCluster cluster =
@@ -159,7 +159,7 @@ class TableReplicationScenarioTest
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
+    @Sweep(value = "1", whenLong = {"2", "3"})
     void shouldConvergeAfterPartition(final long seed)
     {
         final SimulatedCluster cluster = start(seed, 6, SimulatedLink.LAN.withLoss(0.05));

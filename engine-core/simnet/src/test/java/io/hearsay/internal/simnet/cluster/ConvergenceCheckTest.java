@@ -6,11 +6,11 @@ import java.util.SplittableRandom;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
+import io.hearsay.internal.core.testing.Sweep;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.SimulatedNetwork;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
@@ -26,7 +26,7 @@ class ConvergenceCheckTest
     private static final int SMALLEST = 64 * 1024;
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    @Sweep(value = "2", whenLong = {"1", "3", "4", "5", "6"})
     void shouldConvergeDespiteLossAndSlowClients(final long seed)
     {
         final boolean hasLargeLog = seed % 2 == 1;
@@ -49,7 +49,7 @@ class ConvergenceCheckTest
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {11, 12, 13, 14})
+    @Sweep(value = "11", whenLong = {"12", "13", "14"})
     void shouldReportGapsForMessagesEvictedDuringPartition(final long seed)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed).set(EngineOption.LOG_LENGTH, SMALLEST)

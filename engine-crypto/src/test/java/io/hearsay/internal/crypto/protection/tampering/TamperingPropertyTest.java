@@ -29,7 +29,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  */
 class TamperingPropertyTest
 {
-    private static final int SEEDS = 4;
+    private static final int SEEDS = Seeded.count(2, 4);
     private static final int ROUNDS = 40;
     private static final int HOSTILE_PER_ROUND = 256;
     private static final int SENDERS = 4;
