@@ -67,6 +67,8 @@ public final class Origin
     private long publisher;
     private boolean isPointToPoint;
     private boolean isOutbound;
+    /** True if this outbound stream has skipped the sequence numbers up to its base, because they may be in use. */
+    private boolean isRestarted;
     private long lowestRetained;
     private int retainedCount;
     /**
@@ -94,6 +96,7 @@ public final class Origin
         publisher = originId;
         isPointToPoint = false;
         isOutbound = false;
+        isRestarted = false;
         sendWindow = null;
         createdNs = UNKNOWN_TIME;
         latestNs = nowNs;
@@ -193,12 +196,23 @@ public final class Origin
         return index;
     }
 
-    void initPointToPoint(final long from, final long to, final boolean isToOther)
+    void initPointToPoint(final long from, final long to, final boolean isToOther, final boolean hasRestarted)
     {
         publisher = from;
         wireId = to;
         isPointToPoint = true;
         isOutbound = isToOther;
+        isRestarted = hasRestarted;
+    }
+
+    /**
+     * Returns the sequence number up to which the destination of this outbound stream needs neither messages nor a gap.
+     *
+     * @param acked the destination's cumulative ACK, or -1 if it is unknown.
+     */
+    public long destinationStart(final long acked)
+    {
+        return Math.max(acked, isRestarted ? window.base() : MAX_SEQUENCE);
     }
 
     /**

@@ -14,6 +14,10 @@ import org.agrona.collections.Long2ObjectHashMap;
  * When an origin is evicted, the table keeps a tombstone that records the origin's highest sequence number. The
  * tombstone prevents old messages from being delivered again. The table keeps up to <code>originTombstones</code>
  * tombstones.
+ * <p>
+ * An outbound point-to-point stream never reuses a sequence number, because its destination would acknowledge the new
+ * message as a duplicate. A stream that may have lost its tombstone therefore starts above every evicted stream. If
+ * that skips more than 2^40 numbers, the destination rejects the messages, and they are reported as undeliverable.
  */
 public final class OriginTable
 {
@@ -34,6 +38,8 @@ public final class OriginTable
     private long tombstoneCount;
     private long[] tombstoneNs = new long[16];
     private long tombstoneEvictedNs = Long.MIN_VALUE;
+    /** The highest sequence number of any outbound point-to-point stream that has been evicted. */
+    private long highestEvictedOutbound = Origin.MAX_SEQUENCE;
     private Origin[] origins;
     private final ArrayDeque<Origin> free = new ArrayDeque<>();
     private final RetainedIndex retainedIndex;
@@ -144,11 +150,12 @@ public final class OriginTable
     public Origin addPointToPoint(final long from, final long to, final boolean isOutbound, final long nowNs)
     {
         final Origin stream = add(pointToPointId(from, to), nowNs);
+        final boolean isRestarted = isOutbound && !stream.window.isStarted() && tombstoneEvictedNs != Long.MIN_VALUE;
         if (!stream.window.isStarted())
         {
-            stream.window.start(Origin.MAX_SEQUENCE);
+            stream.window.start(isRestarted ? highestEvictedOutbound : Origin.MAX_SEQUENCE);
         }
-        stream.initPointToPoint(from, to, isOutbound);
+        stream.initPointToPoint(from, to, isOutbound, isRestarted);
         pointToPointCount++;
         return stream;
     }
@@ -178,6 +185,7 @@ public final class OriginTable
         final long known = origin.window.highest();
         final long highest = Math.max(known, Math.min(known + MAX_UNVERIFIED_COUNT, origin.sync.reportedUpTo()));
 
+        highestEvictedOutbound = Math.max(highestEvictedOutbound, origin.isOutbound() ? known : 0);
         return highest == 0 ? 0 : addTombstone(origin.id(), highest, nowNs);
     }
 

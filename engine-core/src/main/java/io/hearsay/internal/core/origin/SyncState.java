@@ -54,6 +54,13 @@ public final class SyncState
         reportedUpTo = Math.max(reportedUpTo, last);
     }
 
+    /** Records that no client needs to be notified of missing messages up to the given sequence number. */
+    public void suppressGapUpTo(final long last)
+    {
+        reportEnd = Long.MAX_VALUE;
+        reportedUpTo = Math.max(reportedUpTo, last);
+    }
+
     /** Discards a report that includes unpublished messages, so that a false status cannot hide a later loss. */
     void onPublisherStatus(final long highest)
     {

@@ -14,7 +14,6 @@ import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.origin.RetainedIndex;
 import io.hearsay.internal.core.origin.RetainedRanges;
 import io.hearsay.internal.core.peer.Peer;
-import io.hearsay.internal.core.peer.PeerProgress;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.wire.RangeFlyweight;
 import org.agrona.DirectBuffer;
@@ -181,6 +180,13 @@ public final class PullResponder
         {
             final long first = response.first(at);
             final long last = response.last(at);
+            final long acked = response.peer.pointToPointProgress().acked();
+            if (origin != null && origin.isOutbound() && first <= acked)
+            {
+                // A destination that has evicted the stream and its tombstone would deliver these messages again.
+                response.skip(id, first, Math.min(last, acked));
+                continue;
+            }
             final boolean isInRange = origin != null && first >= origin.lowestRetained() &&
                 first <= origin.window.highest();
             final int record = isInRange ? retainedIndex.get(origin.index(), first) : RetainedIndex.NOT_RETAINED;
@@ -227,12 +233,14 @@ public final class PullResponder
             return;
         }
         writer.begin();
-        if (origin.sendWindow() != null || origin.isOutbound())
+        if (origin.isOutbound())
+        {
+            writer.addPointToPoint(origin, peer);
+        }
+        else if (origin.sendWindow() != null)
         {
             // The peer treats all lower messages as unavailable, so the status must start at its first missing one.
-            final PeerProgress progress = origin.isPointToPoint() ?
-                peer.pointToPointProgress() : peer.broadcastProgress();
-            writer.add(origin, Math.min(from, Math.max(0, progress.acked()) + 1));
+            writer.add(origin, Math.min(from, Math.max(0, peer.broadcastProgress().acked()) + 1));
         }
         else
         {

@@ -149,8 +149,15 @@ public final class SyncWriter
         final Origin pointToPoint = store.origins().findPointToPoint(localNode.id(), member.id());
         if (pointToPoint != null)
         {
-            put(pointToPoint, 1, StatusFlyweight.NO_START);
+            addPointToPoint(pointToPoint, member);
         }
+    }
+
+    /** Adds the status of an outbound point-to-point stream for its destination. */
+    void addPointToPoint(final Origin stream, final Peer destination)
+    {
+        final long start = stream.destinationStart(destination.pointToPointProgress().acked());
+        put(stream, start + 1, start);
     }
 
     private void put(final Origin origin, final long from, final long start)

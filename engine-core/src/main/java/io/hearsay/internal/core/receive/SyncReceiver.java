@@ -149,6 +149,10 @@ public final class SyncReceiver
             {
                 return !origin.window.isStarted();
             }
+            if (isPointToPoint)
+            {
+                origin.sync.suppressGapUpTo(start);
+            }
             // A peer at the same position is missing the same message, although its range may span that message.
             final boolean hasSameHole =
                 peer.id() != origin.publisher() && start == origin.window.contiguous() && start < highest;

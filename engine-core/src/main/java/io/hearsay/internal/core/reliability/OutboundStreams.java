@@ -98,6 +98,8 @@ public final class OutboundStreams implements PeerHandler
         if (destination != null && origin.publisher() == localNode.id())
         {
             destination.pointToPointProgress().onLive(stream.settled(), clock.nowNs());
+            assert destination.pointToPointProgress().position() <= stream.settled() :
+                "A point-to-point stream reuses sequence numbers that its destination has acknowledged";
             stream.members().add(destination);
         }
         return stream;
