@@ -15,6 +15,7 @@
     <description>Reliable broadcast, replicated tables and cluster membership for the JVM, without a broker.</description>
 
     <modules>
+        <module>.build</module>
         <module>engine-core</module>
         <module>engine-core/simnet</module>
         <module>engine-crypto</module>
@@ -321,29 +322,6 @@
             <plugins>
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
-                    <artifactId>maven-checkstyle-plugin</artifactId>
-                    <version>${checkstyle-plugin.version}</version>
-                    <dependencies>
-                        <dependency>
-                            <groupId>com.puppycrawl.tools</groupId>
-                            <artifactId>checkstyle</artifactId>
-                            <version>${checkstyle.version}</version>
-                        </dependency>
-                    </dependencies>
-                    <configuration>
-                        <configLocation>${hearsay.root}/.build/checkstyle.xml</configLocation>
-                        <!-- Checkstyle cannot parse module declarations. -->
-                        <excludes>**/module-info.java</excludes>
-                        <includeTestSourceDirectory>true</includeTestSourceDirectory>
-                        <includeResources>false</includeResources>
-                        <includeTestResources>false</includeTestResources>
-                        <excludeGeneratedSources>true</excludeGeneratedSources>
-                        <consoleOutput>false</consoleOutput>
-                        <violationSeverity>warning</violationSeverity>
-                    </configuration>
-                </plugin>
-                <plugin>
-                    <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-clean-plugin</artifactId>
                     <version>${clean-plugin.version}</version>
                 </plugin>
@@ -474,19 +452,6 @@
                                 <banDuplicatePomDependencyVersions/>
                             </rules>
                         </configuration>
-                    </execution>
-                </executions>
-            </plugin>
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-checkstyle-plugin</artifactId>
-                <executions>
-                    <execution>
-                        <id>format</id>
-                        <phase>verify</phase>
-                        <goals>
-                            <goal>check</goal>
-                        </goals>
                     </execution>
                 </executions>
             </plugin>
