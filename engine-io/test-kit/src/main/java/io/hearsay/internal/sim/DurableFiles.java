@@ -24,7 +24,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 /**
  * Keeps a copy of the state of a directory that would survive a power failure. As in POSIX, syncing a file does not
  * sync its name, and syncing the directory does not sync the contents of its files. A file whose name is durable, but
- * which was never synced, is therefore empty after a power failure.
+ * which was never synced, is therefore empty after a power failure. Subdirectories are always durable.
  */
 final class DurableFiles implements AutoCloseable
 {
@@ -148,7 +148,7 @@ final class DurableFiles implements AutoCloseable
     {
         try (Stream<Path> files = Files.list(directory))
         {
-            return files.toList();
+            return files.filter(Files::isRegularFile).toList();
         }
     }
 

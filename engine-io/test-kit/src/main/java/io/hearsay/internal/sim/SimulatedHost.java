@@ -252,10 +252,13 @@ public final class SimulatedHost implements Host
 
     void await(final BooleanSupplier condition)
     {
-        if (!await(condition, MAX_WAIT_NS))
+        for (long startNs = network.nowNs(); !await(condition, MAX_WAIT_NS); startNs = network.nowNs())
         {
-            throw new IllegalStateException("The wait did not end within ten minutes of virtual time. " +
-                "Check whether a task waits for another task on the same executor.");
+            if (resumeNs <= startNs) // The limit starts again if the process was suspended during the wait.
+            {
+                throw new IllegalStateException("The wait did not end within ten minutes of virtual time. " +
+                    "Check whether a task waits for another task on the same executor.");
+            }
         }
     }
 
