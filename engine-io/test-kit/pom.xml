@@ -14,8 +14,11 @@
 
     <properties>
         <hearsay.module>io.hearsay.test</hearsay.module>
-        <!-- Simulations run long enough to need the optimizing compiler. -->
-        <hearsay.test.flags>-XX:+UseSerialGC</hearsay.test.flags>
+        <!-- Simulations run long enough to need the optimizing compiler. With its default inlining, it spends as much
+             time compiling the duty cycle as a run of 30 seeds spends executing it. -->
+        <hearsay.test.flags>
+            -XX:+UseSerialGC -XX:MaxInlineLevel=4 -XX:FreqInlineSize=50 -XX:InlineSmallCode=500
+        </hearsay.test.flags>
     </properties>
 
     <dependencies>
@@ -108,6 +111,8 @@
                 <swarm.count>0</swarm.count>
                 <!-- If true, every scenario uses certificates instead of only some. -->
                 <swarm.certificates>false</swarm.certificates>
+                <!-- A commit whose totals for the same seeds are printed for comparison. -->
+                <swarm.baseline></swarm.baseline>
                 <swarm.main>-classpath %classpath io.hearsay.internal.sim.swarm.Swarm</swarm.main>
             </properties>
             <build>
@@ -127,9 +132,9 @@
                                     <workingDirectory>${hearsay.root}</workingDirectory>
                                     <classpathScope>test</classpathScope>
                                     <commandlineArgs>
-                                        ${hearsay.jvm.flags} ${hearsay.journal.flags} -XX:+UseSerialGC -ea
+                                        ${hearsay.jvm.flags} ${hearsay.journal.flags} ${hearsay.test.flags} -ea
                                         -Dswarm.certificates=${swarm.certificates}
-                                        ${swarm.main} ${swarm.minutes} ${swarm.seed} ${swarm.count}
+                                        ${swarm.main} ${swarm.minutes} ${swarm.seed} ${swarm.count} ${swarm.baseline}
                                     </commandlineArgs>
                                 </configuration>
                             </execution>

@@ -1,11 +1,5 @@
 package io.hearsay.perf.faults;
 
-import io.hearsay.internal.core.testing.TestCa;
-import io.hearsay.internal.crypto.keys.KeyFile;
-import io.hearsay.internal.sim.check.History;
-import io.hearsay.perf.link.Namespace;
-import io.hearsay.perf.link.SwitchedNetwork;
-
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -13,6 +7,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+
+import io.hearsay.internal.core.testing.TestCa;
+import io.hearsay.internal.crypto.keys.KeyFile;
+import io.hearsay.internal.sim.check.History;
+import io.hearsay.internal.sim.check.NodeHistory;
+import io.hearsay.perf.link.Namespace;
+import io.hearsay.perf.link.SwitchedNetwork;
 
 import static java.time.Duration.ofSeconds;
 
@@ -95,7 +96,9 @@ final class Deployment implements AutoCloseable
         }
         current[host] = new NodeProcess(
             network.host(host), properties, network.address(0) + ":7400", directory, history,
-            hasCertificates && current[host] != null ? current[host].history() : null);
+            new NodeHistory.Setup(
+                host == 0 ? null : current[0].history(), hasCertificates,
+                hasCertificates && current[host] != null ? current[host].history() : null, NodeHistory.Sizes.DEFAULT));
         processes.add(current[host]);
         log(current[host] + " has started on host " + host);
         return current[host];

@@ -42,6 +42,12 @@ final class EventLog
         NODE_ID,
         /** A serialized exception that was passed to the error handler. */
         ERROR,
+        /** The name of a request and the node ID of the member to which it is addressed. */
+        ADDRESSED,
+        /** The name of a request that this process executes. */
+        EXECUTED,
+        /** The node has become RUNNING. */
+        READY,
         CLOSING,
         CLOSED,
         /** The number of Hearsay's threads that outlived the node. */

@@ -1,16 +1,17 @@
 package io.hearsay.perf.faults;
 
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Optional;
+
 import io.hearsay.internal.sim.check.Operation;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-
-import java.io.IOException;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Map;
-import java.util.Optional;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -31,7 +32,7 @@ class FaultCheck
         {
             final Map<String, Integer> summary = new FaultRun(deployment, hasCertificates ? 2 : 1).run(Duration.ZERO);
 
-            for (final Operation.Type type : Operation.Type.values())
+            for (final Operation.Type type : EnumSet.complementOf(EnumSet.of(Operation.Type.INVALIDATE)))
             {
                 assertTrue(summary.containsKey(type + " confirmed"), "No " + type + " was confirmed: " + summary);
             }

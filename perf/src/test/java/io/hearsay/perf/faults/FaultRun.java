@@ -1,9 +1,5 @@
 package io.hearsay.perf.faults;
 
-import io.hearsay.internal.sim.check.History;
-import io.hearsay.internal.sim.check.Violation;
-import org.agrona.IoUtil;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,13 +10,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
+
+import io.hearsay.internal.sim.check.History;
+import io.hearsay.internal.sim.check.Verdict;
+import org.agrona.IoUtil;
 
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
@@ -35,10 +32,9 @@ final class FaultRun
     /** The time limit for transferring enough messages to fill a journal, which a busy machine does slowly. */
     static final Duration BULK_TIMEOUT = ofSeconds(600);
 
-    /** Exceeds the sum of the peer, delivery and gap timeouts. Later gaps and failures are violations. */
+    /** Exceeds the sum of the peer, delivery and gap timeouts. */
     private static final Duration SETTLING_TIME = ofSeconds(35);
     private static final Duration FAULT_FREE_PERIOD = ofSeconds(4);
-    private static final int MAX_SHOWN_PER_RULE = 5;
 
     /** Faults of a long run can outlast every timeout. Those of a short run can outlast the peer timeout. */
     private static final int MAX_FAULT_SECONDS = 45;
@@ -109,7 +105,9 @@ final class FaultRun
 
         final Map<String, Integer> summary = new Replay(history, deployment.processes()).summary();
         summary.forEach((description, count) -> deployment.log(count + " " + description));
-        assertEquals("", describe(history.check(finishedNs)), "Guarantees were violated");
+        final Verdict verdict = Verdict.of(history, history.check(finishedNs));
+        verdict.expected().forEach((failure, count) -> deployment.log(count + " expected failures: " + failure));
+        assertTrue(verdict.violations().isEmpty(), () -> "The run violates " + verdict);
         checkUsage();
         return summary;
     }
@@ -117,7 +115,6 @@ final class FaultRun
     private void runRound(final Faults faults) throws IOException
     {
         callAll("load true");
-        deployment.history().onDisruption(RealTime.nowNs());
         for (final Faults.Step step : faults.shuffled())
         {
             RealTime.pass(ofMillis(random.nextInt(3_000)));
@@ -132,7 +129,6 @@ final class FaultRun
         callAll("load false");
         RealTime.pass(SETTLING_TIME);
         awaitConvergence();
-        deployment.history().onRecovered(RealTime.nowNs());
         deployment.log("the cluster has recovered");
         callAll("load true");
         RealTime.pass(FAULT_FREE_PERIOD);
@@ -191,13 +187,5 @@ final class FaultRun
     private List<String> callAll(final String command)
     {
         return deployment.nodes().stream().map(node -> node.call(command)).toList();
-    }
-
-    private static String describe(final List<Violation> violations)
-    {
-        return violations.stream().collect(Collectors.groupingBy(Violation::rule, TreeMap::new, Collectors.toList()))
-            .values().stream()
-            .flatMap(group -> group.stream().limit(MAX_SHOWN_PER_RULE).map(each -> each + " (of " + group.size() + ")"))
-            .collect(Collectors.joining("\n"));
     }
 }

@@ -1,10 +1,5 @@
 package io.hearsay.perf.faults;
 
-import io.hearsay.internal.sim.check.History;
-import io.hearsay.internal.sim.check.Interval;
-import io.hearsay.internal.sim.check.NodeHistory;
-import io.hearsay.perf.link.Namespace;
-
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,6 +9,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
+
+import io.hearsay.internal.sim.check.Fault;
+import io.hearsay.internal.sim.check.History;
+import io.hearsay.internal.sim.check.Interval;
+import io.hearsay.internal.sim.check.NodeHistory;
+import io.hearsay.perf.link.Namespace;
 
 import static java.time.Duration.ofMillis;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -103,8 +104,7 @@ final class Faults
         return () ->
         {
             island.forEach(host -> members.add(deployment.node(host).history()));
-            deployment.history().partitions.add(
-                new History.Partition(members, new Interval(startNs, RealTime.nowNs())));
+            record(Fault.Kind.PARTITION, members, startNs, 0);
             drop.close();
             deployment.log("the partition has ended");
         };
@@ -114,7 +114,13 @@ final class Faults
     {
         final int percent = 1 + random.nextInt(30);
         deployment.log(percent + "% of all packets are lost");
-        return deployment.dropPackets("loss", "numgen random mod 100 < " + percent);
+        final long startNs = RealTime.nowNs();
+        final Active drop = deployment.dropPackets("loss", "numgen random mod 100 < " + percent);
+        return () ->
+        {
+            drop.close();
+            record(Fault.Kind.POOR_NETWORK, Set.of(), startNs, Fault.lossDelayNs(percent / 100.0));
+        };
     }
 
     private Active slowLink() throws IOException
@@ -122,8 +128,22 @@ final class Faults
         final int host = random.nextInt(Deployment.SIZE);
         final int mbps = 1 << random.nextInt(4);
         deployment.log("the link of host " + host + " carries " + mbps + " Mbit/s");
+        final long startNs = RealTime.nowNs();
+        final NodeHistory first = deployment.node(host).history();
         deployment.network().limitRate(host, mbps);
-        return () -> deployment.network().limitRate(host, Deployment.LINK_MBPS);
+        return () ->
+        {
+            deployment.network().limitRate(host, Deployment.LINK_MBPS);
+            record(
+                Fault.Kind.SLOW_LINK, Set.copyOf(List.of(first, deployment.node(host).history())), startNs,
+                Fault.linkDelayNs(mbps * 1_000_000L, 0));
+        };
+    }
+
+    /** Records a fault that ends now. */
+    private void record(final Fault.Kind kind, final Set<NodeHistory> nodes, final long startNs, final long delayNs)
+    {
+        deployment.history().faults.add(new Fault(kind, nodes, new Interval(startNs, RealTime.nowNs()), delayNs, ""));
     }
 
     private void pause() throws IOException
@@ -131,7 +151,7 @@ final class Faults
         final NodeProcess node = deployment.node(random.nextInt(Deployment.SIZE));
         final Duration duration = nextDuration();
         deployment.log(node + " pauses for " + History.format(duration.toNanos()));
-        node.pause(duration);
+        deployment.history().faults.add(new Fault(Fault.Kind.PAUSE, Set.of(node.history()), node.pause(duration)));
     }
 
     private void kill() throws IOException
@@ -169,6 +189,7 @@ final class Faults
         final NodeProcess node = deployment.node(Deployment.SMALL_DISK);
         final NodeProcess publisher = deployment.node(random.nextInt(Deployment.SIZE));
         deployment.log("the disk of " + node + " is full, and " + publisher + " publishes at full speed");
+        final long startNs = RealTime.nowNs();
         // A file system cannot shrink below its use, which the node may increase between the two commands.
         host.run("for i in 1 2 3 4 5; do mount -o remount,size=$(df --output=used -k /dev/shm | tail -1 | " +
             "tr -d ' ')k /dev/shm && exit; done; exit 1");
@@ -181,6 +202,7 @@ final class Faults
         }
         waitForDuration();
         host.run("mount -o remount,size=50% /dev/shm");
+        record(Fault.Kind.FULL_DISK, Set.of(node.history()), startNs, 0);
         deployment.log("the disk has free space again");
         // Until the journal resumes, it cannot record what was delivered, and a restart would repeat those messages.
         assertTrue(

@@ -38,7 +38,7 @@ final class NodeProcess
     /** Starts the process in a namespace, and waits until its node has started. */
     NodeProcess(
         final Namespace host, final List<String> properties, final String seed, final Path directory,
-        final History cluster, final NodeHistory journalPredecessor) throws IOException
+        final History cluster, final NodeHistory.Setup setup) throws IOException
     {
         name = "n" + cluster.nodes.size();
         this.directory = directory;
@@ -48,6 +48,8 @@ final class NodeProcess
         // With a fixed heap, any growth of the resident memory is off-heap.
         command.addAll(List.of("-Xms256m", "-Xmx256m", "-XX:+AlwaysPreTouch"));
         command.addAll(properties);
+        // Warnings name the process. Each host has its own /dev/shm, in which a restart reuses the directory.
+        command.addAll(List.of("-Dhearsay.nodeName=" + name, "-Dhearsay.directory=/dev/shm/hearsay"));
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), Workload.class.getName()));
         command.addAll(List.of(name, eventLog().toString(), seed));
         process = new ProcessBuilder(command).redirectError(errorFile().toFile()).start();
@@ -55,7 +57,7 @@ final class NodeProcess
         final Thread reader = new Thread(() -> process.inputReader(UTF_8).lines().forEach(responses::add), name);
         reader.setDaemon(true);
         reader.start();
-        history = cluster.addNode(name, Long.parseLong(nextResponse()), journalPredecessor);
+        history = cluster.addNode(name, Long.parseLong(nextResponse()), setup);
     }
 
     NodeHistory history()
@@ -89,13 +91,14 @@ final class NodeProcess
     }
 
     /** Stops all threads of the process for a time, as a long garbage collection or a VM migration does. */
-    void pause(final Duration duration) throws IOException
+    Interval pause(final Duration duration) throws IOException
     {
         signal("STOP");
         final long startNs = RealTime.nowNs();
         RealTime.pass(duration);
-        history.pauses.add(new Interval(startNs, RealTime.nowNs()));
+        final Interval period = new Interval(startNs, RealTime.nowNs());
         signal("CONT");
+        return period;
     }
 
     void kill()

@@ -41,6 +41,10 @@ final class Replay
                 {
                     begins.add(new Begin(process.history(), event));
                 }
+                else if (event.type() == EventLog.Type.NODE_ID)
+                {
+                    process.history().addNodeId(event.number(0));
+                }
             });
         }
         begins.sort(Comparator.comparingLong(begin -> begin.event().timeNs()));
@@ -49,7 +53,7 @@ final class Replay
 
         for (final NodeProcess process : processes)
         {
-            process.history().subscribe("the listener", true, process.history().startNs());
+            process.history().subscribe("the listener", Subscriber.Mode.LISTENERS, process.history().startNs());
             EventLog.read(process.eventLog(), event -> apply(process.history(), event));
         }
     }
@@ -104,7 +108,10 @@ final class Replay
                 node.errors.add(new NodeHistory.ErrorReport(timeNs, event.error()));
                 count("reported: " + String.valueOf(event.error().getMessage()).replaceAll("\\w*\\d[\\w.:]*", "#"));
             }
-            case NODE_ID -> node.addNodeId(event.number(0));
+            case ADDRESSED -> history.nodeOf(event.number(1)).ifPresent(operations.get(event.text(0))::onAddressed);
+            case EXECUTED -> operations.get(event.text(0)).onExecuted(node);
+            case READY -> node.onReady(timeNs);
+            case NODE_ID -> count("processes");
             case CLOSING -> node.onClosing(timeNs);
             case CLOSED -> node.onClosed(timeNs);
             case THREADS -> node.onThreadsAfterClose((int)event.number(0));

@@ -1,16 +1,5 @@
 package io.hearsay.perf.faults;
 
-import io.hearsay.Hearsay;
-import io.hearsay.Member;
-import io.hearsay.Table;
-import io.hearsay.Topic;
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.counters.CounterScope;
-import io.hearsay.internal.sim.check.History;
-import io.hearsay.internal.sim.check.Operation;
-import io.hearsay.internal.sim.check.Responder;
-import io.hearsay.internal.status.EngineStatus;
-
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -31,6 +20,18 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
+import io.hearsay.Hearsay;
+import io.hearsay.Member;
+import io.hearsay.Table;
+import io.hearsay.Topic;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterScope;
+import io.hearsay.internal.sim.check.History;
+import io.hearsay.internal.sim.check.Operation;
+import io.hearsay.internal.sim.check.Responder;
+import io.hearsay.internal.sim.check.Subscriber;
+import io.hearsay.internal.status.EngineStatus;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
@@ -42,7 +43,6 @@ import static java.time.Duration.ofSeconds;
 final class Workload
 {
     private static final Duration OPERATION_INTERVAL = ofMillis(10);
-    private static final String TOPIC = "events";
     private static final int KEYS_PER_PERIOD = 50;
 
     /** Each period has new keys, so that later writes do not hide a lost write from the final check. */
@@ -69,7 +69,7 @@ final class Workload
         log = new EventLog(logFile);
         random = new Random(name.hashCode());
         hearsay = Hearsay.builder().seeds(seed).onError(log::addError).build();
-        topic = hearsay.topic(TOPIC);
+        topic = hearsay.topic(Subscriber.EVENTS);
         table = hearsay.table("values");
 
         hearsay.onMember((event, member) -> log.add(EventLog.Type.MEMBER, event, member.nodeId()));
@@ -79,7 +79,18 @@ final class Workload
             !hasCertificates || !message.sender().identity().isEmpty()));
         table.watch(change -> watched.compute(
             change.key(), (key, previous) -> change.newValue() == null ? null : Payloads.nameOf(change.newValue())));
-        hearsay.endpoint(Responder.ECHO.name()).serveSync(request -> request.value());
+        hearsay.endpoint(Responder.ECHO.name()).serveSync(request ->
+        {
+            log.add(EventLog.Type.EXECUTED, Payloads.nameOf(request.value()));
+            return request.value();
+        });
+        hearsay.onState(state ->
+        {
+            if (state == Hearsay.State.RUNNING)
+            {
+                log.add(EventLog.Type.READY);
+            }
+        });
     }
 
     /** The arguments are the name of the process, its event log and the seed address. */
@@ -199,8 +210,11 @@ final class Workload
         {
             final List<Member> members = hearsay.members();
             final Member target = members.get(random.nextInt(members.size()));
-            begin(Operation.Type.REQUEST, Responder.ECHO.name(), length,
-                value -> hearsay.endpoint(Responder.ECHO.name()).request(target, value, History.REQUEST_TIMEOUT));
+            begin(Operation.Type.REQUEST, Responder.ECHO.name(), length, value ->
+            {
+                log.add(EventLog.Type.ADDRESSED, Payloads.nameOf(value), target.nodeId());
+                return hearsay.endpoint(Responder.ECHO.name()).request(target, value, History.REQUEST_TIMEOUT);
+            });
         }
         else if (choice < 92)
         {
@@ -224,7 +238,7 @@ final class Workload
 
     private void publish(final int length)
     {
-        begin(Operation.Type.PUBLISH, TOPIC, length, topic::publish);
+        begin(Operation.Type.PUBLISH, Subscriber.EVENTS, length, topic::publish);
     }
 
     private String begin(

@@ -57,6 +57,114 @@ class CheckersTest
     }
 
     @Test
+    void shouldRejectGapLongAfterTheFault()
+    {
+        fault(Fault.Kind.PARTITION, b, 20);
+        nowNs += 60 * SECOND_NS;
+        deliver(b, publish());
+        gap(1);
+
+        assertEquals(Set.of(Rule.NEEDLESS_GAP), brokenRules());
+    }
+
+    @Test
+    void shouldRejectGapAndFailureDuringFaultOfThirdNode()
+    {
+        final NodeHistory c = join("c", 3, 0, null);
+        fault(Fault.Kind.PARTITION, c, 20);
+        nowNs += 10 * SECOND_NS;
+        gap(1);
+        request().fail(nowNs + 3 * SECOND_NS, "timed out");
+        c.onKilled(nowNs + 50 * SECOND_NS);
+
+        assertEquals(Set.of(Rule.NEEDLESS_GAP, Rule.NEEDLESS_FAILURE), brokenRules());
+    }
+
+    @Test
+    void shouldRejectReceiptThatFailsBeforeItsTimeout()
+    {
+        fault(Fault.Kind.PARTITION, b, 20);
+        write(Operation.Type.INVALIDATE).fail(nowNs + 2 * SECOND_NS, "not confirmed");
+
+        assertEquals(Set.of(Rule.NEEDLESS_FAILURE), brokenRules());
+    }
+
+    @Test
+    void shouldNotAcceptGracefulStopAsReason()
+    {
+        final NodeHistory c = join("c", 3, 0, null);
+        c.onClosing(nowNs);
+        c.onClosed(nowNs);
+        b.listener().add(new Subscriber.GapNotice(nowNs, 3, 1, GapCause.LOST));
+        a.cacheClears.add(Interval.at(nowNs));
+        warn("No other node acknowledged the latest messages");
+
+        assertEquals(Set.of(Rule.NEEDLESS_GAP, Rule.NEEDLESS_CACHE_CLEAR, Rule.NEEDLESS_WARNING), brokenRules());
+    }
+
+    @Test
+    void shouldAcceptCacheClearAfterCrash()
+    {
+        join("c", 3, 0, null).onKilled(nowNs);
+        b.cacheClears.add(Interval.at(nowNs + 5 * SECOND_NS));
+
+        assertEquals(Set.of(), brokenRules());
+    }
+
+    @Test
+    void shouldNotExcuseFalseReceiptByLaterGap()
+    {
+        deliver(b, publish());
+        publish();
+        deliver(b, publish());
+        b.listener().add(new Subscriber.GapNotice(nowNs, 0, 0, GapCause.DISCONNECTED));
+
+        assertTrue(brokenRules().contains(Rule.FALSE_RECEIPT));
+    }
+
+    @Test
+    void shouldNotExcuseFalseReceiptByGapOfOtherStream()
+    {
+        deliver(b, publish());
+        publish();
+        b.listener().add(new Subscriber.GapNotice(nowNs, B, 1, GapCause.INCOMPLETE));
+        deliver(b, publish());
+
+        assertTrue(brokenRules().contains(Rule.FALSE_RECEIPT));
+    }
+
+    @Test
+    void shouldAcceptRedeliveryAfterCrash()
+    {
+        final NodeHistory first = join("c", 3, 0, null);
+        final Operation message = publish();
+        deliver(b, message);
+        deliver(first, message);
+        first.onKilled(nowNs);
+        final NodeHistory second = join("d", 4, nowNs, first);
+        deliver(second, message);
+        second.onKilled(nowNs);
+
+        assertEquals(Set.of(), brokenRules());
+    }
+
+    @Test
+    void shouldExcuseOnlyTheViolationThatMatchesATrigger()
+    {
+        final NodeHistory first = join("c", 3, 0, null);
+        first.onKilled(nowNs);
+        final NodeHistory second = join("d", 4, nowNs, first);
+        second.listener().add(new Subscriber.GapNotice(nowNs, A, 1, GapCause.ORDER));
+        second.onKilled(nowNs);
+        b.listener().add(new Subscriber.GapNotice(nowNs, A, 1, GapCause.ORDER));
+
+        final Verdict verdict = Verdict.of(history, violations());
+
+        assertEquals(Map.of(ExpectedFailure.ORDER_GAP_AT_RESTART, 1), verdict.expected());
+        assertEquals(List.of(b), verdict.violations().stream().map(Violation::node).toList());
+    }
+
+    @Test
     void shouldRejectGapThatUnderstatesLoss()
     {
         loseTwoMessages();
@@ -130,9 +238,23 @@ class CheckersTest
             case REORDERED_MESSAGE -> this::reorder;
             case SILENT_LOSS -> this::loseTwoMessages;
             case NEEDLESS_GAP -> () -> gap(1);
-            case STARTED_TOO_EARLY -> () -> deliverToLaterProcess(null);
+            case AVOIDABLE_LOSS -> this::loseMessageInShortOutage;
+            case STARTED_TOO_EARLY -> this::deliverToLaterProcess;
             case STARTED_TOO_LATE, FAILURE_NOT_REPORTED -> this::publish;
-            case JOURNAL_REDELIVERY -> () -> deliverToLaterProcess(a);
+            case LOST_AT_RESTART -> this::crashInListener;
+            case JOURNAL_REDELIVERY -> this::repeatAfterGracefulRestart;
+            case JOURNALED_WRITE_LOST -> this::loseWriteAtRestart;
+            case START_FAILED -> () -> b.startFailures.add("The table file is empty.");
+            case SLOW_DELIVERY -> () -> b.listener().add(new Subscriber.Delivery(4 * SECOND_NS, publish(), A, true));
+            case SLOW_RESPONSE -> () -> request().succeed(nowNs + 2 * SECOND_NS, null);
+            case SLOW_RECEIPT -> () -> write(Operation.Type.INVALIDATE).succeed(nowNs + 2 * SECOND_NS, null);
+            case NEEDLESS_WARNING -> () -> warn("The table is full");
+            case NEEDLESS_CACHE_CLEAR -> () -> b.cacheClears.add(Interval.at(nowNs));
+            case READY_WITHOUT_TABLE -> this::becomeReadyWithoutValue;
+            case READY_BEFORE_CATCH_UP -> this::catchUpAfterBecomingReady;
+            case SERVED_BEFORE_READY -> this::serveBeforeBecomingReady;
+            case NEVER_READY -> () -> finish(start("c", 3, 0, null));
+            case LIMIT_NOT_REPORTED -> this::limitPublisherSilently;
             case FALSE_RECEIPT -> this::confirmDuringPartition;
             case LATE_COMPLETION -> () -> request().fail(nowNs + 5 * SECOND_NS, "timed out");
             case NEEDLESS_FAILURE -> () -> request().fail(nowNs, "rejected");
@@ -140,8 +262,8 @@ class CheckersTest
             case REPEATED_REQUEST -> () ->
             {
                 final Operation request = request();
-                request.onExecuted();
-                request.onExecuted();
+                request.onExecuted(b);
+                request.onExecuted(b);
                 request.succeed(nowNs, request.payload());
             };
             case LEAKED_THREAD -> () -> b.onThreadsAfterClose(1);
@@ -151,6 +273,8 @@ class CheckersTest
             case STALE_OWN_READ -> () -> a.ownReads.add(new NodeHistory.OwnRead(write(Operation.Type.PUT), "x", "x"));
             case WATCHER_DIVERGED -> () -> watchedByB = Map.of("key", "stale");
             case VIEW_DIVERGED -> () -> viewOfB.remove(A);
+            case NEEDLESS_VERDICT ->
+                () -> b.listener().add(new Subscriber.MemberChange(nowNs, Member.Event.FAILED, A));
             case MESSAGE_BEFORE_JOIN -> () -> b.listener().add(new Subscriber.Delivery(nowNs, publish(), 7, true));
             case INCONSISTENT_MEMBER_EVENT ->
                 () -> b.listener().add(new Subscriber.MemberChange(nowNs, Member.Event.JOINED, A));
@@ -172,22 +296,102 @@ class CheckersTest
     private void loseTwoMessages()
     {
         deliver(b, publish());
-        history.onDisruption(nowNs);
-        publish().fail(nowNs, "not confirmed");
-        publish().fail(nowNs, "not confirmed");
+        nowNs += SECOND_NS;
+        fault(Fault.Kind.PARTITION, b, 12);
+        publish().fail(nowNs + 10 * SECOND_NS, "not confirmed");
+        publish().fail(nowNs + 10 * SECOND_NS, "not confirmed");
+        nowNs += 10 * SECOND_NS;
     }
 
-    private void deliverToLaterProcess(final NodeHistory journalPredecessor)
+    private void loseMessageInShortOutage()
+    {
+        deliver(b, publish());
+        fault(Fault.Kind.PARTITION, b, 2);
+        publish().fail(nowNs, "not confirmed");
+        gap(1);
+    }
+
+    private void crashInListener()
+    {
+        final NodeHistory first = join("c", 3, 0, null);
+        deliver(first, publish());
+        final Operation message = publish();
+        deliver(first, message);
+        first.listener().process(message, () -> first.onKilled(nowNs), first::isRunning);
+        final NodeHistory second = join("d", 4, nowNs, first);
+        deliver(second, publish());
+        second.onKilled(nowNs);
+    }
+
+    private void repeatAfterGracefulRestart()
+    {
+        final NodeHistory first = join("c", 3, 0, null);
+        final Operation message = publish();
+        deliver(first, message);
+        first.onClosing(nowNs);
+        first.onClosed(nowNs);
+        deliver(finish(join("d", 4, nowNs, first)), message);
+    }
+
+    private void loseWriteAtRestart()
+    {
+        final NodeHistory first = join("c", 3, 0, null);
+        history.begin(first, Operation.Type.PUT, "key", 20, nowNs).succeed(nowNs, null);
+        first.onKilled(nowNs + SECOND_NS);
+        finish(join("d", 4, nowNs + SECOND_NS, first));
+    }
+
+    private void becomeReadyWithoutValue()
+    {
+        final Operation write = write(Operation.Type.PUT);
+        finish(join("c", 3, nowNs + SECOND_NS, null)).writesMissingWhenReady.add(write);
+    }
+
+    private void catchUpAfterBecomingReady()
+    {
+        final NodeHistory first = join("c", 3, 0, null);
+        first.onKilled(nowNs);
+        final Operation message = publish();
+        final NodeHistory second = finish(join("d", 4, nowNs + SECOND_NS, first));
+        nowNs += 5 * SECOND_NS;
+        deliver(second, message);
+    }
+
+    private void serveBeforeBecomingReady()
+    {
+        final Operation request = request();
+        request.onAddressed(null);
+        request.onExecuted(finish(start("c", 3, 0, null)));
+        request.succeed(nowNs, request.payload());
+    }
+
+    private void limitPublisherSilently()
+    {
+        fault(Fault.Kind.SLOW_LINK, b, 20);
+        history.begin(a, Operation.Type.PUBLISH, Subscriber.BULK, 1 << 20, nowNs).succeed(20 * SECOND_NS, null);
+    }
+
+    private void fault(final Fault.Kind kind, final NodeHistory node, final int seconds)
+    {
+        history.faults.add(new Fault(kind, Set.of(node), new Interval(nowNs, nowNs + seconds * SECOND_NS)));
+    }
+
+    private void warn(final String text)
+    {
+        b.errors.add(new NodeHistory.ErrorReport(nowNs, new IllegalStateException(text)));
+    }
+
+    private void deliverToLaterProcess()
     {
         final Operation message = publish();
-        final NodeHistory later = join("c", 3, nowNs + SECOND_NS, journalPredecessor);
+        final NodeHistory later = join("c", 3, nowNs + SECOND_NS, null);
         deliver(later, message);
         later.onKilled(nowNs + 2 * SECOND_NS);
     }
 
     private void confirmDuringPartition()
     {
-        history.partitions.add(new History.Partition(Set.of(b), new Interval(0, 10 * SECOND_NS)));
+        fault(Fault.Kind.PARTITION, b, 10);
         deliver(b, publish());
     }
 
@@ -199,9 +403,25 @@ class CheckersTest
 
     private NodeHistory join(final String name, final long id, final long startNs, final NodeHistory predecessor)
     {
-        final NodeHistory node = history.addNode(name, startNs, predecessor);
+        final NodeHistory node = start(name, id, startNs, predecessor);
+        node.onReady(startNs);
+        return node;
+    }
+
+    private NodeHistory finish(final NodeHistory node)
+    {
+        node.onFinished(new NodeHistory.Snapshot(Set.of(A, B), tableOfA, tableOfA, List.of()));
+        return node;
+    }
+
+    private NodeHistory start(final String name, final long id, final long startNs, final NodeHistory predecessor)
+    {
+        final NodeHistory seed = id == A ? null : a;
+        final NodeHistory node = history.addNode(
+            name, startNs, new NodeHistory.Setup(seed, predecessor != null, predecessor, NodeHistory.Sizes.DEFAULT));
         node.addNodeId(id);
-        node.subscribe("listener", true, startNs).add(new Subscriber.MemberChange(startNs, Member.Event.JOINED, A));
+        node.subscribe("listener", Subscriber.Mode.LISTENERS, startNs);
+        node.listener().add(new Subscriber.MemberChange(startNs, Member.Event.JOINED, A));
         node.listener().add(new Subscriber.MemberChange(startNs, Member.Event.JOINED, B));
         return node;
     }
@@ -223,7 +443,9 @@ class CheckersTest
 
     private Operation request()
     {
-        return history.begin(a, Operation.Type.REQUEST, Responder.ECHO.name(), 20, nowNs);
+        final Operation request = history.begin(a, Operation.Type.REQUEST, Responder.ECHO.name(), 20, nowNs);
+        request.onAddressed(b);
+        return request;
     }
 
     private void store(final Operation write)
@@ -244,9 +466,14 @@ class CheckersTest
 
     private Set<Rule> brokenRules()
     {
+        return violations().stream().map(Violation::rule).collect(Collectors.toSet());
+    }
+
+    private List<Violation> violations()
+    {
         history.performance.addAll(List.of(new History.Performance(0, SECOND_NS, 1_000), finalPerformance));
-        a.onFinished(new NodeHistory.Snapshot(Set.of(A, B), tableOfA, tableOfA, List.of()));
+        finish(a);
         b.onFinished(new NodeHistory.Snapshot(viewOfB, tableOfB, watchedByB, problemsOfB));
-        return history.check(nowNs + 100 * SECOND_NS).stream().map(Violation::rule).collect(Collectors.toSet());
+        return history.check(nowNs + 100 * SECOND_NS);
     }
 }

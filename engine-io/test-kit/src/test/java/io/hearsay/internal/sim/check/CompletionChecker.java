@@ -1,17 +1,20 @@
 package io.hearsay.internal.sim.check;
 
+import java.util.EnumSet;
 import java.util.Locale;
-import java.util.concurrent.TimeUnit;
+import java.util.Set;
 import java.util.function.Consumer;
+
+import io.hearsay.GapCause;
 
 /**
  * Checks that every future completes within its timeout, and at the latest when its node closes. A future may fail only
- * because of an injected fault or a deliberately faulty request handler.
+ * because of a fault that affects its flow and its members at that time, or because its own node closes.
  */
 record CompletionChecker(History history, Consumer<Violation> report)
 {
-    private static final long RECEIPT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(30);
-    private static final long TOLERANCE_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final Set<Fault.Kind> HANDLER_FAULTS = EnumSet.of(
+        Fault.Kind.SLOW_LISTENER, Fault.Kind.BLOCKED_READER, Fault.Kind.WAITING_CALLBACK, Fault.Kind.THROWING_CALLBACK);
 
     void check()
     {
@@ -33,7 +36,7 @@ record CompletionChecker(History history, Consumer<Violation> report)
             {
                 report.accept(new Violation(Rule.LEAKED_THREAD, node, null, node.leakedThreads() + " after close"));
             }
-            if (!node.isRunning() && Math.min(node.closedNs(), node.killedNs()) == History.NEVER)
+            if (!node.isRunning() && node.endNs() == History.NEVER)
             {
                 report.accept(new Violation(Rule.LATE_COMPLETION, node, null, "close did not return"));
             }
@@ -44,9 +47,12 @@ record CompletionChecker(History history, Consumer<Violation> report)
     {
         final NodeHistory node = operation.node();
         final long timeoutNs =
-            operation.type() == Operation.Type.REQUEST ? History.REQUEST_TIMEOUT.toNanos() : RECEIPT_TIMEOUT_NS;
-        final long limitNs = timeoutNs + TOLERANCE_NS + history.schedulingDelayNs();
-        final long deadlineNs = Math.min(node.closedNs(), node.afterRunning(operation.startNs(), limitNs));
+            operation.type() == Operation.Type.REQUEST ? History.REQUEST_TIMEOUT.toNanos() : Timeouts.RECEIPT_NS;
+        final long limitNs = timeoutNs + Timeouts.TOLERANCE_NS + history.schedulingDelayNs();
+        final long dueNs = history.faults.at(node, EnumSet.of(Fault.Kind.SLOW_CPU), operation.period())
+            .mapToLong(fault -> fault.period().endNs() + Timeouts.TOLERANCE_NS)
+            .reduce(node.afterRunning(operation.startNs(), limitNs), Math::max);
+        final long deadlineNs = Math.min(node.closedNs(), dueNs);
         if (Math.min(operation.endNs(), Math.min(node.killedNs(), history.endNs())) > deadlineNs)
         {
             report(Rule.LATE_COMPLETION, operation, "was due at " + History.format(deadlineNs));
@@ -64,17 +70,74 @@ record CompletionChecker(History history, Consumer<Violation> report)
                 report(Rule.WRONG_RESPONSE, operation, "returned " + operation.response());
             }
         }
-        else if (!history.isDisrupted(operation.startNs(), operation.endNs()))
+        else if (reason == null || !operation.failure().toLowerCase(Locale.ROOT).contains(reason))
         {
-            if (reason == null)
+            if (!isEndedByOwnNode(operation) && !(isRequest ? mayRequestFail(operation) : mayReceiptFail(operation)))
             {
-                report(Rule.NEEDLESS_FAILURE, operation, "failed without a fault");
-            }
-            else if (!operation.failure().toLowerCase(Locale.ROOT).contains(reason))
-            {
-                report(Rule.WRONG_RESPONSE, operation, "should have reported: " + reason);
+                report(Rule.NEEDLESS_FAILURE, operation, "failed, which no fault explains");
             }
         }
+    }
+
+    private boolean isEndedByOwnNode(final Operation operation)
+    {
+        final NodeHistory node = operation.node();
+        final long closingNs = operation.endNs() - node.stopNs();
+        return history.faults.has(node, Fault.FAILURES, history.before(node, operation.startNs(), 0)
+            .span(operation.period())) ||
+            closingNs >= 0 && (operation.type() == Operation.Type.REQUEST || operation.startNs() >= node.stopNs() ||
+            closingNs >= Timeouts.CLOSE_NS - Timeouts.TOLERANCE_NS);
+    }
+
+    private boolean mayRequestFail(final Operation request)
+    {
+        // The caller of requestAny does not learn which member a failed request was sent to.
+        return request.server() != null ? mayRequestFail(request, request.server()) :
+            request.node().readyNs() > request.startNs() ||
+            history.nodes.stream().anyMatch(server -> mayRequestFail(request, server));
+    }
+
+    private boolean mayRequestFail(final Operation request, final NodeHistory server)
+    {
+        final NodeHistory node = request.node();
+        final Interval period = request.period();
+        final long delayNs = history.faults.delayNs(fault -> fault.affects(node, server), period);
+        final boolean isNewForLeavingNode =
+            !request.isForAnyServer() && request.executionCount() == 0 && server.stopNs() <= period.endNs();
+        final boolean hasTimedOut = period.lengthNs() >= History.REQUEST_TIMEOUT.toNanos() - Timeouts.TOLERANCE_NS;
+        return isNewForLeavingNode || history.isUnreachable(node, server, period, Timeouts.SECOND_NS) ||
+            history.faults.at(server, HANDLER_FAULTS, period).anyMatch(fault -> fault.target().equals(request.key()) &&
+            (hasTimedOut || fault.kind() == Fault.Kind.THROWING_CALLBACK)) ||
+            history.faults.isStarved(node, period) || history.faults.isStarved(server, period) ||
+            hasTimedOut && (delayNs >= Timeouts.SECOND_NS || delayNs > 0 && history.load().hasBacklog(request, period));
+    }
+
+    private boolean mayReceiptFail(final Operation operation)
+    {
+        final NodeHistory node = operation.node();
+        final Interval period = operation.period();
+        if (operation.isWrite() && history.load().mayFillTable(period.endNs()) ||
+            node.seed() != null && node.joinedNs() > period.startNs() || wasPendingWithLoss(operation))
+        {
+            return true;
+        }
+
+        // An operation is rejected only if its own flow is full, and an accepted operation fails only by a timeout.
+        final boolean hasBacklog = history.load().hasBacklog(operation, period);
+        final boolean hasWaited = operation.isRejected() ?
+            hasBacklog : period.lengthNs() >= Timeouts.DELIVERY_NS - Timeouts.TOLERANCE_NS;
+        final long delayNs = history.faults.delayNs(fault -> true, period);
+        return hasWaited && (history.faults.hasSlowReaderOf(operation.flow(), period) ||
+            delayNs >= (hasBacklog ? 1 : Timeouts.PEER_NS) || history.faults.any(Fault.Kind.SLOW_CPU, period) ||
+            history.nodes.stream().anyMatch(member -> history.isUnreachable(node, member, period, Timeouts.SECOND_NS)));
+    }
+
+    /** A member that reports a loss fails the receipts that were pending. {@link GapChecker} judges that loss. */
+    private boolean wasPendingWithLoss(final Operation operation)
+    {
+        return history.nodes.stream().anyMatch(member -> member.listener().gaps().stream().anyMatch(gap ->
+            gap.cause() == GapCause.LOST && operation.node().hasNodeId(gap.nodeId()) &&
+            history.before(member, gap.timeNs(), 0).overlaps(operation.period())));
     }
 
     private void report(final Rule rule, final Operation operation, final String detail)

@@ -2,9 +2,11 @@ package io.hearsay.internal.sim.check;
 
 import java.util.Arrays;
 import java.util.ConcurrentModificationException;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 import io.hearsay.internal.simnet.SimulatedTransport;
 
@@ -15,6 +17,7 @@ import io.hearsay.internal.simnet.SimulatedTransport;
 record HealthChecker(History history, Consumer<Violation> report)
 {
     private static final long DETECTION_NS = TimeUnit.SECONDS.toNanos(3);
+    private static final long DIAGNOSIS_NS = TimeUnit.SECONDS.toNanos(8);
 
     /** Exception types that always indicate a bug if Hearsay reports them. */
     private static final List<Class<? extends Throwable>> BUGS = List.of(
@@ -25,11 +28,38 @@ record HealthChecker(History history, Consumer<Violation> report)
     {
         for (final NodeHistory node : history.nodes)
         {
-            node.blockedListeners.forEach(blocked -> checkStall(node, blocked));
+            blockedListeners(node).forEach(blocked -> checkStall(node, blocked));
             node.errors.stream().map(NodeHistory.ErrorReport::error).filter(HealthChecker::isBug).findFirst()
                 .ifPresent(bug -> report(Rule.INTERNAL_ERROR, node, bug + " " + Arrays.toString(bug.getStackTrace())));
         }
         history.survivors().forEach(this::checkFinalState);
+        history.faults.during(EnumSet.of(Fault.Kind.SLOW_LINK, Fault.Kind.SLOW_CPU), Interval.ALWAYS)
+            .forEach(this::checkDiagnosis);
+    }
+
+    private Stream<Interval> blockedListeners(final NodeHistory node)
+    {
+        return history.faults.at(node, EnumSet.of(Fault.Kind.BLOCKED_READER), Interval.ALWAYS)
+            .filter(fault -> node.listener().isReader(fault.target())).map(Fault::period);
+    }
+
+    /** A publisher whose backlog lasts for as long as only one member is slow must name that member in its log. */
+    private void checkDiagnosis(final Fault fault)
+    {
+        final NodeHistory member = fault.nodes().iterator().next();
+        history.load().backlogs(fault.period()).filter(backlog -> backlog.node() != member).forEach(backlog ->
+        {
+            final Interval limited = new Interval(
+                Math.max(fault.period().startNs(), backlog.period().startNs()),
+                Math.min(Math.min(fault.period().endNs(), member.stopNs()), backlog.period().endNs()));
+            if (limited.lengthNs() > DIAGNOSIS_NS + history.schedulingDelayNs() &&
+                history.faults.during(EnumSet.allOf(Fault.Kind.class), limited).count() == 1 &&
+                backlog.node().errors.stream().noneMatch(warning -> warning.error().toString().contains(member + " ")))
+            {
+                report.accept(new Violation(Rule.LIMIT_NOT_REPORTED, backlog.node(), member, null, limited,
+                    "did not log that " + member + " limited " + backlog.flow() + " " + limited));
+            }
+        });
     }
 
     private static boolean isBug(final Throwable error)
@@ -67,7 +97,7 @@ record HealthChecker(History history, Consumer<Violation> report)
         final boolean isDelivering = history.operations.stream()
             .filter(operation -> operation.type() == Operation.Type.PUBLISH).reduce((first, second) -> second)
             .filter(Operation::isConfirmed).map(node.listener()::hasReceived).orElse(true);
-        final boolean isBlocked = node.blockedListeners.stream().anyMatch(period -> period.endNs() > history.endNs());
+        final boolean isBlocked = blockedListeners(node).anyMatch(period -> period.endNs() > history.endNs());
         final List<NodeHistory> differing = history.survivors().stream()
             .filter(other -> !other.snapshot().table().equals(node.snapshot().table())).toList();
         if (!isHealthy(node))

@@ -2,9 +2,13 @@ package io.hearsay.internal.sim.check;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
+import java.util.Map;
+import java.util.Optional;
 
 import static java.time.Duration.ofSeconds;
 
@@ -17,13 +21,6 @@ public final class History
     public static final Duration REQUEST_TIMEOUT = ofSeconds(3);
 
     /**
-     * A partition during which an isolated group and the other nodes could not communicate in at least one direction.
-     */
-    public record Partition(Set<NodeHistory> island, Interval interval)
-    {
-    }
-
-    /**
      * A performance measurement: the time that each of two consecutive message bursts took to be confirmed and
      * delivered to all nodes, and the traffic per node while the cluster is idle.
      */
@@ -33,13 +30,14 @@ public final class History
 
     public final List<NodeHistory> nodes = new ArrayList<>();
     public final List<Operation> operations = new ArrayList<>();
-    public final List<Partition> partitions = new ArrayList<>();
+    public final Faults faults = new Faults();
     /** The performance on a fault-free network, measured once before and once after the faults. */
     public final List<Performance> performance = new ArrayList<>();
 
-    private final List<Interval> disruptions = new ArrayList<>();
+    private final Map<Subscriber, Map<NodeHistory, StreamView>> streams = new HashMap<>();
+    private final Map<Subscriber, Subscriber> lineages = new HashMap<>();
     private final long schedulingDelayNs;
-    private long disruptedNs = NEVER;
+    private Load load;
     private long endNs;
     private boolean mayHavePurged;
 
@@ -55,9 +53,9 @@ public final class History
         schedulingDelayNs = schedulingDelay.toNanos();
     }
 
-    public NodeHistory addNode(final String name, final long nowNs, final NodeHistory journalPredecessor)
+    public NodeHistory addNode(final String name, final long nowNs, final NodeHistory.Setup setup)
     {
-        final NodeHistory node = new NodeHistory(name, nowNs, journalPredecessor);
+        final NodeHistory node = new NodeHistory(faults, name, nowNs, setup);
         nodes.add(node);
         return node;
     }
@@ -88,19 +86,6 @@ public final class History
         }
     }
 
-    /** Records a fault after which gaps and failed futures are legitimate, until {@link #onRecovered}. */
-    public void onDisruption(final long nowNs)
-    {
-        disruptedNs = Math.min(disruptedNs, nowNs);
-    }
-
-    /** Records that all faults have ended and the cluster has had time to recover. */
-    public void onRecovered(final long nowNs)
-    {
-        disruptions.add(new Interval(disruptedNs, nowNs - 1));
-        disruptedNs = NEVER;
-    }
-
     /** Records that so many keys are removed that replicas may purge tombstones. */
     public void onKeyChurn()
     {
@@ -116,9 +101,15 @@ public final class History
     public List<Violation> check(final long nowNs)
     {
         endNs = nowNs;
+        load = new Load(this);
         final List<Violation> violations = new ArrayList<>();
         new DeliveryChecker(this, violations::add).check();
+        new GapChecker(this, violations::add).check();
         new StartPositionChecker(this, violations::add).check();
+        new DurabilityChecker(this, violations::add).check();
+        new IsolationChecker(this, violations::add).check();
+        new SilenceChecker(this, violations::add).check();
+        new ReadinessChecker(this, violations::add).check();
         new ReceiptChecker(this, violations::add).check();
         new CompletionChecker(this, violations::add).check();
         new TableChecker(this, violations::add).check();
@@ -138,14 +129,112 @@ public final class History
         return nodes.stream().filter(NodeHistory::isRunning).toList();
     }
 
-    List<Subscriber> subscribers()
+    public List<Subscriber> subscribers()
     {
         return nodes.stream().flatMap(node -> node.subscribers.stream()).toList();
     }
 
-    boolean isDisrupted(final long fromNs, final long toNs)
+    public Optional<NodeHistory> nodeOf(final long nodeId)
     {
-        return disruptedNs <= toNs || disruptions.stream().anyMatch(period -> period.overlaps(fromNs, toNs));
+        return nodes.stream().filter(node -> node.hasNodeId(nodeId)).findFirst();
+    }
+
+    Optional<NodeHistory> nodeNamed(final String name)
+    {
+        return nodes.stream().filter(node -> node.toString().equals(name)).findFirst();
+    }
+
+    Load load()
+    {
+        return load;
+    }
+
+    Collection<StreamView> streamsOf(final Subscriber subscriber)
+    {
+        return streams.computeIfAbsent(subscriber, ignore -> StreamView.of(this, subscriber)).values();
+    }
+
+    /** Returns the events of a durable listener in all processes that used its journal, or else the subscriber. */
+    Subscriber acrossRestarts(final Subscriber subscriber)
+    {
+        return subscriber != subscriber.node().listener() || subscriber.node().journalPredecessor() == null ?
+            subscriber : lineages.computeIfAbsent(subscriber, Subscriber::withPredecessors);
+    }
+
+    /** Returns the time at which a node or its journal is known to have had a message, or {@link #NEVER}. */
+    long storedNs(final NodeHistory node, final Operation message)
+    {
+        long storedNs = NEVER;
+        long keptUntilNs = NEVER;
+        for (NodeHistory process = node; process != null; process = process.journalPredecessor())
+        {
+            if (process != node)
+            {
+                keptUntilNs = Math.min(keptUntilNs, journaledUntilNs(process));
+            }
+            final long receivedNs = process.listener().receivedNs(message);
+            storedNs = receivedNs < keptUntilNs ? receivedNs : storedNs;
+        }
+        return storedNs;
+    }
+
+    boolean hasStored(final NodeHistory node, final Operation message)
+    {
+        return storedNs(node, message) != NEVER;
+    }
+
+    /** Returns the time before which everything that a process has received is still in its journal after its end. */
+    long journaledUntilNs(final NodeHistory node)
+    {
+        final Interval life = new Interval(node.startNs(), node.endNs());
+        final long writtenNs = faults.at(node, Fault.DISK_FAULTS, life.extend(Timeouts.EVENT_DELAY_NS, 0))
+            .mapToLong(fault -> fault.period().startNs()).min().orElse(node.endNs());
+        final boolean hasLostPower = faults.has(node, Fault.Kind.POWER_FAILURE, Interval.ALWAYS);
+        return node.beforeRunning(writtenNs, Timeouts.TOLERANCE_NS + (hasLostPower ? Timeouts.JOURNAL_SYNC_NS : 0));
+    }
+
+    /**
+     * Returns the period in which the cause of a callback lies, if the cause precedes its effect by at most the given
+     * time. The period allows for the delay of the callback, and for pauses of the node.
+     */
+    Interval before(final NodeHistory node, final long callbackNs, final long durationNs)
+    {
+        final long delayedNs = faults
+            .at(node, Fault.SLOW_READERS, Interval.at(callbackNs).extend(Timeouts.TOLERANCE_NS, 0))
+            .mapToLong(fault -> fault.period().startNs()).filter(startNs -> startNs < callbackNs).min()
+            .orElse(callbackNs);
+        final long reportedNs = faults
+            .at(node, EnumSet.of(Fault.Kind.BLOCKED_STAGE), Interval.at(delayedNs).extend(Timeouts.TOLERANCE_NS, 0))
+            .mapToLong(fault -> fault.period().startNs()).min().orElse(delayedNs);
+        return new Interval(
+            node.beforeRunning(reportedNs, durationNs + Timeouts.EVENT_DELAY_NS + schedulingDelayNs), callbackNs);
+    }
+
+    /**
+     * Returns true if a fault made a member unresponsive to a node at some time in a period. A member that has failed
+     * counts until it must have been declared failed, and an outage counts if it lasted at least the given time.
+     */
+    boolean isUnreachable(final NodeHistory node, final NodeHistory member, final Interval period, final long minNs)
+    {
+        final Interval undetected = before(node, period.startNs(), Timeouts.PEER_NS).span(period);
+        return member.startNs() <= period.endNs() && member.endNs() >= undetected.startNs() &&
+            (faults.has(member, Fault.FAILURES, undetected) || faults.hasOutage(node, member, period, minNs) ||
+            mayHaveMissedDeparture(node, member, period.endNs()));
+    }
+
+    /** Returns true if a fault entitles a node to consider a member failed at some time in a period. */
+    boolean maySeemFailed(final NodeHistory node, final NodeHistory member, final Interval period)
+    {
+        final Interval past = new Interval(node.startNs(), period.endNs()).extend(Timeouts.PEER_NS, 0);
+        return member.startNs() <= period.endNs() &&
+            (isUnreachable(node, member, period, Timeouts.PEER_NS) || faults.has(member, Fault.FAILURES, past) ||
+            mayHaveMissedDeparture(node, member, period.endNs()));
+    }
+
+    private boolean mayHaveMissedDeparture(final NodeHistory node, final NodeHistory member, final long timeNs)
+    {
+        return member.stopNs() <= timeNs &&
+            faults.hasOutage(node, member, new Interval(member.stopNs(), member.endNs()), 0);
     }
 
     long schedulingDelayNs()

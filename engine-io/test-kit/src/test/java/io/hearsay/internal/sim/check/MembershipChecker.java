@@ -9,7 +9,7 @@ import io.hearsay.Member;
 
 /**
  * Checks that each node's member list converges to the set of running nodes, and that subscribers receive a member's
- * join event before that member's first message.
+ * join event before that member's first message. A member may be declared failed only because of a fault.
  */
 record MembershipChecker(History history, Consumer<Violation> report)
 {
@@ -23,7 +23,18 @@ record MembershipChecker(History history, Consumer<Violation> report)
                 checkView(subscriber.node(), "the view of " + subscriber, present);
             }
         }
+        history.nodes.forEach(node -> node.listener().memberChanges().stream()
+            .filter(change -> change.event() == Member.Event.FAILED).forEach(change -> checkVerdict(node, change)));
         history.survivors().forEach(node -> checkView(node, "members()", node.snapshot().members()));
+    }
+
+    private void checkVerdict(final NodeHistory node, final Subscriber.MemberChange change)
+    {
+        final Interval period = history.before(node, change.timeNs(), Timeouts.PEER_NS);
+        history.nodeOf(change.nodeId())
+            .filter(member -> !history.maySeemFailed(node, member, period))
+            .ifPresent(member -> report.accept(new Violation(Rule.NEEDLESS_VERDICT, node, member, null, period,
+                "declared " + member + " failed at " + History.format(change.timeNs()))));
     }
 
     private Set<Long> replayEvents(final Subscriber subscriber)

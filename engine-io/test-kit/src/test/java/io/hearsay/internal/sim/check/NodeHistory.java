@@ -1,11 +1,15 @@
 package io.hearsay.internal.sim.check;
 
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The observations of one process, from its start until it is closed or killed. */
 public final class NodeHistory
@@ -32,43 +36,60 @@ public final class NodeHistory
     {
     }
 
-    public record ClockError(Interval interval, long errorNs)
+    /** The values of the options <code>logLength</code> and <code>tableLength</code>, in bytes. */
+    public record Sizes(long logLength, long tableLength)
+    {
+        public static final Sizes DEFAULT = new Sizes(16 << 20, 64 << 20);
+    }
+
+    /**
+     * How a process was started.
+     *
+     * @param seed the process that ran at the seed address, or null.
+     * @param hasJournal true if the process has a journal.
+     * @param journalPredecessor the earlier process whose journal this one opened, or null.
+     * @param sizes the sizes of the log and the table.
+     */
+    public record Setup(NodeHistory seed, boolean hasJournal, NodeHistory journalPredecessor, Sizes sizes)
     {
     }
 
-    public final List<ClockError> clockErrors = new ArrayList<>();
-    public final List<Interval> pauses = new ArrayList<>();
-    public final List<Interval> blockedListeners = new ArrayList<>();
-
-    /** The periods in which a listener waited for a response. Like any blocked listener, it delays the others. */
-    public final List<Interval> waitingListeners = new ArrayList<>();
+    /** The periods in which the node's cache lost an entry that no member had invalidated. */
+    public final List<Interval> cacheClears = new ArrayList<>();
+    /** The writes whose values the seed had when this node started, but this node had not when it became ready. */
+    public final List<Operation> writesMissingWhenReady = new ArrayList<>();
+    /** The exceptions of the attempts to start that failed. */
+    public final List<String> startFailures = new ArrayList<>();
     public final List<HealthSample> health = new ArrayList<>();
     public final List<ErrorReport> errors = new ArrayList<>();
     public final List<OwnRead> ownReads = new ArrayList<>();
     final List<Subscriber> subscribers = new ArrayList<>();
     final List<Operation> publications = new ArrayList<>();
 
+    private final Faults faults;
     private final String name;
     private final long startNs;
-    private final NodeHistory journalPredecessor;
+    private final Setup setup;
     private final Set<Long> nodeIds = new HashSet<>();
+    private long readyNs = History.NEVER;
     private long stopNs = History.NEVER;
     private long closedNs = History.NEVER;
     private long killedNs = History.NEVER;
     private int leakedThreads;
     private Snapshot snapshot;
 
-    NodeHistory(final String name, final long startNs, final NodeHistory journalPredecessor)
+    NodeHistory(final Faults faults, final String name, final long startNs, final Setup setup)
     {
+        this.faults = faults;
         this.name = name;
         this.startNs = startNs;
-        this.journalPredecessor = journalPredecessor;
+        this.setup = setup;
     }
 
     /** Adds a subscriber. The first one must be the application's {@code Hearsay} listener. */
-    public Subscriber subscribe(final String subscriberName, final boolean isOrdered, final long nowNs)
+    public Subscriber subscribe(final String subscriberName, final Subscriber.Mode mode, final long nowNs)
     {
-        final Subscriber subscriber = new Subscriber(this, subscriberName, isOrdered, nowNs);
+        final Subscriber subscriber = new Subscriber(this, subscriberName, mode, nowNs);
         subscribers.add(subscriber);
         return subscriber;
     }
@@ -109,6 +130,12 @@ public final class NodeHistory
         return periods;
     }
 
+    /** Records that the node has become <code>RUNNING</code>. Only the first time counts. */
+    public void onReady(final long nowNs)
+    {
+        readyNs = Math.min(readyNs, nowNs);
+    }
+
     public void onClosing(final long nowNs)
     {
         stopNs = nowNs;
@@ -123,6 +150,7 @@ public final class NodeHistory
     {
         stopNs = Math.min(stopNs, nowNs);
         killedNs = nowNs;
+        faults.add(new Fault(Fault.Kind.CRASH, Set.of(this), Interval.at(nowNs)));
     }
 
     public void onThreadsAfterClose(final int count)
@@ -153,7 +181,54 @@ public final class NodeHistory
     /** Returns the earlier process whose journal this one opened, or null. */
     public NodeHistory journalPredecessor()
     {
-        return journalPredecessor;
+        return setup.journalPredecessor;
+    }
+
+    /** Returns this process and then the earlier processes that used its journal, from newest to oldest. */
+    Stream<NodeHistory> lineage()
+    {
+        return Stream.iterate(this, Objects::nonNull, NodeHistory::journalPredecessor);
+    }
+
+    boolean hasJournal()
+    {
+        return setup.hasJournal;
+    }
+
+    NodeHistory seed()
+    {
+        return setup.seed;
+    }
+
+    Sizes sizes()
+    {
+        return setup.sizes;
+    }
+
+    /** Returns the time at which the node first became <code>RUNNING</code>. */
+    public long readyNs()
+    {
+        return readyNs;
+    }
+
+    /** Returns the time at which <code>close</code> returned or the process was killed. */
+    long endNs()
+    {
+        return Math.min(closedNs, killedNs);
+    }
+
+    /** Returns the time at which the node first listed another member. */
+    long joinedNs()
+    {
+        return listener().memberChanges().stream().filter(change -> !hasNodeId(change.nodeId()))
+            .mapToLong(Subscriber.MemberChange::timeNs).findFirst().orElse(History.NEVER);
+    }
+
+    /** Returns the periods of this node's faults of one kind, in the order of their starts. */
+    List<Interval> periodsOf(final Fault.Kind kind)
+    {
+        return faults.at(this, EnumSet.of(kind), Interval.ALWAYS).map(Fault::period)
+            .sorted(Comparator.comparingLong(Interval::startNs)).toList();
     }
 
     long closedNs()
@@ -177,10 +252,10 @@ public final class NodeHistory
     }
 
     /** Returns the time that is {@code durationNs} after {@code fromNs}, not counting pauses of this process. */
-    long afterRunning(final long fromNs, final long durationNs)
+    public long afterRunning(final long fromNs, final long durationNs)
     {
         long timeNs = fromNs + durationNs;
-        for (final Interval pause : pauses)
+        for (final Interval pause : periodsOf(Fault.Kind.PAUSE))
         {
             if (pause.overlaps(fromNs, timeNs))
             {
@@ -188,6 +263,21 @@ public final class NodeHistory
             }
         }
         return timeNs;
+    }
+
+    /** Returns the time that is {@code durationNs} before {@code toNs}, not counting pauses of this process. */
+    long beforeRunning(final long toNs, final long durationNs)
+    {
+        final List<Interval> pauses = periodsOf(Fault.Kind.PAUSE);
+        long timeNs = toNs - durationNs;
+        for (int i = pauses.size() - 1; i >= 0; i--)
+        {
+            if (pauses.get(i).overlaps(timeNs, toNs))
+            {
+                timeNs -= Math.min(toNs, pauses.get(i).endNs()) - pauses.get(i).startNs();
+            }
+        }
+        return Math.max(0, timeNs);
     }
 
     @Override

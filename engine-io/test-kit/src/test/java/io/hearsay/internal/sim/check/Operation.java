@@ -5,6 +5,8 @@ import java.util.Arrays;
 import java.util.Objects;
 import java.util.stream.Stream;
 
+import io.hearsay.BackPressureException;
+
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 /** One call that returned a future, and the outcome of that future. */
@@ -18,6 +20,8 @@ public final class Operation
         PUT_EXPIRING,
         PUT_EPHEMERAL,
         REMOVE,
+        /** The invalidation of one key of a cache. */
+        INVALIDATE,
         REQUEST
     }
 
@@ -32,6 +36,8 @@ public final class Operation
     private String failure;
     private String response;
     private Operation replaced;
+    private NodeHistory server;
+    private boolean isForAnyServer;
     private int executionCount;
 
     Operation(
@@ -57,10 +63,41 @@ public final class Operation
         failure = reason;
     }
 
-    /** Records that a handler has started to execute this request. */
-    public void onExecuted()
+    /** Records the member to which this request is addressed, or null if it may be sent to any server. */
+    public void onAddressed(final NodeHistory member)
     {
+        server = member;
+        isForAnyServer = member == null;
+    }
+
+    /** Records that a member's handler has started to execute this request. */
+    public void onExecuted(final NodeHistory member)
+    {
+        server = member;
         executionCount++;
+    }
+
+    /** Returns the member to which this request was addressed or that executed it, or null. */
+    NodeHistory server()
+    {
+        return server;
+    }
+
+    boolean isForAnyServer()
+    {
+        return isForAnyServer;
+    }
+
+    /** Returns the name of the flow: a topic, the tables and invalidations, or the traffic to one member. */
+    String flow()
+    {
+        return type == Type.PUBLISH ? key : type == Type.REQUEST ? "to " + server : "tables";
+    }
+
+    /** Returns the period from the call until the outcome or the end of the process. */
+    Interval period()
+    {
+        return new Interval(startNs, Math.max(startNs, Math.min(endNs, node.endNs())));
     }
 
     int executionCount()
@@ -149,9 +186,15 @@ public final class Operation
         return isDone() && failure == null;
     }
 
+    /** Returns true if the operation was not accepted because of back pressure. */
+    boolean isRejected()
+    {
+        return failure != null && failure.contains(BackPressureException.class.getName());
+    }
+
     boolean isWrite()
     {
-        return type != Type.PUBLISH && type != Type.REQUEST;
+        return type != Type.PUBLISH && type != Type.REQUEST && type != Type.INVALIDATE;
     }
 
     /** Returns true if this write leaves its key without a value at the end of the history. */
@@ -172,7 +215,8 @@ public final class Operation
         return Stream.iterate(replaced, Objects::nonNull, write -> write.replaced).anyMatch(write -> write == other);
     }
 
-    String failure()
+    /** Returns the text of the exception with which the future failed, or null. */
+    public String failure()
     {
         return failure;
     }
@@ -185,7 +229,8 @@ public final class Operation
     @Override
     public String toString()
     {
-        return "[" + type + " " + id + " " + key + ", " + length + " bytes, by " + node + " at " +
+        return "[" + type + " " + id + " " + key + ", " + length + " bytes, by " + node +
+            (server == null ? "" : " to " + server) + " at " +
             History.format(startNs) + ", " + (!isDone() ? "pending" :
             (failure == null ? "confirmed" : failure) + " at " + History.format(endNs)) + "]";
     }

@@ -2,8 +2,10 @@ package io.hearsay.internal.sim.check;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -16,12 +18,6 @@ import io.hearsay.GapCause;
  */
 record ReceiptChecker(History history, Consumer<Violation> report)
 {
-    /**
-     * Maximum time by which a membership event may lag behind the completion of a future. The two use different
-     * threads, and a blocked callback briefly delays other callbacks.
-     */
-    static final long EVENT_DELAY_NS = TimeUnit.SECONDS.toNanos(2);
-
     /** The time after which another thread continues with the remaining listeners. */
     private static final long MAX_BLOCK_DELAY_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -38,25 +34,21 @@ record ReceiptChecker(History history, Consumer<Violation> report)
     private void check(final NodeHistory publisher, final List<Operation> confirmed, final NodeHistory member)
     {
         final List<Interval> presence = publisher.presenceOf(member);
-        final long lastLocalGapNs = member.listener().gaps().stream()
-            .filter(gap -> gap.cause() != GapCause.LOST).mapToLong(Subscriber.GapNotice::timeNs).max().orElse(-1);
+        final Optional<StreamView> stream =
+            history.streamsOf(member.listener()).stream().filter(view -> view.publisher() == publisher).findFirst();
         for (final Operation operation : confirmed)
         {
-            final long untilNs = latestEventNs(publisher, operation.endNs());
-            if (presence.stream().noneMatch(period -> period.covers(operation.startNs(), untilNs)))
-            {
-                continue;
-            }
-
-            // A member that has the message can still drop it locally, for example for a slow listener.
+            // A member that has the message can still drop it locally, under the stall rule.
             final boolean isMissing = operation.type() == Operation.Type.PUBLISH && member.isRunning() &&
-                operation.startNs() > Math.max(lastLocalGapNs, member.listener().subscribedNs()) &&
-                !member.listener().hasReceived(operation);
-            if (isMissing || wasUnreachable(member, operation))
+                operation.startNs() > member.listener().subscribedNs() &&
+                !history.acrossRestarts(member.listener()).hasReceived(operation) &&
+                stream.orElseThrow().gapsOf(operation).stream().allMatch(gap -> gap.cause() == GapCause.LOST);
+            if (presence.stream().anyMatch(period -> period.covers(operation.startNs(), operation.endNs())) &&
+                (isMissing || wasUnreachable(member, operation)) && presence.stream()
+                .anyMatch(period -> period.covers(operation.startNs(), latestEventNs(publisher, operation.endNs()))))
             {
                 report.accept(new Violation(Rule.FALSE_RECEIPT, member, operation,
                     (isMissing ? "never arrived" : "was unreachable") + "; listed as live " + presence));
-                return;
             }
         }
     }
@@ -64,9 +56,9 @@ record ReceiptChecker(History history, Consumer<Violation> report)
     /** Returns the time by which a listener has received an event. Consecutive blocked callbacks each delay it. */
     private long latestEventNs(final NodeHistory node, final long occurredNs)
     {
-        long delayNs = EVENT_DELAY_NS + history.schedulingDelayNs();
-        final List<Interval> blocks = new ArrayList<>(node.blockedListeners);
-        blocks.addAll(node.waitingListeners);
+        long delayNs = Timeouts.EVENT_DELAY_NS + history.schedulingDelayNs();
+        final List<Interval> blocks = new ArrayList<>(node.periodsOf(Fault.Kind.BLOCKED_READER));
+        blocks.addAll(node.periodsOf(Fault.Kind.WAITING_CALLBACK));
         blocks.sort(Comparator.comparingLong(Interval::startNs));
         for (final Interval block : blocks)
         {
@@ -75,15 +67,17 @@ record ReceiptChecker(History history, Consumer<Violation> report)
                 delayNs += Math.min(MAX_BLOCK_DELAY_NS, block.endNs() - Math.max(occurredNs, block.startNs()));
             }
         }
-        return node.afterRunning(occurredNs, delayNs);
+        final long dueNs = node.afterRunning(occurredNs, delayNs);
+        return history.faults.at(node, EnumSet.of(Fault.Kind.SLOW_LISTENER), new Interval(occurredNs, dueNs))
+            .mapToLong(fault -> fault.period().endNs() + Timeouts.EVENT_DELAY_NS).reduce(dueNs, Math::max);
     }
 
     private boolean wasUnreachable(final NodeHistory member, final Operation operation)
     {
         return member.killedNs() <= operation.startNs() ||
-            member.pauses.stream().anyMatch(pause -> pause.covers(operation.startNs(), operation.endNs())) ||
-            history.partitions.stream().anyMatch(partition ->
-            partition.interval().covers(operation.startNs(), operation.endNs()) &&
-            partition.island().contains(member) != partition.island().contains(operation.node()));
+            history.faults.during(EnumSet.of(Fault.Kind.PAUSE, Fault.Kind.PARTITION), operation.period())
+            .filter(fault -> fault.period().covers(operation.startNs(), operation.endNs()))
+            .anyMatch(fault -> fault.kind() == Fault.Kind.PAUSE ?
+            fault.affects(member) : fault.affects(member, operation.node()));
     }
 }

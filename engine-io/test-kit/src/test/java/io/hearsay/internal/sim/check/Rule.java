@@ -1,5 +1,7 @@
 package io.hearsay.internal.sim.check;
 
+import java.util.Set;
+
 /** The ways in which a guarantee can be broken, grouped by guarantee. */
 public enum Rule
 {
@@ -8,12 +10,35 @@ public enum Rule
     CORRUPT_MESSAGE,
     REORDERED_MESSAGE,
     SILENT_LOSS,
+
+    // Gaps are rare
     NEEDLESS_GAP,
+    AVOIDABLE_LOSS,
 
     // Start position
     STARTED_TOO_EARLY,
     STARTED_TOO_LATE,
+
+    // Durability
+    LOST_AT_RESTART,
     JOURNAL_REDELIVERY,
+    JOURNALED_WRITE_LOST,
+    START_FAILED,
+
+    // Isolation
+    SLOW_DELIVERY,
+    SLOW_RESPONSE,
+    SLOW_RECEIPT,
+
+    // Silent operations
+    NEEDLESS_WARNING,
+    NEEDLESS_CACHE_CLEAR,
+
+    // Readiness
+    READY_WITHOUT_TABLE,
+    READY_BEFORE_CATCH_UP,
+    SERVED_BEFORE_READY,
+    NEVER_READY,
 
     // Receipt
     FALSE_RECEIPT,
@@ -34,6 +59,7 @@ public enum Rule
 
     // Membership
     VIEW_DIVERGED,
+    NEEDLESS_VERDICT,
     MESSAGE_BEFORE_JOIN,
     INCONSISTENT_MEMBER_EVENT,
 
@@ -42,8 +68,18 @@ public enum Rule
     SLOW_RAMP_UP,
     IDLE_TRAFFIC_NOT_RECOVERED,
 
-    // Health
+    // Health and diagnosis
+    LIMIT_NOT_REPORTED,
     FAILURE_NOT_REPORTED,
     HEALTH_NOT_RECOVERED,
-    INTERNAL_ERROR
+    INTERNAL_ERROR;
+
+    /** The rules that a delay can break. */
+    static final Set<Rule> DELAYS = Set.of(SLOW_DELIVERY, SLOW_RESPONSE, SLOW_RECEIPT, NEEDLESS_FAILURE);
+    static final Set<Rule> DELAYS_AND_WARNINGS =
+        Set.of(SLOW_DELIVERY, SLOW_RESPONSE, SLOW_RECEIPT, NEEDLESS_FAILURE, NEEDLESS_WARNING);
+    /** The rules that a node breaks if it stands still without a reason. */
+    static final Set<Rule> EFFECTS_OF_PAUSE = Set.of(
+        SLOW_DELIVERY, SLOW_RESPONSE, SLOW_RECEIPT, NEEDLESS_FAILURE, NEEDLESS_WARNING, NEEDLESS_GAP,
+        NEEDLESS_CACHE_CLEAR, NEEDLESS_VERDICT, LATE_COMPLETION);
 }

@@ -1,13 +1,11 @@
 package io.hearsay.internal.sim.check;
 
-import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /**
  * Checks where subscribers start in each publisher's message stream. A new node must start at the oldest unconfirmed
- * message. A node with a journal must resume where it stopped. An existing member must receive a new publisher's stream
- * from the beginning.
+ * message. An existing member must receive a new publisher's stream from the beginning. {@link DurabilityChecker}
+ * checks where a node with a journal resumes.
  */
 record StartPositionChecker(History history, Consumer<Violation> report)
 {
@@ -22,11 +20,13 @@ record StartPositionChecker(History history, Consumer<Violation> report)
         for (final Subscriber subscriber : history.subscribers())
         {
             checkOldMessages(subscriber);
-            for (final StreamView stream : StreamView.of(history, subscriber))
+            for (final StreamView stream : history.streamsOf(subscriber))
             {
                 final long latestNs = latestStartNs(subscriber, stream.publisher());
-                stream.firstSilentLoss(message -> message.startNs() > latestNs && !stream.hasStartedBefore(message))
-                    .ifPresent(message -> report.accept(new Violation(
+                final Subscriber lineage = history.acrossRestarts(subscriber);
+                stream.silentLosses(message ->
+                    message.startNs() > latestNs && !stream.hasStartedBefore(message) && !lineage.hasReceived(message))
+                    .forEach(message -> report.accept(new Violation(
                         Rule.STARTED_TOO_LATE, subscriber.node(), message,
                         subscriber + " had to start by " + History.format(latestNs))));
             }
@@ -36,31 +36,18 @@ record StartPositionChecker(History history, Consumer<Violation> report)
     private void checkOldMessages(final Subscriber subscriber)
     {
         final NodeHistory node = subscriber.node();
-        final NodeHistory predecessor = node.journalPredecessor();
-        final Predicate<Operation> isOld = predecessor != null ? predecessor.listener()::hasReceived :
-            message -> message.isConfirmed() && message.endNs() < node.startNs() &&
-                message.node().startNs() < node.startNs() - MAX_DELAY_NS;
-        subscriber.events(Subscriber.Delivery.class).stream()
-            .map(Subscriber.Delivery::message).filter(Objects::nonNull).filter(isOld).findFirst()
-            .ifPresent(message -> report.accept(new Violation(
-                predecessor != null ? Rule.JOURNAL_REDELIVERY : Rule.STARTED_TOO_EARLY, node, message,
+        subscriber.messages()
+            .filter(message -> node.journalPredecessor() == null && message.isConfirmed() &&
+            message.endNs() < node.startNs() && message.node().startNs() < node.startNs() - MAX_DELAY_NS)
+            .forEach(message -> report.accept(new Violation(Rule.STARTED_TOO_EARLY, node, message,
                 "reached a process that started at " + History.format(node.startNs()))));
     }
 
     /** Returns the time after which the subscriber must receive every message that the publisher sends. */
-    private long latestStartNs(final Subscriber subscriber, final NodeHistory publisher)
+    static long latestStartNs(final Subscriber subscriber, final NodeHistory publisher)
     {
         final NodeHistory node = subscriber.node();
-        final NodeHistory predecessor = node.journalPredecessor();
-        if (predecessor != null && subscriber == node.listener() &&
-            publisher.publications.stream().anyMatch(predecessor.listener()::hasReceived))
-        {
-            return Math.min(predecessor.closedNs(), predecessor.killedNs());
-        }
-
-        final boolean wasMember = node == publisher || node.listener().memberChanges().stream()
-            .anyMatch(change -> !node.hasNodeId(change.nodeId()) && change.timeNs() < publisher.startNs());
-        final long knownNs = wasMember ? publisher.startNs() :
+        final long knownNs = node == publisher || node.joinedNs() < publisher.startNs() ? publisher.startNs() :
             publisher.presenceOf(node).stream().mapToLong(Interval::startNs).min().orElse(History.NEVER);
         return Math.max(knownNs, subscriber.subscribedNs());
     }

@@ -1,27 +1,26 @@
 package io.hearsay.internal.sim.check;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
-/** One publisher's messages as one subscriber observed them. Finds the losses that no gap notification covers. */
+/**
+ * One publisher's messages as one subscriber observed them. Relates each message that the subscriber has not received
+ * to the gaps that can refer to it.
+ */
 final class StreamView
 {
-    private record IndexedGap(int index, Subscriber.GapNotice notice)
-    {
-    }
-
     private final History history;
     private final Subscriber subscriber;
     private final NodeHistory publisher;
-    private final TreeMap<Integer, Integer> indexByMessageId = new TreeMap<>();
-    private final List<IndexedGap> gaps = new ArrayList<>();
+    /** The position of each message's first delivery among the subscriber's events, by topic and message ID. */
+    private final Map<String, TreeMap<Integer, Integer>> deliveryIndexes = new HashMap<>();
+    private final TreeMap<Integer, Subscriber.GapNotice> gapByIndex = new TreeMap<>();
 
     private StreamView(final History history, final Subscriber subscriber, final NodeHistory publisher)
     {
@@ -31,7 +30,7 @@ final class StreamView
     }
 
     /** Returns the subscriber's view of each publisher's message stream. */
-    static Collection<StreamView> of(final History history, final Subscriber subscriber)
+    static Map<NodeHistory, StreamView> of(final History history, final Subscriber subscriber)
     {
         final Map<NodeHistory, StreamView> views = new LinkedHashMap<>();
         history.nodes.stream().filter(node -> !node.publications.isEmpty())
@@ -41,18 +40,22 @@ final class StreamView
         {
             if (event instanceof Subscriber.Delivery delivery && delivery.message() != null)
             {
-                views.get(delivery.message().node()).indexByMessageId.put(delivery.message().id(), index);
+                final Operation message = delivery.message();
+                views.get(message.node()).deliveriesBeside(message).putIfAbsent(message.id(), index);
             }
-            else if (event instanceof Subscriber.GapNotice notice)
+            else if (event instanceof Subscriber.GapNotice gap)
             {
-                final IndexedGap gap = new IndexedGap(index, notice);
-                views.values().stream()
-                    .filter(view -> notice.nodeId() == 0 || view.publisher.hasNodeId(notice.nodeId()))
-                    .forEach(view -> view.gaps.add(gap));
+                for (final StreamView view : views.values())
+                {
+                    if (gap.nodeId() == 0 || view.publisher.hasNodeId(gap.nodeId()))
+                    {
+                        view.gapByIndex.put(index, gap);
+                    }
+                }
             }
             index++;
         }
-        return views.values();
+        return views;
     }
 
     NodeHistory publisher()
@@ -60,50 +63,84 @@ final class StreamView
         return publisher;
     }
 
-    /** Returns true if the subscriber received an earlier message of this stream. */
+    /** Returns true if the subscriber received an earlier message of this stream and topic. */
     boolean hasStartedBefore(final Operation message)
     {
-        return isSameStream(message, indexByMessageId.lowerKey(message.id()));
+        return indexOf(message, deliveriesBeside(message).lowerEntry(message.id()), -1) >= 0;
     }
 
-    /** Returns the first message among the required ones that was neither delivered nor covered by a gap. */
-    Optional<Operation> firstSilentLoss(final Predicate<Operation> isRequired)
+    /** Returns the messages on the subscriber's topics that it has not received. */
+    Stream<Operation> missing()
     {
-        final Map<Long, Long> missingByNodeId = new HashMap<>();
-        for (final Operation message : publisher.publications)
+        return publisher.publications.stream()
+            .filter(message -> subscriber.isSubscribedTo(message.key()) && !subscriber.hasReceived(message));
+    }
+
+    /** Returns the required messages that were neither delivered nor covered by a gap. */
+    List<Operation> silentLosses(final Predicate<Operation> isRequired)
+    {
+        final Map<List<Object>, Long> missingCounts = new HashMap<>();
+        final List<Operation> losses = new ArrayList<>();
+        missing().filter(isRequired).filter(this::isDetectable).forEach(message ->
         {
-            if (subscriber.hasReceived(message) || !isRequired.test(message))
+            // The messages between the same two deliveries have to be covered together.
+            final List<Object> hole = List.of(message.key(), message.nodeId(), previousIndex(message));
+            final long missingCount = missingCounts.merge(hole, 1L, Long::sum);
+            if (gapsOf(message).stream().mapToLong(gap -> gap.count() == 0 ? missingCount : gap.count()).sum() <
+                missingCount)
             {
-                continue;
+                losses.add(message);
             }
-
-            final Integer successorId = indexByMessageId.higherKey(message.id());
-            final boolean wasSkipped = subscriber.isOrdered() && isSameStream(message, successorId);
-            if (!isDetectable(message, wasSkipped))
-            {
-                continue;
-            }
-
-            missingByNodeId.merge(message.nodeId(), 1L, Long::sum);
-            final long missingCount = missingByNodeId.entrySet().stream()
-                .filter(entry -> mayBeInStream(message, entry.getKey())).mapToLong(Map.Entry::getValue).sum();
-            if (!isCovered(message, missingCount, wasSkipped ? indexByMessageId.get(successorId) : Integer.MAX_VALUE))
-            {
-                return Optional.of(message);
-            }
-        }
-        return Optional.empty();
+        });
+        return losses;
     }
 
-    /** A process that changes its node ID starts a new stream with its own gaps. An ID of 0 is unknown. */
-    private static boolean mayBeInStream(final Operation message, final long nodeId)
+    /**
+     * Returns the gaps that can refer to a missing message. Such a gap names the message's stream or all streams. It
+     * arrives after the message was published and before the next message is delivered, so that the application can
+     * reload its state in time. It also follows the delivery of the previous message, unless it overtook the backlog of
+     * a slow listener, or the subscriber does not require order.
+     */
+    List<Subscriber.GapNotice> gapsOf(final Operation message)
     {
-        return nodeId == 0 || message.nodeId() == 0 || nodeId == message.nodeId();
+        final int previousIndex = previousIndex(message);
+        return gapByIndex.headMap(nextIndex(message)).entrySet().stream()
+            .filter(entry -> entry.getKey() > previousIndex || mayOvertake(entry.getValue(), message))
+            .map(Map.Entry::getValue)
+            .filter(gap -> gap.timeNs() >= message.startNs())
+            .filter(gap -> gap.nodeId() == 0 || message.nodeId() == 0 || gap.nodeId() == message.nodeId())
+            .toList();
     }
 
-    private boolean isSameStream(final Operation message, final Integer otherId)
+    private boolean mayOvertake(final Subscriber.GapNotice gap, final Operation message)
     {
-        return otherId != null && history.operations.get(otherId).nodeId() == message.nodeId();
+        return !subscriber.isOrdered() || history.faults
+            .at(subscriber.node(), Fault.SLOW_READERS, Interval.at(gap.timeNs()).extend(Timeouts.EVENT_DELAY_NS, 0))
+            .anyMatch(fault -> fault.target().equals(message.key()));
+    }
+
+    private int previousIndex(final Operation message)
+    {
+        return subscriber.isOrdered() ? indexOf(message, deliveriesBeside(message).lowerEntry(message.id()), -1) : -1;
+    }
+
+    private int nextIndex(final Operation message)
+    {
+        return subscriber.isOrdered() ?
+            indexOf(message, deliveriesBeside(message).higherEntry(message.id()), Integer.MAX_VALUE) :
+            Integer.MAX_VALUE;
+    }
+
+    /** A process that changes its node ID starts a new stream, whose messages are not neighbors of the old ones. */
+    private int indexOf(final Operation message, final Map.Entry<Integer, Integer> neighbor, final int fallback)
+    {
+        return neighbor != null && history.operations.get(neighbor.getKey()).nodeId() == message.nodeId() ?
+            neighbor.getValue() : fallback;
+    }
+
+    private TreeMap<Integer, Integer> deliveriesBeside(final Operation message)
+    {
+        return deliveryIndexes.computeIfAbsent(message.key(), ignore -> new TreeMap<>());
     }
 
     /**
@@ -111,35 +148,15 @@ final class StreamView
      * the message may never have been sent, or if no running node has it. A subscriber that has stopped must have
      * detected the loss only if it received a later message of the same stream.
      */
-    private boolean isDetectable(final Operation message, final boolean wasSkipped)
+    private boolean isDetectable(final Operation message)
     {
-        if (wasSkipped)
+        if (nextIndex(message) != Integer.MAX_VALUE)
         {
             return message.isConfirmed() ||
                 history.nodes.stream().anyMatch(node -> node.listener().hasReceived(message));
         }
 
         return subscriber.node().isRunning() && (message.isConfirmed() && publisher.isRunning() ||
-            history.nodes.stream().anyMatch(node -> node.isRunning() && node.listener().hasReceived(message)));
-    }
-
-    /**
-     * Returns true if gap notifications correctly report a lost message. A notification must arrive after the message
-     * was published and before the next message is delivered, so that the application can reload its state in time. The
-     * notifications up to that delivery must report at least as many messages as were lost.
-     */
-    private boolean isCovered(final Operation message, final long missingCount, final int successorIndex)
-    {
-        boolean isNotified = false;
-        long reportedCount = 0;
-        for (final IndexedGap gap : gaps)
-        {
-            if (gap.index < successorIndex && mayBeInStream(message, gap.notice.nodeId()))
-            {
-                isNotified |= gap.notice.timeNs() >= message.startNs();
-                reportedCount += gap.notice.count() == 0 ? missingCount : gap.notice.count();
-            }
-        }
-        return isNotified && reportedCount >= missingCount;
+            history.nodes.stream().anyMatch(node -> node.isRunning() && history.hasStored(node, message)));
     }
 }

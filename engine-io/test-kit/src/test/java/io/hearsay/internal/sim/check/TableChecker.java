@@ -1,5 +1,6 @@
 package io.hearsay.internal.sim.check;
 
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -73,17 +74,18 @@ record TableChecker(History history, Consumer<Violation> report)
         final List<Operation> removals = writes.stream().filter(Operation::isRemoval).toList();
         final List<Operation> candidates = value != null ? List.of(source) : removals;
         final long uncertaintyNs =
-            CLOCK_RESOLUTION_NS + 2 * writes.stream().mapToLong(TableChecker::clockErrorNs).max().orElse(0);
+            CLOCK_RESOLUTION_NS + 2 * writes.stream().mapToLong(this::clockErrorNs).max().orElse(0);
         writes.stream()
             .filter(Operation::isConfirmed)
             .filter(write -> candidates.stream().allMatch(other -> precedes(other, write, uncertaintyNs)))
             // Once its tombstone is purged, a removal applies only to the values that its writer has seen.
             .filter(write -> value == null || !history.mayHavePurged() || write.hasReplaced(source) ||
                 removals.stream().allMatch(removal -> precedes(removal, write, uncertaintyNs)))
-            .filter(this::hasSurvivingReplica).findFirst()
-            .ifPresent(write -> report.accept(new Violation(
-                write.isRemoval() ? Rule.KEY_RESURRECTED : Rule.WRITE_LOST, node, write,
-                "is newer than the stored value, " + source)));
+            .filter(write -> hasSurvivingReplica(write) || hasSurvivingJournal(write))
+            .forEach(write -> report.accept(new Violation(
+                !hasSurvivingReplica(write) ? Rule.JOURNALED_WRITE_LOST :
+                write.isRemoval() ? Rule.KEY_RESURRECTED : Rule.WRITE_LOST,
+                node, write, "is newer than the stored value, " + source)));
     }
 
     /**
@@ -97,20 +99,30 @@ record TableChecker(History history, Consumer<Violation> report)
     }
 
     /** Returns the largest error injected into the writer's clock around the time of a write, or 0 if none. */
-    private static long clockErrorNs(final Operation write)
+    private long clockErrorNs(final Operation write)
     {
-        return write.node().clockErrors.stream()
-            .filter(error -> error.interval().startNs() <= write.endNs() &&
-            write.startNs() <= write.node().afterRunning(error.interval().endNs(), CLOCK_CALIBRATION_NS))
-            .mapToLong(error -> Math.abs(error.errorNs())).max().orElse(0);
+        return history.faults.at(write.node(), EnumSet.of(Fault.Kind.WRONG_CLOCK), Interval.ALWAYS)
+            .filter(error -> error.period().startNs() <= write.endNs() &&
+            write.startNs() <= write.node().afterRunning(error.period().endNs(), CLOCK_CALIBRATION_NS))
+            .mapToLong(error -> Math.abs(error.amountNs())).max().orElse(0);
     }
 
     private boolean hasSurvivingReplica(final Operation write)
     {
+        return history.survivors().stream().anyMatch(node -> hasConfirmed(node, write));
+    }
+
+    private boolean hasSurvivingJournal(final Operation write)
+    {
+        return history.survivors().stream().flatMap(node -> node.lineage().skip(1))
+            .anyMatch(process -> hasConfirmed(process, write) && write.endNs() < history.journaledUntilNs(process));
+    }
+
+    private static boolean hasConfirmed(final NodeHistory node, final Operation write)
+    {
         final NodeHistory writer = write.node();
-        final long untilNs = writer.afterRunning(write.endNs(), ReceiptChecker.EVENT_DELAY_NS);
-        return writer.isRunning() || history.survivors().stream()
-            .flatMap(node -> writer.presenceOf(node).stream())
-            .anyMatch(period -> period.covers(write.startNs(), untilNs));
+        final long untilNs = writer.afterRunning(write.endNs(), Timeouts.EVENT_DELAY_NS);
+        return node == writer ||
+            writer.presenceOf(node).stream().anyMatch(period -> period.covers(write.startNs(), untilNs));
     }
 }

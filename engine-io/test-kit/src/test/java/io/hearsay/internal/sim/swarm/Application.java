@@ -1,28 +1,12 @@
 package io.hearsay.internal.sim.swarm;
 
-import io.hearsay.Endpoint;
-import io.hearsay.Hearsay;
-import io.hearsay.Member;
-import io.hearsay.MemberUnreachableException;
-import io.hearsay.Table;
-import io.hearsay.internal.core.config.EngineProperty;
-import io.hearsay.internal.host.Host;
-import io.hearsay.internal.sim.SimulatedHost;
-import io.hearsay.internal.sim.check.History;
-import io.hearsay.internal.sim.check.Interval;
-import io.hearsay.internal.sim.check.NodeHistory;
-import io.hearsay.internal.sim.check.Operation;
-import io.hearsay.internal.sim.check.Responder;
-import io.hearsay.internal.sim.check.Subscriber;
-import org.agrona.LangUtil;
-
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
@@ -31,20 +15,51 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
+
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.hearsay.Hearsay;
+import io.hearsay.Member;
+import io.hearsay.Message;
+import io.hearsay.Table;
+import io.hearsay.cache.NearCache;
+import io.hearsay.internal.core.config.EngineProperty;
+import io.hearsay.internal.host.Host;
+import io.hearsay.internal.sim.SimulatedHost;
+import io.hearsay.internal.sim.check.Fault;
+import io.hearsay.internal.sim.check.History;
+import io.hearsay.internal.sim.check.Interval;
+import io.hearsay.internal.sim.check.NodeHistory;
+import io.hearsay.internal.sim.check.Operation;
+import io.hearsay.internal.sim.check.Responder;
+import io.hearsay.internal.sim.check.Subscriber;
+import org.agrona.LangUtil;
 
 /** The service on each simulated node. It uses only the public API and records everything that it observes. */
 final class Application
 {
-    static final String TOPIC = "events";
     static final String TABLE = "values";
 
     /** The places where Hearsay calls application code. */
     enum Callback
     {
-        LISTENER, SECOND_LISTENER, RESPONDER, WATCHER, MEMBER_LISTENER, DEPENDENT_STAGE, ERROR_HANDLER
+        LISTENER, SECOND_LISTENER, RESPONDER, WATCHER, MEMBER_LISTENER, DEPENDENT_STAGE, ERROR_HANDLER;
+
+        /** Returns the topic or endpoint that this callback reads, or else its name. */
+        private String target()
+        {
+            return this == LISTENER || this == SECOND_LISTENER ? Subscriber.EVENTS :
+                this == RESPONDER ? Responder.ECHO.name() : name();
+        }
+
+        private boolean isReader()
+        {
+            return this != DEPENDENT_STAGE && this != ERROR_HANDLER;
+        }
     }
 
+    /** The key of a cache entry that is never invalidated, so that only a clear can remove it. */
+    private static final String SENTINEL = "sentinel";
     private static final int TASKS_PER_CYCLE = 256;
     private static final long SAMPLE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -53,17 +68,25 @@ final class Application
     private final SimulatedHost host;
     private final LongSupplier clock;
     private final Queue<Runnable> tasks = new ArrayDeque<>();
+    /** Bulk messages have a separate thread, so that their back pressure does not block the other operations. */
+    private final Queue<Runnable> bulkTasks = new ArrayDeque<>();
+    private final Map<String, Fault> slowListeners = new HashMap<>();
     private final Map<Callback, Runnable> injected = new EnumMap<>(Callback.class);
     private final Map<String, String> watchedTable = new TreeMap<>();
     private final Set<Long> addressedIds = new HashSet<>();
     private final Hearsay hearsay;
     private final Table<String> table;
+    private final NearCache<String, String> cache;
     private long sampleNs;
-    private Application awaitedByResponder;
+    /** The latest time at which the cache had the sentinel. */
+    private long cachedNs = History.NEVER;
     private long blockedUntilNs;
     private boolean isClosed;
 
-    Application(final History history, final NodeHistory node, final SimulatedHost host, final LongSupplier clock)
+    /** Starts a node. The values are those that its seed has now. */
+    Application(
+        final History history, final NodeHistory node, final SimulatedHost host, final LongSupplier clock,
+        final Map<String, String> seedValues)
     {
         this.history = history;
         this.node = node;
@@ -71,11 +94,30 @@ final class Application
         this.clock = clock;
         hearsay = Hearsay.builder().onError(this::onError).build();
         table = hearsay.table(TABLE);
-        registerListeners(node.subscribe("the listener", true, nowNs()));
+        cache = NearCache.create(hearsay, "cache", Caffeine.newBuilder().executor(Runnable::run));
+        hearsay.onState(state -> onState(state, seedValues));
+        registerListeners(node.listener());
         registerResponders();
         hearsay.start();
         node.addNodeId(hearsay.engine().nodeId());
-        host.tryRun(this::doWork, tasks::clear);
+        host.tryRun(this::doWork, () -> tasks.isEmpty() && !isClosed ? sampleNs - nowNs() : 0, tasks::clear);
+        host.tryRun(
+            () -> run(bulkTasks), () -> bulkTasks.isEmpty() && !isClosed ? Long.MAX_VALUE : 0, bulkTasks::clear);
+    }
+
+    private void onState(final Hearsay.State state, final Map<String, String> seedValues)
+    {
+        if (state == Hearsay.State.RUNNING && node.readyNs() == History.NEVER && node.isRunning())
+        {
+            node.onReady(nowNs());
+            seedValues.forEach((key, value) ->
+            {
+                if (!value.equals(table.get(key)))
+                {
+                    node.writesMissingWhenReady.add(history.find(value));
+                }
+            });
+        }
     }
 
     private void registerListeners(final Subscriber subscriber)
@@ -89,30 +131,50 @@ final class Application
             }
         });
         hearsay.onGap(gap -> subscriber.add(new Subscriber.GapNotice(nowNs(), gap.nodeId(), gap.count(), gap.cause())));
-        hearsay.topic(TOPIC).subscribe(message ->
-        {
-            if (!host.isDead())
-            {
-                subscriber.add(new Subscriber.Delivery(
-                    nowNs(), history.find(message.value()), message.sender().nodeId(), isKnown(message.sender())));
-                enter(Callback.LISTENER);
-            }
-        });
+        hearsay.topic(Subscriber.EVENTS).subscribe(message -> onMessage(message, () -> enter(Callback.LISTENER)));
+        hearsay.topic(Subscriber.BULK).subscribe(message -> onMessage(message, () -> {}));
         table.watch(change ->
         {
             watchedTable.compute(change.key(), (ignore, previous) -> change.newValue());
             enter(Callback.WATCHER);
         });
-        hearsay.topic(TOPIC).subscribe(message -> enter(Callback.SECOND_LISTENER));
+        hearsay.topic(Subscriber.EVENTS).subscribe(message -> enter(Callback.SECOND_LISTENER));
         hearsay.onMember((event, member) -> enter(Callback.MEMBER_LISTENER));
+    }
+
+    private void onMessage(final Message<String> message, final Runnable work)
+    {
+        if (host.isDead())
+        {
+            return;
+        }
+
+        final Operation operation = history.find(message.value());
+        node.listener().add(
+            new Subscriber.Delivery(nowNs(), operation, message.sender().nodeId(), isKnown(message.sender())));
+        node.listener().process(operation, () ->
+        {
+            work.run();
+            takeTime(message.topic());
+        }, () -> !host.isDead());
+    }
+
+    private void takeTime(final String topic)
+    {
+        final Fault slowness = slowListeners.get(topic);
+        if (slowness != null && nowNs() < slowness.period().endNs())
+        {
+            host.pause(slowness.amountNs());
+        }
     }
 
     private void registerResponders()
     {
         hearsay.endpoint(Responder.ECHO.name()).serveSync(request ->
         {
-            history.find(request.value()).onExecuted();
+            history.find(request.value()).onExecuted(node);
             enter(Callback.RESPONDER);
+            takeTime(Responder.ECHO.name());
             return request.value();
         });
         hearsay.endpoint(Responder.RETURNING_NOTHING.name()).serveSync(request -> null);
@@ -169,19 +231,34 @@ final class Application
 
     boolean isIdle()
     {
-        return tasks.isEmpty();
+        return tasks.isEmpty() && bulkTasks.isEmpty();
     }
 
     void publish(final int count, final int length)
     {
+        publish(tasks, Subscriber.EVENTS, count, length);
+    }
+
+    void publishBulk(final int count, final int length)
+    {
+        publish(bulkTasks, Subscriber.BULK, count, length);
+    }
+
+    private void publish(final Queue<Runnable> queue, final String topic, final int count, final int length)
+    {
         for (int i = 0; i < count; i++)
         {
-            submit(() ->
+            submit(queue, () ->
             {
-                final Operation operation = begin(Operation.Type.PUBLISH, TOPIC, length);
-                track(operation, hearsay.topic(TOPIC).publish(operation.payload()));
+                final Operation operation = begin(Operation.Type.PUBLISH, topic, length);
+                track(operation, hearsay.topic(topic).publish(operation.payload()));
             });
         }
+    }
+
+    void invalidate(final String key)
+    {
+        submit(() -> track(begin(Operation.Type.INVALIDATE, key, 0), cache.invalidate(key)));
     }
 
     void put(final String key, final int length)
@@ -253,18 +330,38 @@ final class Application
         submit(() -> sendRequest(target, responder, length));
     }
 
+    void requestInBulk(final Application target, final int count, final int length)
+    {
+        IntStream.range(0, count).forEach(i -> submit(bulkTasks, () -> sendRequest(target, Responder.ECHO, length)));
+    }
+
+    void requestAny(final int length)
+    {
+        submit(() ->
+        {
+            final Operation operation = begin(Operation.Type.REQUEST, Responder.ECHO.name(), length);
+            operation.onAddressed(null);
+            track(
+                operation, hearsay.endpoint(operation.key()).requestAny(operation.payload(), History.REQUEST_TIMEOUT));
+        });
+    }
+
+    /** Makes the listener of a topic or endpoint take a fixed time for each message during a period. */
+    void slowDown(final String topic, final Duration perMessage, final Interval period)
+    {
+        final Fault fault = new Fault(Fault.Kind.SLOW_LISTENER, Set.of(node), period, perMessage.toNanos(), topic);
+        slowListeners.put(topic, fault);
+        history.faults.add(fault);
+    }
+
     /** Makes the next call of a callback block. */
     void block(final Callback callback, final Duration duration)
     {
-        history.onDisruption(nowNs());
         injected.put(callback, () ->
         {
             final Interval period = new Interval(nowNs(), nowNs() + duration.toNanos());
             blockedUntilNs = Math.max(blockedUntilNs, period.endNs());
-            if (callback != Callback.DEPENDENT_STAGE && callback != Callback.ERROR_HANDLER)
-            {
-                node.blockedListeners.add(period);
-            }
+            addFault(callback.isReader() ? Fault.Kind.BLOCKED_READER : Fault.Kind.BLOCKED_STAGE, period, callback);
             host.pause(duration.toNanos());
         });
     }
@@ -272,41 +369,35 @@ final class Application
     /** Makes the next call of a callback throw, even a checked exception or an error. */
     void fail(final Callback callback, final Function<String, Throwable> factory)
     {
-        if (callback == Callback.RESPONDER)
+        injected.put(callback, () ->
         {
-            history.onDisruption(nowNs());
-        }
-        injected.put(callback, () -> LangUtil.rethrowUnchecked(factory.apply(Responder.THROWING.reason())));
+            addFault(Fault.Kind.THROWING_CALLBACK, Interval.at(nowNs()), callback);
+            LangUtil.rethrowUnchecked(factory.apply(Responder.THROWING.reason()));
+        });
     }
 
-    /**
-     * Makes the next call of a callback send a request and wait for its outcome. A request handler serves one request
-     * at a time, so handlers that wait for each other are a fault of the application that only a timeout resolves.
-     */
+    /** Makes the next call of a callback send a request and wait for its outcome. */
     void joinIn(final Callback callback, final Application target)
     {
         injected.put(callback, () ->
         {
-            final boolean isResponder = callback == Callback.RESPONDER;
-            awaitedByResponder = isResponder ? target : awaitedByResponder;
-            if (isResponder && isResponderDeadlocked())
-            {
-                history.onDisruption(nowNs());
-            }
             final long startNs = nowNs();
-            sendRequest(target, Responder.ECHO, 16).handle((result, error) -> result).join();
-            if (callback != Callback.DEPENDENT_STAGE && callback != Callback.ERROR_HANDLER)
+            try
             {
-                node.waitingListeners.add(new Interval(startNs, nowNs()));
+                sendRequest(target, Responder.ECHO, 16).handle((result, error) -> result).join();
             }
-            awaitedByResponder = isResponder ? null : awaitedByResponder;
+            finally
+            {
+                addFault(
+                    callback.isReader() ? Fault.Kind.WAITING_CALLBACK : Fault.Kind.BLOCKED_STAGE,
+                    new Interval(startNs, nowNs()), callback);
+            }
         });
     }
 
-    private boolean isResponderDeadlocked()
+    private void addFault(final Fault.Kind kind, final Interval period, final Callback callback)
     {
-        return Stream.iterate(awaitedByResponder, Objects::nonNull, other -> other.awaitedByResponder)
-            .limit(history.nodes.size()).anyMatch(other -> other == this);
+        history.faults.add(new Fault(kind, Set.of(node), period, 0, callback.target()));
     }
 
     /** Discards the injected faults and the operations that have not begun. */
@@ -314,18 +405,20 @@ final class Application
     {
         injected.clear();
         tasks.clear();
+        bulkTasks.clear();
     }
 
     void close()
     {
-        node.onClosing(nowNs());
         cancelPending();
         submit(() ->
         {
             hearsay.close();
             isClosed = true;
+            host.wake();
             node.onClosed(nowNs());
         });
+        node.onClosing(nowNs());
     }
 
     void kill()
@@ -358,16 +451,18 @@ final class Application
         }
     }
 
+    /** Sends a request, unless this node does not list the target as a member. */
     private CompletableFuture<String> sendRequest(final Application target, final Responder responder, final int length)
     {
-        final Operation operation = begin(Operation.Type.REQUEST, responder.name(), length);
-        final String id = HexFormat.of().toHexDigits(target.hearsay.engine().nodeId());
-        final Endpoint<String, String> endpoint = hearsay.endpoint(responder.name());
-        final CompletableFuture<String> response = hearsay.member(id)
-            .map(member -> endpoint.request(member, operation.payload(), History.REQUEST_TIMEOUT))
-            .orElseGet(() -> CompletableFuture.failedFuture(new MemberUnreachableException("No member matches " + id)));
-        track(operation, response);
-        return response;
+        return hearsay.member(HexFormat.of().toHexDigits(target.hearsay.engine().nodeId())).map(member ->
+        {
+            final Operation operation = begin(Operation.Type.REQUEST, responder.name(), length);
+            operation.onAddressed(target.node);
+            final CompletableFuture<String> response =
+                hearsay.endpoint(responder.name()).request(member, operation.payload(), History.REQUEST_TIMEOUT);
+            track(operation, response);
+            return response;
+        }).orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 
     private Operation begin(final Operation.Type type, final String key, final int length)
@@ -393,26 +488,53 @@ final class Application
 
     private void submit(final Runnable task)
     {
-        tasks.add(task);
-        host.wake();
+        submit(tasks, task);
+    }
+
+    private void submit(final Queue<Runnable> queue, final Runnable task)
+    {
+        if (node.isRunning())
+        {
+            queue.add(task);
+            host.wake();
+        }
     }
 
     private int doWork()
     {
-        if (nowNs() >= sampleNs && node.isRunning())
+        if (nowNs() >= sampleNs)
         {
             sampleNs = nowNs() + SAMPLE_INTERVAL_NS;
-            node.addNodeId(hearsay.engine().nodeId());
-            if (nowNs() < blockedUntilNs)
+            if (node.isRunning())
             {
-                node.health.add(new NodeHistory.HealthSample(nowNs(), hearsay.health().problems()));
+                sample();
             }
         }
+        return run(tasks);
+    }
 
-        int work = 0;
-        while (work < TASKS_PER_CYCLE && !tasks.isEmpty())
+    private void sample()
+    {
+        node.addNodeId(hearsay.engine().nodeId());
+        if (nowNs() < blockedUntilNs)
         {
-            tasks.remove().run();
+            node.health.add(new NodeHistory.HealthSample(nowNs(), hearsay.health().problems()));
+        }
+
+        if (cache.getIfPresent(SENTINEL) == null && cachedNs != History.NEVER)
+        {
+            node.cacheClears.add(new Interval(cachedNs, nowNs()));
+        }
+        cache.get(SENTINEL, key -> key);
+        cachedNs = cache.getIfPresent(SENTINEL) == null ? History.NEVER : nowNs();
+    }
+
+    private int run(final Queue<Runnable> queue)
+    {
+        int work = 0;
+        while (work < TASKS_PER_CYCLE && !queue.isEmpty())
+        {
+            queue.remove().run();
             work++;
         }
         return isClosed ? Host.TERMINATED : work;

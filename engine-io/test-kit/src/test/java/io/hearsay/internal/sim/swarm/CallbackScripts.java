@@ -2,12 +2,13 @@ package io.hearsay.internal.sim.swarm;
 
 import java.io.IOException;
 import java.util.EnumSet;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.List;
 import java.util.stream.IntStream;
 
-import io.hearsay.Hearsay;
-import io.hearsay.Member;
+import io.hearsay.internal.sim.check.History;
+import io.hearsay.internal.sim.check.Operation;
 import io.hearsay.internal.sim.check.Responder;
+import io.hearsay.internal.sim.check.Subscriber;
 import io.hearsay.internal.sim.swarm.Application.Callback;
 
 import static java.time.Duration.ofDays;
@@ -41,37 +42,30 @@ final class CallbackScripts
         final int count = keepsPublishing ? 9_000 : 6_000;
         final Application node = cluster.start(2).node(1);
         final Application publisher = cluster.node(0);
-        final AtomicInteger received = new AtomicInteger();
-        final AtomicInteger confirmed = new AtomicInteger();
-        node.hearsay().topic("slow").subscribe(message ->
-        {
-            received.incrementAndGet();
-            node.host().pause(ofMillis(10).toNanos());
-        });
-        final String payload = "x".repeat(10_000);
+        final long startNs = cluster.nowNs();
+        cluster.slowListener(1, Subscriber.BULK, ofMillis(10), ofMillis(10L * count));
         for (int i = 0; i < count; i++)
         {
-            publisher.hearsay().topic("slow").publish(payload).thenRun(confirmed::incrementAndGet);
-            if (keepsPublishing ? i % 10 == 0 : i == 2_000)
-            {
-                node.hearsay().topic("other").publish("");
-            }
+            publisher.publishBulk(1, 10_000);
+            node.publish((keepsPublishing ? i % 10 == 0 : i == 2_000) ? 1 : 0, 10);
             cluster.run(ofMillis(keepsPublishing || i < 2_500 ? 1 : 10));
         }
 
-        cluster.run(ofMillis(10L * (count - received.get())));
-        cluster.run(ofSeconds(1));
+        cluster.run(ofMillis(10L * count).minusNanos(cluster.nowNs() - startNs).plusSeconds(1));
+        final List<Operation> confirmed = cluster.history().operations.stream()
+            .filter(message -> message.key().equals(Subscriber.BULK) && message.isConfirmed()).toList();
         assertEquals(0, cluster.counter("slow-clients-disconnected"));
-        assertEquals(confirmed.get(), received.get());
-        assertTrue(confirmed.get() > 0.99 * count, "Too many messages were refused: " + (count - confirmed.get()));
+        assertTrue(confirmed.stream().allMatch(node.node().listener()::hasReceived));
+        assertTrue(confirmed.size() > 0.99 * count, "Too many messages were refused: " + (count - confirmed.size()));
     }
 
     /** Makes a listener fall behind, although none of its calls is slow enough to be reported as blocked. */
     static void listenerFallsBehind(final Cluster cluster)
     {
         final Application node = cluster.start(2).node(1);
-        node.hearsay().topic("slow").subscribe(message -> node.host().pause(ofMillis(500).toNanos()));
-        IntStream.range(0, 40).forEach(i -> cluster.node(0).hearsay().topic("slow").publish(""));
+        cluster.slowListener(1, Subscriber.BULK, ofMillis(500), ofSeconds(20));
+        cluster.node(0).publishBulk(40, 10);
+        Traffic.small(cluster, ofMillis(200));
         cluster.run(ofSeconds(10));
         assertFalse(node.hearsay().health().isHealthy());
         assertFalse(node.node().errors.isEmpty());
@@ -100,15 +94,14 @@ final class CallbackScripts
     static void requestsExpireInQueue(final Cluster cluster)
     {
         final Application node = cluster.start(2).node(1);
-        node.hearsay().endpoint("slow").serveSync(request ->
-        {
-            node.host().pause(ofMillis(100).toNanos());
-            return "";
-        });
-        final Hearsay requester = cluster.node(0).hearsay();
-        final Member target = requester.member("n1").orElseThrow();
-        IntStream.range(0, 1_000).forEach(i -> requester.endpoint("slow").request(target, "", ofSeconds(1)));
+        cluster.slowListener(1, Responder.ECHO.name(), ofMillis(100), ofSeconds(10));
+        IntStream.range(0, 1_000).forEach(i -> cluster.node(0).request(node, Responder.ECHO, 10));
+        cluster.run(History.REQUEST_TIMEOUT.plusSeconds(1));
+
         cluster.node(0).request(node, Responder.ECHO, 100);
+        cluster.run(ofSeconds(1));
+        final List<Operation> operations = cluster.history().operations;
+        assertTrue(operations.get(operations.size() - 1).isConfirmed());
     }
 
     static void callbacksNeverReturn(final Cluster cluster)

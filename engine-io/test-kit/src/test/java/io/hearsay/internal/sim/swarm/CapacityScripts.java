@@ -3,6 +3,7 @@ package io.hearsay.internal.sim.swarm;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 
+import io.hearsay.internal.sim.check.Subscriber;
 import io.hearsay.internal.simnet.SimulatedLink;
 
 import static java.time.Duration.ofSeconds;
@@ -25,12 +26,21 @@ final class CapacityScripts
     static void logAndRings(final Cluster cluster)
     {
         start(cluster, Capacity.LOG, Capacity.PUBLICATION_RING, Capacity.DELIVERY_RING);
-        new PollingSubscriber(cluster, cluster.node(1), PollingSubscriber.Mode.ORDERED).stall(ofSeconds(20));
-        new PollingSubscriber(cluster, cluster.node(2), PollingSubscriber.Mode.OBSERVER).stall(ofSeconds(20));
+        new PollingSubscriber(cluster, cluster.node(1), Subscriber.Mode.ORDERED).stall(ofSeconds(20));
+        new PollingSubscriber(cluster, cluster.node(2), Subscriber.Mode.OBSERVER).stall(ofSeconds(20));
         cluster.running().forEach(node -> node.publish(1_000, 1_000));
         awaitCounters(
             cluster, "publish-back-pressured", "delivery-back-pressured", "slow-clients-disconnected",
             "observers-missed");
+    }
+
+    /** A client that keeps the log full for less time than the stall rule allows must lose nothing. */
+    static void shortStallWithFullLog(final Cluster cluster)
+    {
+        start(cluster, Capacity.LOG);
+        new PollingSubscriber(cluster, cluster.node(1), Subscriber.Mode.ORDERED).stall(ofSeconds(4));
+        cluster.node(0).publish(300, 20_000);
+        awaitCounters(cluster, "delivery-back-pressured");
     }
 
     static void windows(final Cluster cluster)
@@ -90,7 +100,7 @@ final class CapacityScripts
     {
         start(cluster, Capacity.CLIENTS);
         assertThrows(IllegalStateException.class, () -> IntStream.range(0, 4)
-            .forEach(i -> new PollingSubscriber(cluster, cluster.node(1), PollingSubscriber.Mode.ORDERED)));
+            .forEach(i -> new PollingSubscriber(cluster, cluster.node(1), Subscriber.Mode.ORDERED)));
         awaitCounters(cluster, "clients-rejected");
     }
 

@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,17 +17,20 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.EngineProperty;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.sim.SimulatedDisk;
 import io.hearsay.internal.sim.SimulatedHost;
 import io.hearsay.internal.sim.Simulation;
+import io.hearsay.internal.sim.check.Fault;
 import io.hearsay.internal.sim.check.History;
 import io.hearsay.internal.sim.check.Interval;
 import io.hearsay.internal.sim.check.NodeHistory;
+import io.hearsay.internal.sim.check.Subscriber;
 import io.hearsay.internal.sim.check.Violation;
-import io.hearsay.internal.simnet.SimulatedClock;
 import org.agrona.CloseHelper;
 
 import static java.time.Duration.ofMillis;
@@ -36,8 +40,8 @@ import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * A simulated deployment with a fixed number of node positions, called slots. Each slot runs one process at a time. A
- * process starts with one seed address, and uses default options unless the scenario overrides them.
+ * A simulated deployment with numbered node positions, called slots. Each slot runs one process at a time. A process
+ * starts with one seed address, and uses default options unless the scenario overrides them.
  */
 final class Cluster implements AutoCloseable
 {
@@ -45,6 +49,11 @@ final class Cluster implements AutoCloseable
     private static final Duration SETTLING_TIME = ofSeconds(35);
     /** Time allowed for a full sender table to drain. Entries stay until their packets are too old to replay. */
     private static final Duration SENDER_EXPIRY = ofMinutes(5);
+    /** Time for the peers to notice that an address no longer responds, and to validate the new one. */
+    private static final Duration ADDRESS_VALIDATION = ofSeconds(5);
+    /** The largest step of a clock that cannot change the node ID, and the largest skew that peers accept. */
+    private static final Duration MAX_CLOCK_STEP = ofMillis(900);
+    private static final Duration MAX_CLOCK_SKEW = ofSeconds(55);
     private static final Duration STEP = ofMillis(20);
     /**
      * Sleep interval of idle threads while a long period is simulated. It must be shorter than the timeout after which
@@ -56,14 +65,21 @@ final class Cluster implements AutoCloseable
     private final History history = new History();
     private final NetworkFaults network;
     private final Map<String, String> options = new TreeMap<>();
+    private final Map<String, Long> sizes = new HashMap<>();
     private final List<Application> slots = new ArrayList<>();
     private final Map<Application, String> seedByProcess = new LinkedHashMap<>();
-    private final BitSet journals = new BitSet();
+    private final Map<Integer, SimulatedDisk> disks = new HashMap<>();
+    private final Map<Application, Duration> skews = new HashMap<>();
+    private final Map<Integer, Long> diskFaultEndsNs = new HashMap<>();
+    private final BitSet retired = new BitSet();
     private final List<String> log = new ArrayList<>();
     private final LogCapture logCapture = new LogCapture(this::onLogged);
     private Certificates certificates;
     private long faultsEndNs;
     private int zoneCount;
+    private int initialSize;
+    private int nodeIdCount;
+    private boolean isFinishing;
 
     Cluster(final long seed)
     {
@@ -71,10 +87,16 @@ final class Cluster implements AutoCloseable
         network = new NetworkFaults(this, simulation.network());
     }
 
-    Cluster option(final String name, final Object value)
+    Cluster option(final String name, final long value)
+    {
+        sizes.put(EngineOption.PREFIX + name, value);
+        return option(name, Long.toString(value));
+    }
+
+    Cluster option(final String name, final String value)
     {
         log("option " + name + "=" + value);
-        options.put(EngineOption.PREFIX + name, value.toString());
+        options.put(EngineOption.PREFIX + name, value);
         return this;
     }
 
@@ -86,9 +108,8 @@ final class Cluster implements AutoCloseable
     /** Assigns later nodes round-robin to zones, so that their broadcasts are relayed. */
     Cluster zones(final int count)
     {
-        log("nodes are in " + count + " zones");
+        log("nodes are in " + Math.max(1, count) + " zones");
         zoneCount = count;
-
         return this;
     }
 
@@ -103,17 +124,28 @@ final class Cluster implements AutoCloseable
     Cluster useJournal(final int slot)
     {
         log("slot " + slot + " has a journal");
-        journals.set(slot);
+        disks.put(slot, simulation.newDisk("journal-" + slot));
         return this;
+    }
+
+    Cluster useJournals(final int count)
+    {
+        IntStream.range(0, count).forEach(this::useJournal);
+        return this;
+    }
+
+    boolean hasJournal(final int slot)
+    {
+        return disks.containsKey(slot);
     }
 
     /** Starts nodes that all have the first one as their seed, and measures the fault-free performance. */
     Cluster start(final int count)
     {
-        final String seed = simulation.newAddress();
+        initialSize = count;
         for (int slot = 0; slot < count; slot++)
         {
-            slots.add(launch(slot, slot == 0 ? seed : simulation.newAddress(), slot == 0 ? "" : seed));
+            slots.add(launch(slot, simulation.newAddress(), slot == 0 ? null : node(0)));
         }
         runUntil(() -> slots.stream().allMatch(node -> node.hearsay().awaitMembers(count, Duration.ZERO)));
         run(ofSeconds(1));
@@ -163,7 +195,7 @@ final class Cluster implements AutoCloseable
     {
         if (node(slot).node().isRunning())
         {
-            disrupt(node(slot) + " is killed", Duration.ZERO);
+            log(node(slot) + " is killed");
             node(slot).kill();
         }
     }
@@ -172,7 +204,7 @@ final class Cluster implements AutoCloseable
     {
         if (node(slot).node().isRunning())
         {
-            disrupt(node(slot) + " closes", Duration.ZERO);
+            log(node(slot) + " closes");
             node(slot).close();
         }
     }
@@ -189,39 +221,139 @@ final class Cluster implements AutoCloseable
         return relaunch(slot, simulation.newAddress());
     }
 
+    /** Starts a process in a new slot. */
+    Application scaleUp()
+    {
+        slots.add(launch(size(), simulation.newAddress(), oldest().orElse(null)));
+        return node(size() - 1);
+    }
+
+    /** Closes a process that is not replaced. */
+    void scaleDown(final int slot)
+    {
+        stop(slot);
+        retired.set(slot);
+    }
+
+    private boolean isRetired(final int slot)
+    {
+        return retired.get(slot);
+    }
+
+    /** Restarts a process as a deployment tool does: it closes the process, and waits until the next one is ready. */
+    void redeploy(final int slot, final Duration downtime)
+    {
+        stop(slot);
+        if (runUntil(node(slot)::hasEnded))
+        {
+            run(downtime);
+            awaitReady(restart(slot));
+        }
+    }
+
+    void awaitReady(final Application process)
+    {
+        runUntil(() -> process.node().readyNs() != History.NEVER);
+    }
+
     /** Changes the source address of a running node, as a NAT does when its mapping changes. */
     void move(final int slot)
     {
-        disrupt(node(slot) + " changes its address", Duration.ZERO);
+        inject(Fault.Kind.NEW_ADDRESS, slot, "changes its address", ADDRESS_VALIDATION);
         node(slot).host().transport().move(simulation.newAddress());
         network.attach(node(slot).host().transport().address(), node(slot).node());
     }
 
     void pause(final int slot, final Duration duration)
     {
-        node(slot).node().pauses.add(disrupt(node(slot) + " pauses", duration));
+        inject(Fault.Kind.PAUSE, slot, "pauses", duration);
         node(slot).host().suspend(duration);
     }
 
     /** Steps the wall clock of a node, and corrects it after a time. */
     void skewClock(final int slot, final Duration skew, final Duration duration)
     {
-        final SimulatedClock clock = node(slot).host().clock();
-        final Interval period = disrupt("the clock of " + node(slot) + " is wrong by " + skew, duration);
-        node(slot).node().clockErrors.add(new NodeHistory.ClockError(period, skew.toNanos()));
-        clock.skewUs(skew.toNanos() / 1_000);
-        schedule(duration, () -> clock.skewUs(0));
+        final Application process = node(slot);
+        final Interval period = step("the clock of " + process + " is wrong by " + skew, duration);
+        history.faults.add(new Fault(Fault.Kind.WRONG_CLOCK, Set.of(process.node()), period, skew.toNanos(), ""));
+        if (skew.abs().compareTo(MAX_CLOCK_SKEW) > 0)
+        {
+            history.faults.add(new Fault(Fault.Kind.EXCESSIVE_SKEW, Set.of(process.node()), period));
+        }
+        stepClock(process, skew);
+        schedule(duration, () -> stepClock(process, Duration.ZERO));
     }
 
-    /** Records a fault that justifies gaps and failed futures, and returns its period. */
-    Interval disrupt(final String description, final Duration duration)
+    private void stepClock(final Application process, final Duration skew)
     {
-        history.onDisruption(nowNs());
-        return fault(description, duration);
+        if (skew.minus(skews.getOrDefault(process, Duration.ZERO)).abs().compareTo(MAX_CLOCK_STEP) > 0)
+        {
+            final Interval renewal =
+                new Interval(nowNs(), process.node().afterRunning(nowNs(), ofSeconds(1).toNanos()));
+            history.faults.add(new Fault(Fault.Kind.CLOCK_STEP, Set.of(process.node()), renewal));
+            onNewNodeId(process.node());
+        }
+        skews.put(process, skew);
+        process.host().clock().skewUs(skew.toNanos() / 1_000);
     }
 
-    /** Records a fault that {@link #finish()} waits for, and returns its period. */
-    Interval fault(final String description, final Duration duration)
+    void slowListener(final int slot, final String topic, final Duration perMessage, final Duration duration)
+    {
+        node(slot).slowDown(
+            topic, perMessage, step("the " + topic + " listener of " + node(slot) + " takes " + perMessage, duration));
+    }
+
+    /** Lets a process run for only a part of each period, like a container at its CPU limit. */
+    void limitCpu(final int slot, final Duration runTime, final Duration period, final Duration duration)
+    {
+        // A message and its ACK can each wait for a period, and so can a short queue before them.
+        history.faults.add(new Fault(
+            Fault.Kind.SLOW_CPU, Set.of(node(slot).node()),
+            step(node(slot) + " runs for " + runTime + " of every " + period, duration), 4 * period.toNanos(), ""));
+        node(slot).host().limitCpu(runTime, period, duration);
+    }
+
+    void fillDisk(final int slot, final Duration duration)
+    {
+        injectAtDisk(Fault.Kind.FULL_DISK, slot, "is full", duration);
+        disks.get(slot).fill(duration);
+    }
+
+    void hangDisk(final int slot, final Duration duration)
+    {
+        injectAtDisk(Fault.Kind.HUNG_DISK, slot, "hangs", duration);
+        disks.get(slot).hang(duration);
+    }
+
+    /** Kills a process, and discards the writes that its disk has not synced. */
+    void losePower(final int slot)
+    {
+        kill(slot);
+        inject(Fault.Kind.POWER_FAILURE, slot, "loses power", Duration.ZERO);
+        disks.get(slot).losePower();
+    }
+
+    /** Returns true if a slot's disk is neither full nor hung. A process is started only on such a disk. */
+    private boolean isDiskUsable(final int slot)
+    {
+        return nowNs() >= diskFaultEndsNs.getOrDefault(slot, 0L);
+    }
+
+    private void injectAtDisk(final Fault.Kind kind, final int slot, final String description, final Duration duration)
+    {
+        diskFaultEndsNs.merge(slot, inject(kind, slot, "has a disk that " + description, duration).endNs(), Math::max);
+    }
+
+    /** Records a fault of one node, and returns its period. */
+    Interval inject(final Fault.Kind kind, final int slot, final String description, final Duration duration)
+    {
+        final Interval period = step(node(slot) + " " + description, duration);
+        history.faults.add(new Fault(kind, Set.of(node(slot).node()), period));
+        return period;
+    }
+
+    /** Logs a step whose end {@link #finish()} waits for, and returns its period. */
+    Interval step(final String description, final Duration duration)
     {
         log(description + (duration.isZero() ? "" : " for " + History.format(duration.toNanos())));
         faultsEndNs = Math.max(faultsEndNs, nowNs() + duration.toNanos());
@@ -266,9 +398,16 @@ final class Cluster implements AutoCloseable
         return condition.getAsBoolean();
     }
 
+    /** Returns true once the script has ended, which also ends its continuous traffic. */
+    boolean isFinishing()
+    {
+        return isFinishing;
+    }
+
     /** Waits for the faults to end, replaces stopped nodes, lets the cluster recover, and runs every checker. */
     List<Violation> finish()
     {
+        isFinishing = true;
         runUntil(() -> slots.stream().allMatch(Application::isIdle));
         running().forEach(Application::cancelPending);
         final long unblockedNs = slots.stream().mapToLong(Application::blockedUntilNs)
@@ -279,7 +418,7 @@ final class Cluster implements AutoCloseable
         unreachable(this::knowsAddress).forEach(orphan -> kill(slots.indexOf(orphan)));
         for (int slot = 0; slot < size(); slot++)
         {
-            if (!node(slot).node().isRunning() && runUntil(node(slot)::hasEnded))
+            if (!node(slot).node().isRunning() && !isRetired(slot) && runUntil(node(slot)::hasEnded))
             {
                 replace(slot);
             }
@@ -288,7 +427,6 @@ final class Cluster implements AutoCloseable
         freeTableSpace();
 
         log("the cluster has had time to recover");
-        history.onRecovered(nowNs());
         history.performance.add(PerformanceProbe.measure(this));
         seedByProcess.keySet().forEach(Application::recordFinalState);
         return history.check(nowNs());
@@ -302,7 +440,7 @@ final class Cluster implements AutoCloseable
             assertTrue(
                 running().stream().filter(node -> !node.isDegraded()).map(Application::values).distinct().count() <= 1,
                 "Replicas differ although they are not degraded");
-            disrupt("the bulk data is removed", Duration.ZERO);
+            log("the bulk data is removed");
             history.onKeyChurn();
             final Set<String> removed = new HashSet<>();
             running().forEach(node -> node.values().keySet().stream()
@@ -333,7 +471,7 @@ final class Cluster implements AutoCloseable
     private boolean knowsAddress(final Application process, final Application other)
     {
         final boolean startedTogether = Math.max(
-            history.nodes.indexOf(process.node()), history.nodes.indexOf(other.node())) < size();
+            history.nodes.indexOf(process.node()), history.nodes.indexOf(other.node())) < initialSize;
         return hasAsSeed(process, other) ||
             !other.hasMoved() &&
             (startedTogether || !process.node().presenceOf(other.node()).isEmpty() && process.hasAddressOf(other));
@@ -346,12 +484,59 @@ final class Cluster implements AutoCloseable
 
     private Application relaunch(final int slot, final String address)
     {
-        final String seed = oldest().map(process -> process.host().transport().address()).orElse("");
-        slots.set(slot, launch(slot, address, seed));
+        if (!isDiskUsable(slot))
+        {
+            run(ofNanos(diskFaultEndsNs.get(slot) - nowNs()));
+        }
+        slots.set(slot, launch(slot, address, oldest().orElse(null)));
         return node(slot);
     }
 
-    private Application launch(final int slot, final String address, final String seed)
+    private Application launch(final int slot, final String address, final Application seed)
+    {
+        final String name = "n" + history.nodes.size();
+        log(name + " starts in slot " + slot + " at " + address + (seed == null ? "" : " with the seed " + seed));
+        final NodeHistory node = history.addNode(name, nowNs(), new NodeHistory.Setup(
+            seed == null ? null : seed.node(), hasJournal(slot),
+            hasJournal(slot) && slot < size() ? node(slot).node() : null,
+            new NodeHistory.Sizes(valueOf(EngineOption.LOG_LENGTH), valueOf(EngineOption.TABLE_LENGTH))));
+        node.subscribe("the listener", Subscriber.Mode.LISTENERS, nowNs());
+        network.attach(address, node);
+        onNewNodeId(node);
+
+        try
+        {
+            return startProcess(slot, node, address, seed);
+        }
+        catch (final RuntimeException ex)
+        {
+            // An operator would set the table file aside, so that the rest of the scenario can be checked.
+            if (!hasJournal(slot) || !disks.get(slot).directory().resolve("table.dat").toFile().delete())
+            {
+                throw ex;
+            }
+            node.startFailures.add(ex.toString());
+            return startProcess(slot, node, address, seed);
+        }
+    }
+
+    /** Records a fault if the node IDs of the run no longer fit into a table that the scenario has reduced. */
+    private void onNewNodeId(final NodeHistory node)
+    {
+        final Interval expiry = new Interval(nowNs(), nowNs() + SENDER_EXPIRY.toNanos());
+        nodeIdCount++;
+        if (nodeIdCount > valueOf(EngineOption.MAX_SENDERS) / 2) // Half is reserved for the seeds.
+        {
+            history.faults.add(new Fault(Fault.Kind.FULL_SENDER_TABLE, Set.of(node), expiry));
+        }
+        if (nodeIdCount > valueOf(EngineOption.MAX_ORIGINS) / 3) // A peer has a broadcast and two direct streams.
+        {
+            history.faults.add(new Fault(Fault.Kind.FULL_ORIGIN_TABLE, Set.of(), expiry));
+        }
+    }
+
+    private Application startProcess(
+        final int slot, final NodeHistory node, final String address, final Application seed)
     {
         final Map<String, String> properties = new TreeMap<>(options);
         properties.put(EngineProperty.ZONE.key(), zoneCount == 0 ? "" : "zone-" + slot % zoneCount);
@@ -359,25 +544,31 @@ final class Cluster implements AutoCloseable
         {
             properties.putAll(certificates.issue(slot));
         }
-        if (journals.get(slot))
+        if (hasJournal(slot))
         {
-            properties.put(EngineProperty.JOURNAL.key(), simulation.directory().resolve("journal-" + slot).toString());
+            properties.put(EngineProperty.JOURNAL.key(), disks.get(slot).directory().toString());
         }
 
-        final String name = "n" + history.nodes.size();
-        log(name + " starts in slot " + slot + " at " + address + (seed.isEmpty() ? "" : " with seed " + seed));
-        final NodeHistory node =
-            history.addNode(name, nowNs(), journals.get(slot) && slot < size() ? node(slot).node() : null);
-        network.attach(address, node);
-        final SimulatedHost host = simulation.newHost(name, address, seed, properties);
-        final Application process = host.call(() -> new Application(history, node, host, this::nowNs));
-        seedByProcess.put(process, seed);
+        final String seedAddress = seed == null ? "" : seed.host().transport().address();
+        final Map<String, String> seedValues = seed == null ? Map.of() : seed.values();
+        final SimulatedHost host = simulation.newHost(node.toString(), address, seedAddress, properties);
+        if (hasJournal(slot))
+        {
+            host.mount(disks.get(slot));
+        }
+        final Application process = host.call(() -> new Application(history, node, host, this::nowNs, seedValues));
+        seedByProcess.put(process, seedAddress);
         return process;
+    }
+
+    private long valueOf(final EngineOption option)
+    {
+        return sizes.getOrDefault(option.key(), option.defaultValue());
     }
 
     private void onLogged(final Host host, final Throwable error)
     {
-        running().stream().filter(process -> process.host() == host)
+        slots.stream().filter(process -> process.host() == host && !process.host().isDead())
             .forEach(process -> process.node().errors.add(new NodeHistory.ErrorReport(nowNs(), error)));
     }
 

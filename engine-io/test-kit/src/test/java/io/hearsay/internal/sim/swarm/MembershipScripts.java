@@ -6,6 +6,7 @@ import java.util.stream.IntStream;
 import io.hearsay.Member;
 import io.hearsay.internal.sim.Simulation;
 import io.hearsay.internal.sim.check.Responder;
+import io.hearsay.internal.sim.check.Subscriber;
 
 import static java.time.Duration.ofDays;
 import static java.time.Duration.ofHours;
@@ -67,7 +68,7 @@ final class MembershipScripts
     static void publishWhileJoining(final Cluster cluster)
     {
         cluster.start(5).network().link(Simulation.DEFAULT_LINK.withLoss(0.2));
-        new PollingSubscriber(cluster, cluster.node(1), PollingSubscriber.Mode.UNORDERED);
+        new PollingSubscriber(cluster, cluster.node(1), Subscriber.Mode.UNORDERED);
         for (int i = 0; i < 10; i++)
         {
             cluster.kill(4);

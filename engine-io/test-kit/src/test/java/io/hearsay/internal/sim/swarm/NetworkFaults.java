@@ -9,9 +9,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
 import io.hearsay.internal.core.wire.PacketFlyweight;
-import io.hearsay.internal.sim.check.History;
+import io.hearsay.internal.sim.check.Fault;
 import io.hearsay.internal.sim.check.Interval;
 import io.hearsay.internal.sim.check.NodeHistory;
 import io.hearsay.internal.simnet.LinkRate;
@@ -24,12 +25,16 @@ import io.hearsay.internal.simnet.SimulatedTransport;
 final class NetworkFaults
 {
     private static final LinkRate HOST_RATE = new LinkRate(1_000_000_000, 2 << 20);
+    private static final int ROUND_TRIPS = 10;
+    /** The time until anti-entropy has repaired a push that nobody has retransmitted. */
+    private static final long REPAIR_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final Cluster cluster;
     private final SimulatedNetwork network;
     private final Map<String, NodeHistory> nodeByAddress = new HashMap<>();
     private final List<DropRule> dropRules = new ArrayList<>();
     private final List<Path> distantPaths = new ArrayList<>();
+    private final List<Runnable> onRestore = new ArrayList<>();
     private long receivedBytes;
     private final Set<NodeHistory> droppingRelays = new HashSet<>();
 
@@ -64,6 +69,7 @@ final class NetworkFaults
     {
         cluster.log("all links become " + link);
         network.defaultLink(link);
+        poorNetwork(2 * (link.delay().maxNs() + link.reorderDelayNs()), Math.max(link.loss(), link.corruption()));
     }
 
     /** Permanently delays the datagrams from a node to the other running nodes. */
@@ -71,12 +77,14 @@ final class NetworkFaults
     {
         final SimulatedLink link = SimulatedLink.LAN.withDelay(delay.toNanos(), delay.toNanos());
         cluster.running().forEach(other -> network.link(transport(slot).address(), other.host().address(), link));
+        poorNetwork(delay.toNanos(), 0);
     }
 
     /** Sets the round-trip time between a node and the other running nodes, until {@link #restore()}. */
     void roundTripTime(final int slot, final Duration rtt)
     {
         cluster.log("the round-trip time to " + cluster.node(slot) + " becomes " + rtt);
+        poorNetwork(rtt.toNanos(), 0);
         final String address = transport(slot).address();
         final SimulatedLink link = SimulatedLink.LAN.withDelay(rtt.toNanos() / 2, rtt.toNanos() / 2);
         for (final Application other : cluster.running())
@@ -87,8 +95,19 @@ final class NetworkFaults
         }
     }
 
+    /** A small burst needs several round trips for slow start and repair. */
+    private void poorNetwork(final long rttNs, final double loss)
+    {
+        final long startNs = cluster.nowNs();
+        final long delayNs = ROUND_TRIPS * rttNs + Fault.lossDelayNs(loss);
+        onRestore.add(() -> cluster.history().faults.add(
+            new Fault(Fault.Kind.POOR_NETWORK, Set.of(), new Interval(startNs, cluster.nowNs()), delayNs, "")));
+    }
+
     void restore()
     {
+        onRestore.forEach(Runnable::run);
+        onRestore.clear();
         network.defaultLink(SimulatedLink.LAN);
         distantPaths.forEach(path -> network.link(path.from, path.to, null).link(path.to, path.from, null));
         distantPaths.clear();
@@ -113,7 +132,9 @@ final class NetworkFaults
     {
         final NodeHistory source = cluster.node(fromSlot).node();
         final NodeHistory target = cluster.node(toSlot).node();
-        cluster.disrupt(source + " cannot reach " + target, duration);
+        cluster.history().faults.add(new Fault(
+            Fault.Kind.BROKEN_LINK, Set.copyOf(List.of(source, target)),
+            cluster.step(source + " cannot reach " + target, duration)));
         drop(duration, (from, to, length) -> from == source && to == target);
     }
 
@@ -121,7 +142,7 @@ final class NetworkFaults
     void dropRelayed(final int slot, final Duration duration)
     {
         final NodeHistory relay = cluster.node(slot).node();
-        cluster.fault(relay + " silently drops relayed pushes", duration);
+        slowdown(Fault.Kind.LOST_PUSHES, slot, "silently drops relayed pushes", duration, REPAIR_NS);
         droppingRelays.add(relay);
         network.schedule(duration.toNanos(), () -> droppingRelays.remove(relay));
     }
@@ -130,14 +151,15 @@ final class NetworkFaults
     void limitMtu(final int slot, final int maxLength, final Duration duration)
     {
         final NodeHistory target = cluster.node(slot).node();
-        cluster.disrupt("the path MTU to " + target + " is " + maxLength, duration);
+        cluster.inject(Fault.Kind.LOW_MTU, slot, "has a path MTU of " + maxLength, duration);
         drop(duration, (from, to, length) -> to == target && length > maxLength);
     }
 
     void limitBandwidth(final int slot, final LinkRate rate, final Duration duration)
     {
         final String address = transport(slot).address();
-        cluster.disrupt(cluster.node(slot) + " is limited to " + rate, duration);
+        slowdown(Fault.Kind.SLOW_LINK, slot, "is limited to " + rate, duration,
+            Fault.linkDelayNs(rate.bitsPerSecond(), rate.queueLength()));
         network.limitHost(address, rate);
         network.schedule(duration.toNanos(), () -> network.limitHost(address, HOST_RATE));
     }
@@ -145,7 +167,7 @@ final class NetworkFaults
     void fillSendBuffer(final int slot, final Duration duration)
     {
         final SimulatedTransport transport = transport(slot);
-        cluster.disrupt("the send buffer of " + cluster.node(slot) + " is full", duration);
+        cluster.inject(Fault.Kind.FULL_SEND_BUFFER, slot, "has a full send buffer", duration);
         transport.backPressured(true);
         network.schedule(duration.toNanos(), () -> transport.backPressured(false));
     }
@@ -155,7 +177,7 @@ final class NetworkFaults
         final SimulatedTransport transport = transport(slot);
         if (transport.hasMulticast())
         {
-            cluster.fault(cluster.node(slot) + " receives no multicast", duration);
+            slowdown(Fault.Kind.LOST_PUSHES, slot, "receives no multicast", duration, REPAIR_NS);
             transport.multicast(0);
             network.schedule(duration.toNanos(), () -> transport.multicast(SimulatedNetwork.MAX_DATAGRAM_LENGTH));
         }
@@ -191,9 +213,17 @@ final class NetworkFaults
     {
         final Set<NodeHistory> island = new LinkedHashSet<>();
         Arrays.stream(slots).forEach(slot -> island.add(cluster.node(slot).node()));
-        final Interval period = cluster.disrupt(island + " " + description, duration);
-        cluster.history().partitions.add(new History.Partition(island, period));
+        final Interval period = cluster.step(island + " " + description, duration);
+        cluster.history().faults.add(new Fault(Fault.Kind.PARTITION, island, period));
         return island;
+    }
+
+    private void slowdown(
+        final Fault.Kind kind, final int slot, final String description, final Duration duration, final long delayNs)
+    {
+        final NodeHistory node = cluster.node(slot).node();
+        cluster.history().faults.add(
+            new Fault(kind, Set.of(node), cluster.step(node + " " + description, duration), delayNs, ""));
     }
 
     private void drop(final Duration duration, final DropRule rule)

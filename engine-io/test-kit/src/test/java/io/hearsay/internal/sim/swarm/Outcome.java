@@ -1,30 +1,48 @@
 package io.hearsay.internal.sim.swarm;
 
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
-import io.hearsay.internal.sim.check.Rule;
-import io.hearsay.internal.sim.check.Violation;
+import io.hearsay.internal.sim.check.Verdict;
+import io.hearsay.internal.simnet.NetworkEvent;
 
 /**
  * The result of one simulated scenario.
  *
  * @param name the scenario name, or the seed of a random scenario.
  * @param steps the steps that were executed.
- * @param violations the violated guarantees.
+ * @param verdict the violated guarantees.
+ * @param totals the counts of gaps, failures and datagrams.
  * @param traceHash a hash of the time and content of every datagram.
  */
-record Outcome(String name, String steps, List<Violation> violations, long traceHash)
+record Outcome(String name, String steps, Verdict verdict, Totals totals, long traceHash)
 {
-    private static final int MAX_SHOWN_PER_RULE = 2;
-
+    /** Runs a random scenario. Two seeds in five are ordinary life, and the others have severe faults. */
     static Outcome ofSeed(final long seed)
     {
-        return of(
-            Long.toString(seed), seed, cluster -> new RandomScenario(cluster, seed).run(RandomScenario.sizeOf(seed)));
+        return of(Long.toString(seed), seed, cluster ->
+        {
+            if (isRoutine(seed))
+            {
+                new RoutineScenario(cluster, seed).run(sizeOf(seed));
+            }
+            else
+            {
+                new RandomScenario(cluster, seed).run(sizeOf(seed));
+            }
+        });
+    }
+
+    /** Returns the initial cluster size for a seed. Large clusters are rare because they are slow to simulate. */
+    static int sizeOf(final long seed)
+    {
+        return new Dice(seed * 31).oneOf(isRoutine(seed) ? List.of(2, 2, 3, 3, 3, 5) :
+            seed % 100 == 0 ? List.of(64, 65, 130) : List.of(1, 2, 2, 3, 3, 3, 4, 5, 5, 8, 16));
+    }
+
+    private static boolean isRoutine(final long seed)
+    {
+        return seed % 5 >= 3;
     }
 
     static Outcome of(final String name, final long seed, final Consumer<Cluster> script)
@@ -33,8 +51,10 @@ record Outcome(String name, String steps, List<Violation> violations, long trace
         try (cluster)
         {
             script.accept(cluster);
-            final List<Violation> violations = cluster.finish();
-            return new Outcome(name, cluster.toString(), violations, cluster.network().traceHash());
+            final Verdict verdict = Verdict.of(cluster.history(), cluster.finish());
+            final Totals totals = Totals.of(cluster.history(), cluster.network().count(NetworkEvent.SENT));
+            verdict.expected().forEach((failure, count) -> totals.add("expected failures: " + failure, count));
+            return new Outcome(name, cluster.toString(), verdict, totals, cluster.network().traceHash());
         }
         catch (final Throwable ex)
         {
@@ -42,15 +62,12 @@ record Outcome(String name, String steps, List<Violation> violations, long trace
         }
     }
 
+    /** Fails if there is a violation that is not an expected failure. */
     void assertNoViolations()
     {
-        if (!violations.isEmpty())
+        if (!verdict.violations().isEmpty())
         {
-            final Map<Rule, List<Violation>> byRule =
-                violations.stream().collect(Collectors.groupingBy(Violation::rule, TreeMap::new, Collectors.toList()));
-            throw new AssertionError("Scenario " + name + " violates " + byRule.keySet() + "\n" +
-                byRule.values().stream().flatMap(group -> group.stream().limit(MAX_SHOWN_PER_RULE))
-                .map(violation -> "  " + violation + "\n").collect(Collectors.joining()) + steps);
+            throw new AssertionError("Scenario " + name + " violates " + verdict + steps);
         }
     }
 }

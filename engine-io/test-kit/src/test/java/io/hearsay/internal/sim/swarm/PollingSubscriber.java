@@ -1,6 +1,7 @@
 package io.hearsay.internal.sim.swarm;
 
 import java.time.Duration;
+import java.util.Set;
 
 import io.hearsay.GapCause;
 import io.hearsay.Member;
@@ -9,20 +10,18 @@ import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.MessageHeader;
 import io.hearsay.engine.TopicName;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.sim.check.Fault;
+import io.hearsay.internal.sim.check.Interval;
 import io.hearsay.internal.sim.check.NodeHistory;
 import io.hearsay.internal.sim.check.Operation;
 import io.hearsay.internal.sim.check.Subscriber;
+import io.hearsay.internal.sim.check.Subscriber.Mode;
 import org.agrona.DirectBuffer;
 
 /** An additional subscriber on a node that uses the polling API. The same checkers apply to it. */
 final class PollingSubscriber
 {
-    enum Mode
-    {
-        ORDERED, UNORDERED, OBSERVER
-    }
-
-    private static final TopicName TOPIC = TopicName.of(Application.TOPIC);
+    private static final TopicName TOPIC = TopicName.of(Subscriber.EVENTS);
     private static final int POLL_LIMIT = 64;
 
     private final Cluster cluster;
@@ -44,14 +43,17 @@ final class PollingSubscriber
             .gapHandler(this::onGap)
             .memberHandler(this::onMember);
         client = application.hearsay().engine().newClient(mode == Mode.UNORDERED ? context.unordered(true) : context);
-        subscriber = node.subscribe("the " + mode + " client", mode != Mode.UNORDERED, cluster.nowNs());
+        subscriber = node.subscribe("the " + mode + " client", mode, cluster.nowNs());
         application.host().tryRun(this::doWork, client::close);
     }
 
     /** Stops polling for a time. */
     void stall(final Duration duration)
     {
-        resumeNs = cluster.disrupt("a client of " + node + " stops polling", duration).endNs();
+        final Interval period = cluster.step(subscriber + " of " + node + " stops polling", duration);
+        resumeNs = Math.max(resumeNs, period.endNs());
+        cluster.history().faults.add(
+            new Fault(Fault.Kind.BLOCKED_READER, Set.of(node), period, 0, subscriber.readerName()));
     }
 
     private int doWork()

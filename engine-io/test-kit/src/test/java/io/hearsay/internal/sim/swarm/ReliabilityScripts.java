@@ -19,8 +19,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Scripts for acknowledgements, retention, flow control and congestion control. The checkers accept gaps and slow
- * delivery after any fault, so these scripts add stricter assertions. Rates are payload bits per virtual second.
+ * Scripts for acknowledgements, retention, flow control and congestion control. They add assertions about rates and
+ * complete delivery to those of the checkers. Rates are payload bits per virtual second.
  */
 final class ReliabilityScripts
 {
@@ -85,7 +85,7 @@ final class ReliabilityScripts
     {
         final Duration pause = ofSeconds(3);
         final PollingSubscriber consumer =
-            new PollingSubscriber(cluster, cluster.start(3).node(2), PollingSubscriber.Mode.ORDERED);
+            new PollingSubscriber(cluster, cluster.start(3).node(2), Subscriber.Mode.ORDERED);
         assertThroughputRecovers(cluster, pause, () -> consumer.stall(pause));
     }
 

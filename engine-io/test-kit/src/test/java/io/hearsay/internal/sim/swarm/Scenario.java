@@ -1,11 +1,15 @@
 package io.hearsay.internal.sim.swarm;
 
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.Consumer;
 
+import io.hearsay.internal.sim.check.ExpectedFailure;
+
 import static java.time.Duration.ofHours;
 import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The scripted scenarios. A script injects faults and traffic; the checkers provide the assertions. */
 enum Scenario
@@ -70,6 +74,31 @@ enum Scenario
     CLOSE_WITH_PENDING_FUTURES(CallbackScripts::closeWithPendingFutures),
     PAUSE_DURING_CLOSE(CallbackScripts::pauseDuringClose),
 
+    BULK_BESIDE_SMALL_TRAFFIC(OperationsScripts::bulkBesideSmallTraffic),
+    SLOW_BULK_LISTENER(OperationsScripts::slowBulkListener),
+    VERY_SLOW_BULK_LISTENER(OperationsScripts::verySlowBulkListener),
+    MEMBER_BEHIND_THIN_LINK(OperationsScripts::memberBehindThinLink),
+    INVALIDATIONS_BEHIND_BULK(OperationsScripts::invalidationsBehindBulk),
+    MEMBER_AT_CPU_LIMIT(OperationsScripts::memberAtCpuLimit),
+    MEMBER_CATCHES_UP(OperationsScripts::memberCatchesUp),
+    REQUESTS_TO_KILLED_MEMBER(OperationsScripts::requestsToKilledMember),
+    BULK_FILLS_UPLINK(OperationsScripts::bulkFillsUplink),
+    DISK_IS_FULL(OperationsScripts::diskIsFull),
+    DISK_HANGS(OperationsScripts::diskHangs),
+    TABLE_OF_MEMBER_IS_FULL(OperationsScripts::tableOfMemberIsFull),
+    ROLLING_RESTART(cluster -> OperationsScripts.rollingRestart(cluster, false)),
+    ROLLING_RESTART_WITH_JOURNALS(cluster -> OperationsScripts.rollingRestart(cluster, true)),
+    ROLLING_RESTART_WITH_LARGE_MESSAGES(OperationsScripts::rollingRestartWithLargeMessages),
+    SCALE_UP_AND_DOWN(OperationsScripts::scaleUpAndDown),
+    SERVER_JOINS_WITH_LARGE_TABLE(OperationsScripts::serverJoinsWithLargeTable),
+    KILL_BEHIND_LISTENER(cluster -> OperationsScripts.restartBehindListener(cluster, cluster::kill)),
+    CLOSE_BEHIND_LISTENER(cluster -> OperationsScripts.restartBehindListener(cluster, cluster::stop)),
+    RESTART_DURING_CATCH_UP(OperationsScripts::restartDuringCatchUp),
+    POWER_FAILURE(cluster -> OperationsScripts.powerFailure(cluster, ofSeconds(40))),
+    POWER_FAILURE_WITH_NEW_JOURNALS(cluster -> OperationsScripts.powerFailure(cluster, Duration.ZERO)),
+    REQUEST_BEFORE_FIRST_CONTACT(OperationsScripts::requestBeforeFirstContact),
+    ONE_OF_TWO_CRASHES(OperationsScripts::oneOfTwoCrashes),
+
     FUTURE_DATED_WRITE(TableScripts::futureDatedWrite),
     BULK_LOAD_BEYOND_CAPACITY(TableScripts::bulkLoadBeyondCapacity),
     READ_AFTER_WRITE(TableScripts::readAfterWrite),
@@ -80,6 +109,7 @@ enum Scenario
     EPHEMERAL_ENTRIES_FOLLOW_THEIR_OWNER(TableScripts::ephemeralEntriesFollowTheirOwner),
 
     FULL_LOG_AND_RINGS(CapacityScripts::logAndRings),
+    SHORT_STALL_WITH_FULL_LOG(CapacityScripts::shortStallWithFullLog),
     FULL_WINDOWS(CapacityScripts::windows),
     MANY_HOLES(CapacityScripts::manyHoles),
     FULL_SOCKET_BUFFER(CapacityScripts::socketBuffer),
@@ -94,7 +124,8 @@ enum Scenario
         UNREACHABLE_MEMBER_OF_64, UNREACHABLE_MEMBER_OF_65, UNREACHABLE_MEMBER_OF_130, CERTIFICATES_OF_100,
         CERTIFICATES_WITH_REPLACEMENTS, PARTITION_FOR_HOURS_WITHOUT_SEED, THROUGHPUT_AFTER_CONSUMER_PAUSE,
         THROUGHPUT_AFTER_PROCESS_PAUSE, PUBLISHER_CLOSES_DURING_LONG_PARTITION, BOTTLENECK_WITH_FOUR_SENDERS,
-        LINK_FAILS_IN_BOTH_DIRECTIONS, SLOW_LISTENER_KEEPS_PUBLISHING, SOURCE_OF_REJECTED_ENTRIES_FAILS);
+        LINK_FAILS_IN_BOTH_DIRECTIONS, SLOW_LISTENER_KEEPS_PUBLISHING, SOURCE_OF_REJECTED_ENTRIES_FAILS,
+        SLOW_BULK_LISTENER, BOTH_SIDES_OF_PARTITION_FILL_LOG, THROUGHPUT_AFTER_OUTAGE, SLOW_MEMBER_CATCHES_UP);
 
     private final Consumer<Cluster> script;
 
@@ -109,8 +140,17 @@ enum Scenario
         return LONG.contains(this);
     }
 
-    Outcome run()
+    /** Runs the script, and fails if it violates a guarantee unexpectedly or no longer reproduces a known defect. */
+    void verify()
     {
-        return Outcome.of(name(), 1, script);
+        final Outcome outcome = Outcome.of(name(), 1, script);
+        outcome.assertNoViolations();
+        for (final ExpectedFailure failure : ExpectedFailure.values())
+        {
+            assertTrue(
+                !failure.scenarios().contains(name()) || outcome.verdict().expected().containsKey(failure),
+                () -> "Scenario " + this + " no longer reproduces " + failure + ". If the defect is fixed, delete " +
+                "its entry in ExpectedFailure. The scenario reproduced " + outcome.verdict().expected() + ".");
+        }
     }
 }

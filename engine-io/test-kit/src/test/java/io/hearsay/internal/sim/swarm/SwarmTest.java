@@ -6,7 +6,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -38,18 +37,6 @@ class SwarmTest
     @ParameterizedTest
     @MethodSource("longSeeds")
     void shouldKeepGuaranteesWithMoreSeeds(final long seed)
-    {
-        Outcome.ofSeed(seed).assertNoViolations();
-    }
-
-    /** Seeds that found a defect. They reproduce it only as long as {@link RandomScenario} is unchanged. */
-    @Tag("long")
-    @ParameterizedTest
-    @ValueSource(longs = {
-        30_040, 100_391, 105_729, 205_108, 206_745, 300_674, 301_430, 302_501, 306_052, 307_838, 417_140, 430_125,
-        470_071, 476_681, 478_066, 491_337, 495_929, 495_953, 511_142, 542_544, 542_599, 580_593, 614_703,
-        616_203, 617_001, 650_162, 663_105, 665_227})
-    void shouldKeepGuaranteesWithSeedsThatOnceFailed(final long seed)
     {
         Outcome.ofSeed(seed).assertNoViolations();
     }

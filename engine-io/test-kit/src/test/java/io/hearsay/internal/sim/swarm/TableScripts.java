@@ -1,6 +1,5 @@
 package io.hearsay.internal.sim.swarm;
 
-import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -40,7 +39,7 @@ final class TableScripts
 
     static void bulkLoadBeyondCapacity(final Cluster cluster)
     {
-        cluster.option("tableLength", "4m").start(2).disrupt("the table is overloaded", Duration.ZERO);
+        cluster.option("tableLength", 4 << 20).start(2);
         load(cluster.node(0), 4_000);
         cluster.node(0).publish(10, 100);
         cluster.run(ofSeconds(5));
@@ -100,7 +99,7 @@ final class TableScripts
     /** The replica in slot 2 is too small, until it restarts from its journal with a higher limit. */
     static void replicaIsEnlarged(final Cluster cluster)
     {
-        cluster.start(3).option("tableLength", "256k").useJournal(2).kill(2);
+        cluster.start(3).option("tableLength", 256 << 10).useJournal(2).kill(2);
         cluster.replace(2);
         cluster.run(ofSeconds(10));
         load(cluster.node(0), 300);
@@ -111,7 +110,7 @@ final class TableScripts
         assertTrue(cluster.node(2).isDegraded() && !cluster.node(0).isDegraded());
         assertTrue(confirmedCount <= cluster.node(2).values().size(), confirmedCount + " puts were confirmed");
 
-        cluster.option("tableLength", "64m").kill(2);
+        cluster.option("tableLength", 64 << 20).kill(2);
         cluster.restart(2);
         cluster.run(ofSeconds(5));
         assertEquals(300, cluster.node(2).values().size());

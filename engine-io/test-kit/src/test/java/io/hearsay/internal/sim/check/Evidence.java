@@ -1,0 +1,218 @@
+package io.hearsay.internal.sim.check;
+
+import java.util.EnumSet;
+
+import io.hearsay.Member;
+import io.hearsay.MemberUnreachableException;
+
+/** The circumstances of a violation, from which the triggers of {@link ExpectedFailure} are built. */
+record Evidence(History history, Violation violation)
+{
+    private static final long FIRST_REPEATED_CLEAR_NS = 5 * Timeouts.SECOND_NS;
+    private static final long CLIENT_TIMEOUT_NS = 10 * Timeouts.SECOND_NS;
+    private static final long CALLBACK_SKEW_NS = Timeouts.SECOND_NS / 10;
+
+    NodeHistory node()
+    {
+        return violation.node();
+    }
+
+    boolean says(final String text)
+    {
+        return violation.detail().contains(text);
+    }
+
+    boolean has(final NodeHistory node, final Fault.Kind kind)
+    {
+        return history.faults.has(node, kind, period().extend(Timeouts.EVENT_DELAY_NS, 0));
+    }
+
+    boolean hasSlowReader()
+    {
+        return history.faults.has(node(), Fault.SLOW_READERS, period());
+    }
+
+    boolean hasBeenSlowForClientTimeout()
+    {
+        return history.faults.at(node(), EnumSet.of(Fault.Kind.SLOW_LISTENER), period())
+            .anyMatch(fault -> period().endNs() - fault.period().startNs() >= CLIENT_TIMEOUT_NS);
+    }
+
+    boolean hasBacklog(final NodeHistory node)
+    {
+        return history.load().backlogs(period()).anyMatch(backlog -> backlog.node() == node);
+    }
+
+    boolean followsRejectedInvalidation()
+    {
+        return history.operations.stream().anyMatch(invalidation ->
+            invalidation.type() == Operation.Type.INVALIDATE && invalidation.isRejected() &&
+            history.load().backlogs(invalidation.period()).anyMatch(backlog ->
+            backlog.node() == invalidation.node() && invalidation.startNs() <= period().endNs() &&
+            backlog.period().extend(0, Timeouts.EVENT_DELAY_NS).overlaps(period())));
+    }
+
+    boolean involvesOverloadedCpu()
+    {
+        return (has(node(), Fault.Kind.SLOW_CPU) || has(violation.peer(), Fault.Kind.SLOW_CPU)) &&
+            history.load().backlogs(period()).findAny().isPresent();
+    }
+
+    /** Returns true if the sender, or the server of a request, had a backlog in another flow. */
+    boolean hasBacklogInOtherFlow()
+    {
+        return history.load().backlogs(period()).anyMatch(backlog ->
+            backlog.node() == operation().node() && !backlog.flow().equals(operation().flow()) ||
+            isRequest() && mayHaveServed(backlog.node()));
+    }
+
+    /** Returns true if a callback delayed the receiver's other callbacks, or closed a member's receive window. */
+    boolean hasSlowReaderAtReceiver()
+    {
+        final boolean mayCloseWindow = history.load().backlogs(period()).findAny().isPresent();
+        return history.faults.during(Fault.SLOW_READERS, period()).flatMap(fault -> fault.nodes().stream())
+            .anyMatch(node -> mayCloseWindow || (isRequest() ? mayHaveServed(node) :
+            violation.rule() == Rule.SLOW_DELIVERY && node == node()));
+    }
+
+    boolean wasPendingWithRefusedWrite()
+    {
+        return !isRequest() && history.load().mayFillTable(period().endNs()) && history.operations.stream()
+            .anyMatch(write -> write.isWrite() && write.node() == operation().node() && !write.isConfirmed() &&
+            write.period().overlaps(period()));
+    }
+
+    boolean hasFullJournal()
+    {
+        return history.faults.during(EnumSet.of(Fault.Kind.FULL_DISK), period()).anyMatch(fault ->
+            history.load().mayEvict(fault.nodes().iterator().next(), fault.period()));
+    }
+
+    /** A receipt and a cache involve every member. */
+    boolean involvesHungDisk()
+    {
+        final boolean involvesAll = violation.rule() == Rule.NEEDLESS_CACHE_CLEAR ||
+            operation() != null && !isRequest() && violation.rule() != Rule.SLOW_DELIVERY;
+        return history.faults.during(EnumSet.of(Fault.Kind.HUNG_DISK), period().extend(Timeouts.PEER_NS, 0))
+            .flatMap(fault -> fault.nodes().stream())
+            .anyMatch(node -> involvesAll || node == node() || node == violation.peer() ||
+            isRequest() && mayHaveServed(node));
+    }
+
+    /** Returns true if a request failed immediately, shortly after its server or its own node had started. */
+    boolean wasRefusedAfterJoin()
+    {
+        return isRequest() && operation().failure().contains(MemberUnreachableException.class.getName()) &&
+            period().lengthNs() < CALLBACK_SKEW_NS && history.nodes.stream().anyMatch(member ->
+            (member == node() || mayHaveServed(member)) &&
+            Interval.at(member.startNs()).extend(0, Timeouts.PEER_NS).overlaps(period()));
+    }
+
+    boolean hadLeftBeforeRestart()
+    {
+        return node().journalPredecessor() != null && violation.peer().closedNs() <= node().startNs();
+    }
+
+    boolean isRequestToClosingNode()
+    {
+        return isRequest() && history.nodes.stream().anyMatch(server -> mayHaveServed(server) &&
+            server.closedNs() != History.NEVER &&
+            new Interval(server.stopNs(), server.closedNs()).extend(0, Timeouts.TOLERANCE_NS).overlaps(period()));
+    }
+
+    /** Returns true if a message may have been waiting for a listener when a process of the node ended. */
+    boolean wasQueuedAtRestart()
+    {
+        return node().lineage().skip(1).anyMatch(process ->
+        {
+            final Interval end = history.before(process, process.stopNs(), 0);
+            final boolean hadBacklog =
+                process.killedNs() != History.NEVER || history.faults.has(process, Fault.SLOW_READERS, end);
+            return hadBacklog && operation().startNs() <= process.stopNs() + Timeouts.TOLERANCE_NS &&
+                process.listener().messages().noneMatch(later -> later.node() == operation().node() &&
+                later.key().equals(operation().key()) && later.id() > operation().id());
+        });
+    }
+
+    /** Returns true if a member with a journal was still receiving older messages after its restart or an outage. */
+    boolean waitedForCatchUp()
+    {
+        return !isRequest() && history.nodes.stream()
+            .filter(member -> member.journalPredecessor() != null && member.startNs() <= period().endNs())
+            .anyMatch(member -> member.listener().events(Subscriber.Delivery.class).stream().anyMatch(delivery ->
+            delivery.timeNs() > period().startNs() && delivery.message().node() == operation().node() &&
+            delivery.message().startNs() < member.startNs()));
+    }
+
+    boolean precedesPowerFailure()
+    {
+        return history.faults.any(Fault.Kind.POWER_FAILURE, new Interval(period().startNs(), History.NEVER));
+    }
+
+    boolean followsPowerFailure()
+    {
+        return history.faults.has(node().journalPredecessor(), Fault.Kind.POWER_FAILURE, Interval.ALWAYS);
+    }
+
+    /** Returns true if every other process had ended, was unreachable or was unknown when a receipt failed. */
+    boolean hadNoPeer()
+    {
+        return !isRequest() && history.nodes.stream().allMatch(member -> member == node() ||
+            member.startNs() > period().startNs() || member.stopNs() <= period().endNs() ||
+            history.isUnreachable(node(), member, period(), Timeouts.SECOND_NS) ||
+            node().presenceOf(member).stream().noneMatch(period()::overlaps));
+    }
+
+    /** Returns true if a cache clear coincides with a member event, or with a repetition that such an event started. */
+    boolean followsMemberEvent()
+    {
+        // A slow callback or processor delays the cache's member listener and the application's by different times.
+        final boolean isDelayed = history.faults.has(node(), Fault.SLOW_READERS, Interval.ALWAYS) ||
+            history.faults.has(node(), Fault.Kind.SLOW_CPU, Interval.ALWAYS);
+        final long toleranceNs = isDelayed ? Timeouts.EVENT_DELAY_NS : 0;
+        for (final Subscriber.MemberChange change : node().listener().memberChanges())
+        {
+            Interval due = Interval.at(change.timeNs()).extend(toleranceNs + CALLBACK_SKEW_NS, toleranceNs);
+            for (long intervalNs = FIRST_REPEATED_CLEAR_NS; due.endNs() < period().startNs(); intervalNs *= 2)
+            {
+                // The timer of an idle node fires up to a second late.
+                due = new Interval(
+                    resumedNs(due.startNs() + intervalNs), resumedNs(due.endNs() + intervalNs + Timeouts.SECOND_NS));
+            }
+            if (change.event() != Member.Event.UPDATED && due.overlaps(period()))
+            {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the time at which a timer of the node fires, which is late if the node stands still when it is due. */
+    private long resumedNs(final long dueNs)
+    {
+        final long endNs = history.faults
+            .at(node(), EnumSet.of(Fault.Kind.PAUSE, Fault.Kind.HUNG_DISK), Interval.at(dueNs))
+            .mapToLong(fault -> fault.period().endNs()).max().orElse(dueNs);
+        return endNs == dueNs ? dueNs : resumedNs(endNs);
+    }
+
+    private boolean isRequest()
+    {
+        return operation() != null && operation().type() == Operation.Type.REQUEST;
+    }
+
+    private boolean mayHaveServed(final NodeHistory node)
+    {
+        return operation().server() == null || operation().server() == node;
+    }
+
+    private Operation operation()
+    {
+        return violation.operation();
+    }
+
+    private Interval period()
+    {
+        return violation.period();
+    }
+}

@@ -1,0 +1,149 @@
+package io.hearsay.internal.sim.check;
+
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * The known defects: violations of the guarantees that an open issue will fix. This is the only place where a violation
+ * is excused. Each entry has the issue, the rules that the defect breaks, a trigger that recognizes the circumstances
+ * of the defect, and the scripted scenarios that reproduce it. The build fails if one of those scenarios no longer
+ * reproduces it, so that the fix also deletes the entry.
+ */
+public enum ExpectedFailure
+{
+    /** A restart cannot deliver the journaled messages that were waiting for an earlier message. */
+    ORDER_GAP_AT_RESTART(68, Set.of(Rule.NEEDLESS_GAP),
+        evidence -> evidence.says("ORDER") && evidence.node().journalPredecessor() != null,
+        "RESTART_DURING_CATCH_UP"),
+
+    /** A restart loses the large message of which only some fragments are in the journal. */
+    INCOMPLETE_GAP_AT_RESTART(68, Set.of(Rule.NEEDLESS_GAP),
+        evidence -> evidence.says("INCOMPLETE") && evidence.node().journalPredecessor() != null,
+        "ROLLING_RESTART_WITH_LARGE_MESSAGES"),
+
+    /** A client lists a member whose messages were relayed, but the engine refuses requests until it has contact. */
+    NEW_MEMBER_IS_UNREACHABLE(68, Set.of(Rule.NEEDLESS_FAILURE), Evidence::wasRefusedAfterJoin,
+        "REQUEST_BEFORE_FIRST_CONTACT"),
+
+    /** A client presumes the publisher of the messages that it catches up on to be live, although it has left. */
+    DEPARTED_MEMBER_IS_DECLARED_FAILED(68, Set.of(Rule.NEEDLESS_VERDICT), Evidence::hadLeftBeforeRestart,
+        "CATCH_UP_ON_REPLACED_MEMBER"),
+
+    /** All flows of a node share one FIFO ring, so each waits for the backlog of the others. */
+    FLOWS_SHARE_ONE_QUEUE(69, Rule.DELAYS, Evidence::hasBacklogInOtherFlow,
+        "SLOW_BULK_LISTENER", "MEMBER_BEHIND_THIN_LINK", "MEMBER_AT_CPU_LIMIT", "MEMBER_CATCHES_UP",
+        "REQUESTS_TO_KILLED_MEMBER", "BULK_FILLS_UPLINK"),
+
+    /** A response waits for space in the shared ring, which blocks the handler that has produced it. */
+    FULL_RING_BLOCKS_HANDLERS(69, Set.of(Rule.NEEDLESS_WARNING),
+        evidence -> evidence.says("Delivery is impaired") && evidence.hasBacklog(evidence.node()),
+        "SLOW_BULK_LISTENER", "REQUESTS_TO_KILLED_MEMBER"),
+
+    /** An invalidation that finds the shared ring full is replaced by a clear of all caches. */
+    FULL_RING_CLEARS_CACHES(69, Set.of(Rule.NEEDLESS_CACHE_CLEAR), Evidence::followsRejectedInvalidation,
+        "INVALIDATIONS_BEHIND_BULK"),
+
+    /** A bulk topic overloads a starved member so much that its point-to-point messages time out. */
+    STARVED_MEMBER_LOSES_MESSAGES(69, Set.of(Rule.NEEDLESS_GAP),
+        evidence -> evidence.says("LOST") && evidence.involvesOverloadedCpu(), "MEMBER_AT_CPU_LIMIT"),
+
+    /** All callbacks of a node share one thread and one queue, so each waits for a slow or blocked callback. */
+    CALLBACKS_SHARE_ONE_QUEUE(69, Rule.DELAYS, Evidence::hasSlowReaderAtReceiver,
+        "SLOW_BULK_LISTENER", "LISTENER_FALLS_BEHIND"),
+
+    /** A node whose callbacks lag by 5 s bypasses its caches, because invalidations wait behind the callbacks. */
+    SLOW_LISTENER_DISABLES_CACHES(69, Set.of(Rule.NEEDLESS_CACHE_CLEAR),
+        evidence -> evidence.has(evidence.node(), Fault.Kind.SLOW_LISTENER), "LISTENER_FALLS_BEHIND"),
+
+    /** The engine disconnects a node whose listener is slow, although the listener keeps returning. */
+    SLOW_LISTENER_LOSES_MESSAGES(69, Set.of(Rule.NEEDLESS_GAP),
+        evidence -> evidence.says("DISCONNECTED") && evidence.hasBeenSlowForClientTimeout(),
+        "VERY_SLOW_BULK_LISTENER"),
+
+    /** A table write that a member refuses also fails the pending receipts of topics and invalidations. */
+    FULL_TABLE_FAILS_OTHER_RECEIPTS(69, Set.of(Rule.NEEDLESS_FAILURE), Evidence::wasPendingWithRefusedWrite,
+        "TABLE_OF_MEMBER_IS_FULL"),
+
+    /** A publisher names a member that limits it only if that member's receive window is closed. */
+    SLOW_MEMBER_IS_NOT_NAMED(69, Set.of(Rule.LIMIT_NOT_REPORTED), evidence -> true,
+        "MEMBER_BEHIND_THIN_LINK", "MEMBER_AT_CPU_LIMIT"),
+
+    /** A journal that cannot write holds back delivery, and then closes the node's receive window. */
+    FULL_DISK_STOPS_TRAFFIC(70, Rule.DELAYS_AND_WARNINGS, Evidence::hasFullJournal, "DISK_IS_FULL"),
+
+    /** The engine writes to mapped files, so it stands still while the disk hangs. */
+    HUNG_DISK_STOPS_NODE(70, Rule.EFFECTS_OF_PAUSE, Evidence::involvesHungDisk, "DISK_HANGS"),
+
+    /** A closing node neither responds to the requests that it has accepted, nor declines new ones. */
+    CLOSE_DROPS_REQUESTS(70, Set.of(Rule.NEEDLESS_FAILURE), Evidence::isRequestToClosingNode,
+        "ROLLING_RESTART", "ROLLING_RESTART_WITH_JOURNALS"),
+
+    /** A node resumes after the messages that it has stored, not after those that its listeners have processed. */
+    RESTART_SKIPS_BACKLOG(70, Set.of(Rule.LOST_AT_RESTART), Evidence::wasQueuedAtRestart,
+        "KILL_BEHIND_LISTENER", "CLOSE_BEHIND_LISTENER"),
+
+    /** A node that closes with such a backlog logs its loss. */
+    CLOSE_REPORTS_SKIPPED_BACKLOG(70, Set.of(Rule.NEEDLESS_WARNING),
+        evidence -> evidence.says("does not deliver them again after a restart") && evidence.hasSlowReader(),
+        "CLOSE_BEHIND_LISTENER"),
+
+    READY_WHILE_CATCHING_UP(70, Set.of(Rule.READY_BEFORE_CATCH_UP), evidence -> true, "MEMBER_CATCHES_UP"),
+
+    CATCH_UP_DELAYS_RECEIPTS(70, Set.of(Rule.SLOW_RECEIPT, Rule.NEEDLESS_FAILURE), Evidence::waitedForCatchUp,
+        "MEMBER_CATCHES_UP"),
+
+    /** Members do not advertise their state. */
+    REQUEST_ANY_IGNORES_READINESS(70, Set.of(Rule.SERVED_BEFORE_READY), evidence -> true,
+        "SERVER_JOINS_WITH_LARGE_TABLE"),
+
+    /** The table file is never synced. */
+    POWER_FAILURE_LOSES_WRITES(70, Set.of(Rule.JOURNALED_WRITE_LOST), Evidence::precedesPowerFailure, "POWER_FAILURE"),
+
+    EMPTY_TABLE_FILE_PREVENTS_START(70, Set.of(Rule.START_FAILED),
+        evidence -> evidence.says("table.dat is not a valid table file") && evidence.followsPowerFailure(),
+        "POWER_FAILURE_WITH_NEW_JOURNALS"),
+
+    /** A node whose last peer has failed does not confirm alone. */
+    LAST_MEMBER_CANNOT_CONFIRM(70, Set.of(Rule.NEEDLESS_FAILURE), Evidence::hadNoPeer, "ONE_OF_TWO_CRASHES"),
+
+    /** Caches are cleared at every join and clean departure, and at doubling intervals after a join or a failure. */
+    MEMBERSHIP_CLEARS_CACHES(73, Set.of(Rule.NEEDLESS_CACHE_CLEAR), Evidence::followsMemberEvent,
+        "ROLLING_RESTART", "SCALE_UP_AND_DOWN");
+
+    private final int issue;
+    private final Set<Rule> rules;
+    private final Predicate<Evidence> trigger;
+    private final List<String> scenarios;
+
+    ExpectedFailure(
+        final int issue, final Set<Rule> rules, final Predicate<Evidence> trigger, final String... scenarios)
+    {
+        this.issue = issue;
+        this.rules = rules;
+        this.trigger = trigger;
+        this.scenarios = List.of(scenarios);
+    }
+
+    /** Returns the names of the scripted scenarios that must reproduce this defect. */
+    public List<String> scenarios()
+    {
+        return scenarios;
+    }
+
+    int issue()
+    {
+        return issue;
+    }
+
+    boolean matches(final History history, final Violation violation)
+    {
+        return rules.contains(violation.rule()) && trigger.test(new Evidence(history, violation));
+    }
+
+    @Override
+    public String toString()
+    {
+        return name() + " (#" + issue + ")";
+    }
+}

@@ -1,0 +1,91 @@
+package io.hearsay.internal.sim.check;
+
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * Checks that a flow without a backlog is not delayed by other flows or by a third member. Between two healthy members,
+ * a message reaches its listener and a request gets its response within a second. A receipt takes no longer if all
+ * members are reachable. Slow links and processors extend the limit by the time that they need for a short queue: for a
+ * request, only those on its path, and for a broadcast all, because broadcasts share the slowest member's bandwidth.
+ */
+record IsolationChecker(History history, Consumer<Violation> report)
+{
+    private static final long LIMIT_NS = Timeouts.SECOND_NS;
+
+    void check()
+    {
+        history.nodes.forEach(node -> node.listener().events(Subscriber.Delivery.class).stream()
+            .filter(delivery -> delivery.message() != null).forEach(delivery -> checkDelivery(node, delivery)));
+        history.operations.stream().filter(Operation::isConfirmed).forEach(operation ->
+        {
+            if (operation.type() == Operation.Type.REQUEST)
+            {
+                checkResponse(operation);
+            }
+            else
+            {
+                checkReceipt(operation);
+            }
+        });
+    }
+
+    private void checkDelivery(final NodeHistory node, final Subscriber.Delivery delivery)
+    {
+        final Operation message = delivery.message();
+        final Interval period = new Interval(message.startNs(), delivery.timeNs());
+        if (isLate(message, period, fault -> true) && areHealthy(message.node(), node, period) &&
+            !history.faults.hasSlowReaderOf(message.key(), period))
+        {
+            report(Rule.SLOW_DELIVERY, node, message, period);
+        }
+    }
+
+    private void checkResponse(final Operation request)
+    {
+        final Interval period = request.period();
+        final NodeHistory server = request.server();
+        if (isLate(request, period, fault -> fault.affects(request.node(), server)) &&
+            areHealthy(request.node(), server, period) && !history.faults.hasSlowReaderOf(request.key(), period))
+        {
+            report(Rule.SLOW_RESPONSE, server, request, period);
+        }
+    }
+
+    private void checkReceipt(final Operation operation)
+    {
+        final Interval period = operation.period();
+        final NodeHistory node = operation.node();
+        // A member that has crashed delays receipts until it is declared failed.
+        if (isLate(operation, period, fault -> true) && areHealthy(node, node, period) &&
+            history.nodes.stream().noneMatch(member ->
+            history.isUnreachable(node, member, period, 0) || history.faults.isStarved(member, period)) &&
+            !history.faults.hasSlowReaderOf(operation.flow(), period))
+        {
+            report(Rule.SLOW_RECEIPT, node, operation, period);
+        }
+    }
+
+    private boolean isLate(final Operation operation, final Interval period, final Predicate<Fault> isOnPath)
+    {
+        final long excessNs = period.lengthNs() - LIMIT_NS - history.schedulingDelayNs();
+        return excessNs > 0 && excessNs > history.faults.delayNs(isOnPath, period) &&
+            !history.load().hasBacklog(operation, period) &&
+            // The completion of a future is observed by a dependent stage.
+            !(period.equals(operation.period()) &&
+            history.faults.has(operation.node(), Fault.Kind.BLOCKED_STAGE, period));
+    }
+
+    private boolean areHealthy(final NodeHistory sender, final NodeHistory receiver, final Interval period)
+    {
+        return Math.max(sender.readyNs(), receiver.readyNs()) <= period.startNs() &&
+            !history.faults.isStarved(sender, period) && !history.faults.isStarved(receiver, period) &&
+            !history.isUnreachable(sender, receiver, period, 0) && !history.isUnreachable(receiver, sender, period, 0);
+    }
+
+    private void report(final Rule rule, final NodeHistory node, final Operation operation, final Interval period)
+    {
+        report.accept(new Violation(
+            rule, node, operation.node(), operation, period, "took " + History.format(period.lengthNs())));
+    }
+}
