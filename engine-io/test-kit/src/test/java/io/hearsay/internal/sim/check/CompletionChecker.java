@@ -109,7 +109,8 @@ record CompletionChecker(History history, Consumer<Violation> report)
             history.faults.at(server, HANDLER_FAULTS, period).anyMatch(fault -> fault.target().equals(request.key()) &&
             (hasTimedOut || fault.kind() == Fault.Kind.THROWING_CALLBACK)) ||
             history.faults.isStarved(node, period) || history.faults.isStarved(server, period) ||
-            hasTimedOut && (delayNs >= Timeouts.SECOND_NS || delayNs > 0 && history.load().hasBacklog(request, period));
+            hasTimedOut && (delayNs >= Timeouts.SECOND_NS || history.load().hasBacklog(request, period) &&
+            history.faults.limitsThroughput(fault -> fault.affects(node, server), period));
     }
 
     private boolean mayReceiptFail(final Operation operation)
@@ -126,9 +127,10 @@ record CompletionChecker(History history, Consumer<Violation> report)
         final boolean hasBacklog = history.load().hasBacklog(operation, period);
         final boolean hasWaited = operation.isRejected() ?
             hasBacklog : period.lengthNs() >= Timeouts.DELIVERY_NS - Timeouts.TOLERANCE_NS;
-        final long delayNs = history.faults.delayNs(fault -> true, period);
         return hasWaited && (history.faults.hasSlowReaderOf(operation.flow(), period) ||
-            delayNs >= (hasBacklog ? 1 : Timeouts.PEER_NS) || history.faults.any(Fault.Kind.SLOW_CPU, period) ||
+            hasBacklog && history.faults.limitsThroughput(fault -> true, period) ||
+            history.faults.delayNs(fault -> true, period) >= Timeouts.PEER_NS ||
+            history.faults.any(Fault.Kind.SLOW_CPU, period) ||
             history.nodes.stream().anyMatch(member -> history.isUnreachable(node, member, period, Timeouts.SECOND_NS)));
     }
 

@@ -134,7 +134,7 @@ record Evidence(History history, Violation violation)
         });
     }
 
-    /** Returns true if a member with a journal was still receiving older messages after its restart or an outage. */
+    /** Returns true if a member with a journal was still receiving older messages after its restart. */
     boolean waitedForCatchUp()
     {
         return !isRequest() && history.nodes.stream()

@@ -77,6 +77,13 @@ public final class Faults
             .mapToLong(Fault::amountNs).sum();
     }
 
+    /** Returns true if a slowdown that satisfies a condition can keep a backlog from draining in time. */
+    boolean limitsThroughput(final Predicate<Fault> isRelevant, final Interval period)
+    {
+        return delayNs(isRelevant, period) >= Timeouts.TOLERANCE_NS ||
+            during(EnumSet.of(Fault.Kind.SLOW_LINK), period).anyMatch(isRelevant);
+    }
+
     /**
      * Returns the outages between two nodes that affect a period. Outages count as one if the nodes had no time to
      * recover between them.

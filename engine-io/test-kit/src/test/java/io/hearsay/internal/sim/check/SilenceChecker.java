@@ -1,7 +1,10 @@
 package io.hearsay.internal.sim.check;
 
 import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -15,7 +18,7 @@ import io.hearsay.GapCause;
  */
 record SilenceChecker(History history, Consumer<Violation> report)
 {
-    private static final Pattern SLOW_MEMBER = Pattern.compile("slowed down by member (\\S+)");
+    private static final Pattern SLOW_MEMBER = Pattern.compile("slowed down by member ([^\\s@]+)");
 
     void check()
     {
@@ -39,58 +42,61 @@ record SilenceChecker(History history, Consumer<Violation> report)
         }
     }
 
-    /** A warning that is not listed here has no reason. */
     private boolean hasReason(final NodeHistory node, final String text, final Interval period)
     {
+        return reasons(node, text, period).entrySet().stream()
+            .anyMatch(entry -> Pattern.compile(entry.getKey()).matcher(text).find() && entry.getValue().getAsBoolean());
+    }
+
+    /** Returns the condition that justifies each kind of warning, by a pattern of its text. Others have no reason. */
+    private Map<String, BooleanSupplier> reasons(final NodeHistory node, final String text, final Interval period)
+    {
         final Faults faults = history.faults;
-        final Predicate<String> says = text::contains;
-        final Predicate<Fault.Kind> hasFault = kind -> faults.has(node, kind, period);
-        final Predicate<Fault.Kind> anyHasFault = kind -> faults.any(kind, period);
+        final Map<String, BooleanSupplier> reasons = new HashMap<>();
 
         // These warnings repeat an event that another checker judges.
-        if (says.test("Delivery gap:"))
-        {
-            return node.listener().gaps().stream().anyMatch(gap -> gap.timeNs() >= period.startNs()) ||
-                node.stopNs() <= period.extend(0, Timeouts.RECEIPT_NS).endNs();
-        }
-        if (says.test("Cannot advertise an endpoint"))
-        {
-            return history.load().mayFillTable(period.endNs());
-        }
-        if (says.test("operations failed") || says.test("The operation was not accepted"))
-        {
-            return history.operations.stream().anyMatch(operation ->
-                operation.node() == node && !operation.isConfirmed() && operation.period().overlaps(period));
-        }
-        if (says.test("Disconnected a client") || says.test("reattaching after a disconnection"))
-        {
-            return node.subscribers.stream().flatMap(subscriber -> subscriber.gaps().stream())
-                .anyMatch(gap -> gap.cause() == GapCause.DISCONNECTED && gap.timeNs() >= period.startNs()) ||
-                faults.hasStalledReader(node, period);
-        }
+        reasons.put("Delivery gap:", () -> hasGap(node.listener(), period, gap -> true));
+        reasons.put("operations failed|The operation was not accepted", () -> history.operations.stream().anyMatch(
+            operation -> operation.node() == node && !operation.isConfirmed() && operation.period().overlaps(period)));
+        reasons.put("Disconnected a client|reattaching after a disconnection", () ->
+            faults.hasStalledReader(node, period) || node.subscribers.stream()
+            .anyMatch(subscriber -> hasGap(subscriber, period, gap -> gap.cause() == GapCause.DISCONNECTED)));
 
-        return
-            (says.test(Responder.THROWING.reason()) || says.test("returned null")) &&
-            (hasFault.test(Fault.Kind.THROWING_CALLBACK) || hasServedFailingRequest(node, period)) ||
-            (says.test("has been blocked") || says.test("slow callbacks") || says.test("errors because")) &&
-            (faults.has(node, Fault.SLOW_READERS, period) || hasFault.test(Fault.Kind.BLOCKED_STAGE)) ||
-            says.test("duty cycle is stuck") && hasFault.test(Fault.Kind.PAUSE) ||
-            slowMember(text).filter(member -> isSlow(node, member, period)).isPresent() ||
-            (says.test("No other node") || says.test("closed before other nodes acknowledged")) &&
-            history.nodes.stream().anyMatch(member -> member != node && isSlow(node, member, period)) ||
-            says.test("No other node responded") && node.seed() != null && node.seed().stopNs() <= period.endNs() ||
-            says.test("Node ID changed") && hasFault.test(Fault.Kind.CLOCK_STEP) ||
-            says.test("in the future") && faults.during(EnumSet.of(Fault.Kind.WRONG_CLOCK), Interval.ALWAYS)
-                .anyMatch(fault -> fault.period().extend(0, Math.abs(fault.amountNs())).overlaps(period)) ||
-            says.test("Rejected ") && (hasFault.test(Fault.Kind.GARBAGE) ||
-            anyHasFault.test(Fault.Kind.EXCESSIVE_SKEW) || anyHasFault.test(Fault.Kind.FULL_SENDER_TABLE)) ||
-            says.test("Configure the same values") &&
-            history.nodes.stream().anyMatch(member -> !member.sizes().equals(node.sizes())) ||
-            says.test("is not a valid journal segment") && node.lineage().skip(1)
-                .anyMatch(process -> faults.has(process, Fault.Kind.POWER_FAILURE, Interval.ALWAYS)) ||
-            says.test("path MTU") && anyHasFault.test(Fault.Kind.LOW_MTU) ||
-            says.test("The table is full") && history.load().mayFillTable(period.endNs()) ||
-            (says.test("free disk space") || says.test("table cannot grow")) && hasFault.test(Fault.Kind.FULL_DISK);
+        reasons.put(Responder.THROWING.reason() + "|returned null", () ->
+            faults.has(node, Fault.Kind.THROWING_CALLBACK, period) || hasServedFailingRequest(node, period));
+        reasons.put("has been blocked|slow callbacks|error handler was too slow", () ->
+            faults.has(node, Fault.SLOW_READERS, period) || faults.has(node, Fault.Kind.BLOCKED_STAGE, period));
+        reasons.put("duty cycle is stuck", () -> faults.has(node, Fault.Kind.PAUSE, period));
+        reasons.put(SLOW_MEMBER.pattern(), () -> slowMember(text).filter(member ->
+            isImpaired(node, member, period) || faults.has(member, Fault.SLOW_READERS, period)).isPresent());
+        reasons.put("No other node|closed before other nodes acknowledged", () ->
+            history.nodes.stream().anyMatch(member -> member != node && isImpaired(node, member, period)));
+        reasons.put("No other node responded", () -> node.seed() != null && node.seed().stopNs() <= period.endNs());
+        reasons.put("Node ID changed", () -> faults.has(node, Fault.Kind.CLOCK_STEP, period));
+        reasons.put("in the future", () -> faults.during(EnumSet.of(Fault.Kind.WRONG_CLOCK), Interval.ALWAYS)
+            .anyMatch(fault -> fault.period().extend(0, Math.abs(fault.amountNs())).overlaps(period)));
+        reasons.put("Rejected (packet|the node)", () -> faults.has(node, Fault.Kind.GARBAGE, period) ||
+            faults.any(Fault.Kind.EXCESSIVE_SKEW, period) || faults.any(Fault.Kind.FULL_SENDER_TABLE, period));
+        reasons.put("path MTU", () -> faults.any(Fault.Kind.LOW_MTU, period));
+        reasons.put("Configure the same values", () ->
+            history.nodes.stream().anyMatch(member -> !member.sizes().equals(node.sizes())));
+        reasons.put("The table is full|tables are full", () -> history.load().mayFillTable(period.endNs()));
+        reasons.put("free disk space|table cannot grow", () -> faults.has(node, Fault.Kind.FULL_DISK, period));
+        reasons.put("is not a valid journal segment", () ->
+            node.lineage().anyMatch(process -> faults.has(process, Fault.Kind.POWER_FAILURE, Interval.ALWAYS)));
+        return reasons;
+    }
+
+    /** A slow callback can delay the gap listener beyond the warning, or until the node has ended. */
+    private boolean hasGap(
+        final Subscriber subscriber, final Interval period, final Predicate<Subscriber.GapNotice> isRelevant)
+    {
+        final NodeHistory node = subscriber.node();
+        final Interval extended = history.faults.at(node, Fault.SLOW_READERS, period).map(Fault::period)
+            .reduce(period, Interval::span);
+        final long untilNs = node.afterRunning(extended.endNs(), Timeouts.EVENT_DELAY_NS + history.schedulingDelayNs());
+        return node.stopNs() <= untilNs || subscriber.gaps().stream()
+            .anyMatch(gap -> period.startNs() <= gap.timeNs() && gap.timeNs() <= untilNs && isRelevant.test(gap));
     }
 
     private boolean hasServedFailingRequest(final NodeHistory node, final Interval period)
@@ -108,11 +114,10 @@ record SilenceChecker(History history, Consumer<Violation> report)
         return matcher.find() ? history.nodeNamed(matcher.group(1)) : Optional.empty();
     }
 
-    private boolean isSlow(final NodeHistory node, final NodeHistory member, final Interval period)
+    private boolean isImpaired(final NodeHistory node, final NodeHistory member, final Interval period)
     {
         return history.isUnreachable(node, member, period, 0) ||
-            history.faults.has(member, Fault.SLOW_READERS, period) ||
-            history.faults.delayNs(fault -> fault.affects(node, member), period) > 0;
+            history.faults.limitsThroughput(fault -> fault.affects(node, member), period);
     }
 
     /**

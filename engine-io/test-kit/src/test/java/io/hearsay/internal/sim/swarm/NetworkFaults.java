@@ -26,7 +26,7 @@ final class NetworkFaults
 {
     private static final LinkRate HOST_RATE = new LinkRate(1_000_000_000, 2 << 20);
     private static final int ROUND_TRIPS = 10;
-    /** The time until anti-entropy has repaired a push that nobody has retransmitted. */
+    /** The time until anti-entropy has repaired a lost push. */
     private static final long REPAIR_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final Cluster cluster;
