@@ -17,7 +17,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** Injects each fault once into real processes. <code>mvn -q -Pfaults</code> runs the same test for a longer time. */
-@Tag("system")
+@Tag("long")
 class FaultCheck
 {
     @ParameterizedTest(name = "certificates and journals: {0}")
