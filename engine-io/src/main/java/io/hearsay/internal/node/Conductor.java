@@ -190,7 +190,17 @@ final class Conductor
             errors.onError(new IllegalStateException("A callback has blocked the engine's thread for a second, so " +
                 "callbacks now run on dedicated threads. Give the listener an executor, and restart the node."));
         }
-        loop.run();
+        while (!isTerminated)
+        {
+            try
+            {
+                loop.run();
+            }
+            catch (final OutOfMemoryError ex) // The loop can also fail between two cycles, while it prepares to sleep.
+            {
+                onOutOfMemory(ex);
+            }
+        }
     }
 
     Hearsay.State state()
