@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.PrimitiveIterator;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -44,7 +46,8 @@ import io.hearsay.internal.simnet.SimulatedNetwork;
  * }</pre>
  * Virtual time advances only during {@link #run} and while a Hearsay call blocks. Loss, delay, bandwidth, clock skew
  * and partitions are independent of each other. Each remains in effect until it is changed, even if a node restarts.
- * No duration may exceed 100 years.
+ * All but partitions can be set before a node's first start, and the test fails if that node never starts. No duration
+ * may exceed 100 years.
  * <p>
  * This class is not thread-safe: use the cluster and its nodes only on the thread that called {@link #test}.
  */
@@ -60,6 +63,7 @@ public final class TestCluster
     private final Map<String, SimulatedHost> hosts = new LinkedHashMap<>();
     private final Map<String, String> addresses = new HashMap<>();
     private final Map<String, Long> skewsUs = new HashMap<>();
+    private final Set<String> configuredNames = new TreeSet<>();
     private final List<String> islands = new ArrayList<>(List.of(SimulatedNetwork.OTHERS));
     private final NetworkConditions conditions;
     private Supplier<String> seedAddresses = this::oldestAddress;
@@ -124,8 +128,10 @@ public final class TestCluster
     {
         try (Simulation simulation = Simulation.inline(seed))
         {
-            scenario.run(new TestCluster(simulation));
+            final TestCluster cluster = new TestCluster(simulation);
+            scenario.run(cluster);
             simulation.rethrowFailure();
+            cluster.configuredNames.forEach(cluster::host); // A setting for a misspelled name has had no effect.
         }
         catch (final Throwable ex)
         {
@@ -135,11 +141,11 @@ public final class TestCluster
     }
 
     /**
-     * Starts a node with default options, or restarts a node after {@link #kill}.
+     * Starts a node with default options, or restarts a node that was closed or {@linkplain #kill killed}.
      *
      * @param name the node name, which identifies the node in the other methods of this class.
      * @return the new node, which may not have discovered the other members yet.
-     * @throws IllegalArgumentException if a node with this name was started and has not been killed.
+     * @throws IllegalArgumentException if a node with this name is running.
      */
     public Hearsay join(final String name)
     {
@@ -155,14 +161,17 @@ public final class TestCluster
      * @param name the name that identifies the node in the other methods of this class.
      * @param application creates the application and joins the cluster.
      * @return the object that the supplier created.
-     * @throws IllegalArgumentException if a node with this name was started and has not been killed.
+     * @throws IllegalArgumentException if a node with this name is running.
      */
     public <T> T start(final String name, final Supplier<T> application)
     {
-        if (hosts.containsKey(name) && !hosts.get(name).isDead())
+        final SimulatedHost previous = hosts.get(name);
+        if (previous != null && !previous.isDead())
         {
-            throw new IllegalArgumentException(
-                "Node \"" + name + "\" is already running. Kill it first or use another name.");
+            require(
+                !previous.isBound(),
+                "Node \"" + name + "\" is already running. Close or kill it first, or use another name.");
+            previous.kill();
         }
 
         hosts.remove(name);
@@ -209,21 +218,25 @@ public final class TestCluster
     }
 
     /**
-     * Sets the offset of a node's wall clock from virtual time. The running node sees a clock step. To test a node that
-     * starts with a wrong clock, restart it. Monotonic time and {@link #clock()} are not affected.
+     * Sets the offset of a node's wall clock from virtual time. The running node sees a clock step. A step of more than a
+     * second gives it a new node ID. To test a node that starts with a wrong clock, call this method before
+     * {@link #join}. Monotonic time and {@link #clock()} are not affected.
      *
      * @param name the node name.
      * @param skew the time by which the clock is ahead. It is negative for a clock that is behind, and zero by default.
-     * @throws IllegalArgumentException if there is no such node, or the skew exceeds 50 years in either direction.
+     * @throws IllegalArgumentException if the skew exceeds 50 years in either direction.
      */
     public void clockSkew(final String name, final Duration skew)
     {
         require(
-            skew.abs().compareTo(MAX_DURATION.dividedBy(2)) <= 0,
+            Objects.requireNonNull(skew, "skew").abs().compareTo(MAX_DURATION.dividedBy(2)) <= 0,
             "Invalid clock skew " + skew + ": expected at most 50 years in either direction.");
         final long skewUs = TimeUnit.MICROSECONDS.convert(skew);
-        host(name).clock().skewUs(skewUs);
-        skewsUs.put(name, skewUs);
+        skewsUs.put(configure(name), skewUs);
+        if (hosts.containsKey(name))
+        {
+            host(name).clock().skewUs(skewUs);
+        }
     }
 
     /**
@@ -244,7 +257,7 @@ public final class TestCluster
      * @param from the name of the sender.
      * @param to the name of the receiver.
      * @param probability the probability that a datagram is dropped, from 0 (the default) to 1.
-     * @throws IllegalArgumentException if a name is unknown, the names are equal, or the probability is out of range.
+     * @throws IllegalArgumentException if the names are equal, or the probability is out of range.
      */
     public void loss(final String from, final String to, final double probability)
     {
@@ -271,7 +284,7 @@ public final class TestCluster
      * @param from the name of the sender.
      * @param to the name of the receiver.
      * @param delay the delay, which is zero by default.
-     * @throws IllegalArgumentException if a name is unknown, the names are equal, or the delay is negative.
+     * @throws IllegalArgumentException if the names are equal, or the delay is negative.
      */
     public void delay(final String from, final String to, final Duration delay)
     {
@@ -285,13 +298,13 @@ public final class TestCluster
      *
      * @param name the node name.
      * @param bitsPerSecond the bandwidth for UDP payloads, or {@link Long#MAX_VALUE} (the default) for no limit.
-     * @throws IllegalArgumentException if there is no such node, or the bandwidth is not positive.
+     * @throws IllegalArgumentException if the bandwidth is not positive.
      */
     public void bandwidth(final String name, final long bitsPerSecond)
     {
         require(bitsPerSecond > 0, "Invalid bandwidth of " + bitsPerSecond +
             " bit/s: expected a positive value, or Long.MAX_VALUE for no limit.");
-        conditions.bandwidth(host(name).address(), bitsPerSecond);
+        conditions.bandwidth(address(configure(name)), bitsPerSecond);
     }
 
     /**
@@ -360,6 +373,12 @@ public final class TestCluster
         return addresses.computeIfAbsent(Objects.requireNonNull(name, "name"), ignore -> simulation.newAddress());
     }
 
+    private String configure(final String name)
+    {
+        configuredNames.add(Objects.requireNonNull(name, "name"));
+        return name;
+    }
+
     private String oldestAddress()
     {
         return hosts.values().stream()
@@ -368,7 +387,9 @@ public final class TestCluster
 
     private void requirePath(final String from, final String to)
     {
-        require(host(from) != host(to), "The sender and the receiver must differ, but both are \"" + from + "\".");
+        require(
+            !configure(from).equals(configure(to)),
+            "The sender and the receiver must differ, but both are \"" + from + "\".");
     }
 
     private static double requireProbability(final double value)
@@ -379,7 +400,7 @@ public final class TestCluster
 
     private static Duration requireDuration(final String role, final Duration value)
     {
-        if (value.isNegative() || value.compareTo(MAX_DURATION) > 0)
+        if (Objects.requireNonNull(value, role).isNegative() || value.compareTo(MAX_DURATION) > 0)
         {
             throw new IllegalArgumentException("Invalid " + role + " " + value + ": expected zero to 100 years.");
         }

@@ -146,6 +146,69 @@ class TestClusterSettingsTest
     }
 
     @Test
+    void shouldApplySettingsToNodeThatStartsLater()
+    {
+        withTwoNodes(() ->
+        {
+            cluster.delay("a", "c", ofMillis(30));
+            cluster.bandwidth("c", 100_000_000);
+            cluster.clockSkew("c", ofSeconds(2));
+            join("c");
+            cluster.run(ofSeconds(2));
+
+            assertEquals(30, latencyMs("a", "c", 0), JITTER_MS);
+        });
+    }
+
+    @Test
+    void shouldFailIfConfiguredNodeNeverStarts()
+    {
+        final AssertionError failure =
+            assertThrows(AssertionError.class, () -> withTwoNodes(() -> cluster.loss("a", "c", 1)));
+
+        assertTrue(failure.getMessage().contains("Unknown node \"c\""), failure.getMessage());
+    }
+
+    @Test
+    void shouldRestartClosedNode()
+    {
+        withTwoNodes(() ->
+        {
+            nodes.get("b").close();
+            join("b");
+            cluster.run(ofSeconds(2));
+
+            assertEquals(0, latencyMs("a", "b", 0), JITTER_MS);
+        });
+    }
+
+    @Test
+    void shouldKeepOrderOfOneWayMessagesWhenClockOfReceiverSteps()
+    {
+        withTwoNodes(() ->
+        {
+            final Hearsay sender = nodes.get("a");
+            final List<String> events = new ArrayList<>();
+            nodes.get("b").topic("y").subscribe(message -> events.add(message.value()));
+            nodes.get("b").onGap(gap -> events.add("gap"));
+            cluster.delay("b", "a", ofMillis(50));
+            for (final String value : List.of("first", "lost", "held back"))
+            {
+                cluster.loss("a", "b", "lost".equals(value) ? 1 : 0);
+                sender.topic("y").send(sender.member("b").orElseThrow(), value);
+                cluster.run(ofMillis("first".equals(value) ? 200 : 2));
+            }
+
+            cluster.clockSkew("b", ofSeconds(5));
+            cluster.run(ofSeconds(1));
+            sender.topic("y").send(sender.member("b").orElseThrow(), "last");
+            cluster.run(ofSeconds(15));
+
+            assertEquals(List.of("first", "gap", "held back", "last"), events);
+        });
+    }
+
+    @Test
     void shouldRunGivenSeedsUntilOneFails()
     {
         final List<Long> seeds = new ArrayList<>();
@@ -171,10 +234,6 @@ class TestClusterSettingsTest
         {
             assertRejected("needs at least one node name", cluster::partition);
             assertRejected("Unknown node \"c\"", () -> cluster.partition("a", "c"));
-            assertRejected("Unknown node \"c\"", () -> cluster.loss("a", "c", 1));
-            assertRejected("Unknown node \"c\"", () -> cluster.delay("c", "a", ZERO));
-            assertRejected("Unknown node \"c\"", () -> cluster.bandwidth("c", 1));
-            assertRejected("Unknown node \"c\"", () -> cluster.clockSkew("c", ZERO));
             assertRejected("both are \"a\"", () -> cluster.loss("a", "a", 1));
             assertRejected("from 0 to 1", () -> cluster.loss(10));
             assertRejected("from 0 to 1", () -> cluster.loss("a", "b", Double.NaN));
