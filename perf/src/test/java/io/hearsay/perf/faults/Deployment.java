@@ -33,7 +33,8 @@ final class Deployment implements AutoCloseable
     static final int LONG_LIVED = 4;
 
     /** The time by which a busy machine may delay a thread without violating a time limit. */
-    private static final Duration SCHEDULING_DELAY = ofSeconds(5);
+    static final Duration SCHEDULING_DELAY = ofSeconds(5);
+    static final Duration REQUEST_TIMEOUT = History.REQUEST_TIMEOUT.plus(SCHEDULING_DELAY);
     private static final String IDENTITY_PREFIX = "spiffe://faults/host-";
 
     private final History history = new History(SCHEDULING_DELAY);

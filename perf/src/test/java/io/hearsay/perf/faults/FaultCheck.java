@@ -9,21 +9,33 @@ import java.util.Optional;
 
 import io.hearsay.internal.sim.check.Operation;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** Injects each fault once into real processes. <code>mvn -q -Pfaults</code> runs the same test for a longer time. */
-@Tag("long")
 class FaultCheck
 {
-    @ParameterizedTest(name = "certificates and journals: {0}")
-    @ValueSource(booleans = {false, true})
-    void shouldKeepGuaranteesUnderEachFault(final boolean hasCertificates, @TempDir final Path directory)
-        throws IOException
+    @TempDir
+    private Path directory;
+
+    @Test
+    @Tag("system")
+    void shouldKeepGuaranteesWithSharedKey() throws IOException
+    {
+        injectEachFault(false);
+    }
+
+    @Test
+    @Tag("long")
+    void shouldKeepGuaranteesWithCertificatesAndJournals() throws IOException
+    {
+        injectEachFault(true);
+    }
+
+    private void injectEachFault(final boolean hasCertificates) throws IOException
     {
         final Optional<String> unavailableReason = Deployment.unavailableReason();
         assumeTrue(unavailableReason.isEmpty(), unavailableReason::get);

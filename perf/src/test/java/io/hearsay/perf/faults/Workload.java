@@ -26,7 +26,6 @@ import io.hearsay.Table;
 import io.hearsay.Topic;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
-import io.hearsay.internal.sim.check.History;
 import io.hearsay.internal.sim.check.Operation;
 import io.hearsay.internal.sim.check.Responder;
 import io.hearsay.internal.sim.check.Subscriber;
@@ -213,7 +212,7 @@ final class Workload
             begin(Operation.Type.REQUEST, Responder.ECHO.name(), length, value ->
             {
                 log.add(EventLog.Type.ADDRESSED, Payloads.nameOf(value), target.nodeId());
-                return hearsay.endpoint(Responder.ECHO.name()).request(target, value, History.REQUEST_TIMEOUT);
+                return hearsay.endpoint(Responder.ECHO.name()).request(target, value, Deployment.REQUEST_TIMEOUT);
             });
         }
         else if (choice < 92)

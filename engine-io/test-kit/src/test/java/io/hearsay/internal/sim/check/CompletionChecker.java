@@ -47,7 +47,7 @@ record CompletionChecker(History history, Consumer<Violation> report)
     {
         final NodeHistory node = operation.node();
         final long timeoutNs =
-            operation.type() == Operation.Type.REQUEST ? History.REQUEST_TIMEOUT.toNanos() : Timeouts.RECEIPT_NS;
+            operation.type() == Operation.Type.REQUEST ? history.requestTimeoutNs() : Timeouts.RECEIPT_NS;
         final long limitNs = timeoutNs + Timeouts.TOLERANCE_NS + history.schedulingDelayNs();
         final long dueNs = history.faults.at(node, EnumSet.of(Fault.Kind.SLOW_CPU), operation.period())
             .mapToLong(fault -> fault.period().endNs() + Timeouts.TOLERANCE_NS)
@@ -104,7 +104,7 @@ record CompletionChecker(History history, Consumer<Violation> report)
         final long delayNs = history.faults.delayNs(fault -> fault.affects(node, server), period);
         final boolean isNewForLeavingNode =
             !request.isForAnyServer() && request.executionCount() == 0 && server.stopNs() <= period.endNs();
-        final boolean hasTimedOut = period.lengthNs() >= History.REQUEST_TIMEOUT.toNanos() - Timeouts.TOLERANCE_NS;
+        final boolean hasTimedOut = period.lengthNs() >= history.requestTimeoutNs() - Timeouts.TOLERANCE_NS;
         return isNewForLeavingNode || history.isUnreachable(node, server, period, Timeouts.SECOND_NS) ||
             history.faults.at(server, HANDLER_FAULTS, period).anyMatch(fault -> fault.target().equals(request.key()) &&
             (hasTimedOut || fault.kind() == Fault.Kind.THROWING_CALLBACK)) ||
@@ -117,7 +117,7 @@ record CompletionChecker(History history, Consumer<Violation> report)
     {
         final NodeHistory node = operation.node();
         final Interval period = operation.period();
-        if (operation.isWrite() && history.load().mayFillTable(period.endNs()) ||
+        if (operation.isWrite() && history.mayRefuseWrite(period) ||
             node.seed() != null && node.joinedNs() > period.startNs() || wasPendingWithLoss(operation))
         {
             return true;

@@ -10,6 +10,7 @@ record Evidence(History history, Violation violation)
 {
     private static final long FIRST_REPEATED_CLEAR_NS = 5 * Timeouts.SECOND_NS;
     private static final long CLIENT_TIMEOUT_NS = 10 * Timeouts.SECOND_NS;
+    private static final long VERY_THIN_BITS_PER_SECOND = 64_000;
     private static final long CALLBACK_SKEW_NS = Timeouts.SECOND_NS / 10;
 
     NodeHistory node()
@@ -52,6 +53,12 @@ record Evidence(History history, Violation violation)
             backlog.period().extend(0, Timeouts.EVENT_DELAY_NS).overlaps(period())));
     }
 
+    boolean isBehindVeryThinLink()
+    {
+        return history.faults.at(node(), EnumSet.of(Fault.Kind.SLOW_LINK), period())
+            .anyMatch(fault -> fault.amountNs() >= Fault.linkDelayNs(VERY_THIN_BITS_PER_SECOND, 0));
+    }
+
     boolean involvesOverloadedCpu()
     {
         return (has(node(), Fault.Kind.SLOW_CPU) || has(violation.peer(), Fault.Kind.SLOW_CPU)) &&
@@ -77,7 +84,7 @@ record Evidence(History history, Violation violation)
 
     boolean wasPendingWithRefusedWrite()
     {
-        return !isRequest() && history.load().mayFillTable(period().endNs()) && history.operations.stream()
+        return !isRequest() && history.mayRefuseWrite(period()) && history.operations.stream()
             .anyMatch(write -> write.isWrite() && write.node() == operation().node() && !write.isConfirmed() &&
             write.period().overlaps(period()));
     }
@@ -187,7 +194,7 @@ record Evidence(History history, Violation violation)
         return false;
     }
 
-    /** Returns the time at which a timer of the node fires, which is late if the node stands still when it is due. */
+    /** Returns the time at which a timer of the node fires, which is late if the node is paused when it is due. */
     private long resumedNs(final long dueNs)
     {
         final long endNs = history.faults

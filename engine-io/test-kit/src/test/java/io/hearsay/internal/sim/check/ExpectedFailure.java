@@ -48,6 +48,10 @@ public enum ExpectedFailure
     STARVED_MEMBER_LOSES_MESSAGES(69, Set.of(Rule.NEEDLESS_GAP),
         evidence -> evidence.says("LOST") && evidence.involvesOverloadedCpu(), "MEMBER_AT_CPU_LIMIT"),
 
+    /** The repetitions of delayed messages fill a link on which one datagram takes longer than the ACK timeout. */
+    VERY_THIN_LINK_LOSES_MESSAGES(69, Set.of(Rule.NEEDLESS_GAP, Rule.AVOIDABLE_LOSS, Rule.SLOW_DELIVERY),
+        Evidence::isBehindVeryThinLink, "BURST_ON_VERY_THIN_LINK"),
+
     /** All callbacks of a node share one thread and one queue, so each waits for a slow or blocked callback. */
     CALLBACKS_SHARE_ONE_QUEUE(69, Rule.DELAYS, Evidence::hasSlowReaderAtReceiver,
         "SLOW_BULK_LISTENER", "LISTENER_FALLS_BEHIND"),
@@ -72,7 +76,7 @@ public enum ExpectedFailure
     /** A journal that cannot write holds back delivery, and then closes the node's receive window. */
     FULL_DISK_STOPS_TRAFFIC(70, Rule.DELAYS_AND_WARNINGS, Evidence::hasFullJournal, "DISK_IS_FULL"),
 
-    /** The engine writes to mapped files, so it stands still while the disk hangs. */
+    /** The engine writes to mapped files, so it blocks while the disk hangs. */
     HUNG_DISK_STOPS_NODE(70, Rule.EFFECTS_OF_PAUSE, Evidence::involvesHungDisk, "DISK_HANGS"),
 
     /** A closing node neither responds to the requests that it has accepted, nor declines new ones. */

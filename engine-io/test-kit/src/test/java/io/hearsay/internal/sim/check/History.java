@@ -237,6 +237,22 @@ public final class History
             faults.hasOutage(node, member, new Interval(member.stopNs(), member.endNs()), 0);
     }
 
+    /** Returns true if a member may have refused a table write in a period, because its table could not grow. */
+    boolean mayRefuseWrite(final Interval period)
+    {
+        // A table file grows on demand, so a full file system can fill the table at any size.
+        return load().mayFillTable(period.endNs()) || nodes.stream().anyMatch(node ->
+            faults.has(node, Fault.Kind.FULL_DISK, period.extend(Timeouts.TOLERANCE_NS, 0)) && node.errors.stream()
+            .anyMatch(report -> report.timeNs() <= period.endNs() + Timeouts.TOLERANCE_NS &&
+            report.error().toString().contains("The table cannot grow")));
+    }
+
+    /** Returns the timeout of requests, which does not expire merely because the machine is busy. */
+    long requestTimeoutNs()
+    {
+        return REQUEST_TIMEOUT.toNanos() + schedulingDelayNs;
+    }
+
     long schedulingDelayNs()
     {
         return schedulingDelayNs;

@@ -11,7 +11,7 @@ import java.util.Queue;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** What the applications have offered to the cluster: the backlog of each flow, and the use of logs and tables. */
+/** The load that the applications have offered: the backlog of each flow, and the use of logs and tables. */
 final class Load
 {
     /** A flow has a backlog while more than this many of its bytes await their outcome. */

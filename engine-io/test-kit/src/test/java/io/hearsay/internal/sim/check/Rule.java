@@ -78,7 +78,7 @@ public enum Rule
     static final Set<Rule> DELAYS = Set.of(SLOW_DELIVERY, SLOW_RESPONSE, SLOW_RECEIPT, NEEDLESS_FAILURE);
     static final Set<Rule> DELAYS_AND_WARNINGS =
         Set.of(SLOW_DELIVERY, SLOW_RESPONSE, SLOW_RECEIPT, NEEDLESS_FAILURE, NEEDLESS_WARNING);
-    /** The rules that a node breaks if it stands still without a reason. */
+    /** The rules that a node breaks if it pauses without a reason. */
     static final Set<Rule> EFFECTS_OF_PAUSE = Set.of(
         SLOW_DELIVERY, SLOW_RESPONSE, SLOW_RECEIPT, NEEDLESS_FAILURE, NEEDLESS_WARNING, NEEDLESS_GAP,
         NEEDLESS_CACHE_CLEAR, NEEDLESS_VERDICT, LATE_COMPLETION);

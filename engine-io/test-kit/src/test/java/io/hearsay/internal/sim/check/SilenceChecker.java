@@ -59,7 +59,8 @@ record SilenceChecker(History history, Consumer<Violation> report)
         reasons.put("operations failed|The operation was not accepted", () -> history.operations.stream().anyMatch(
             operation -> operation.node() == node && !operation.isConfirmed() && operation.period().overlaps(period)));
         reasons.put("Disconnected a client|reattaching after a disconnection", () ->
-            faults.hasStalledReader(node, period) || node.subscribers.stream()
+            faults.hasStalledReader(node, period) || faults.has(node, Fault.SLOW_READERS, period) &&
+            node.subscribers.stream()
             .anyMatch(subscriber -> hasGap(subscriber, period, gap -> gap.cause() == GapCause.DISCONNECTED)));
 
         reasons.put(Responder.THROWING.reason() + "|returned null", () ->
@@ -87,7 +88,10 @@ record SilenceChecker(History history, Consumer<Violation> report)
         return reasons;
     }
 
-    /** A slow callback can delay the gap listener beyond the warning, or until the node has ended. */
+    /**
+     * A slow callback can delay the gap listener beyond the warning. The listener is never called if the node ends
+     * during that delay, or is killed immediately after the warning.
+     */
     private boolean hasGap(
         final Subscriber subscriber, final Interval period, final Predicate<Subscriber.GapNotice> isRelevant)
     {
@@ -95,7 +99,9 @@ record SilenceChecker(History history, Consumer<Violation> report)
         final Interval extended = history.faults.at(node, Fault.SLOW_READERS, period).map(Fault::period)
             .reduce(period, Interval::span);
         final long untilNs = node.afterRunning(extended.endNs(), Timeouts.EVENT_DELAY_NS + history.schedulingDelayNs());
-        return node.stopNs() <= untilNs || subscriber.gaps().stream()
+        final boolean wasCutOff = node.killedNs() <= node.afterRunning(period.endNs(), history.schedulingDelayNs()) ||
+            node.stopNs() <= untilNs && history.faults.has(node, Fault.SLOW_READERS, period);
+        return wasCutOff || subscriber.gaps().stream()
             .anyMatch(gap -> period.startNs() <= gap.timeNs() && gap.timeNs() <= untilNs && isRelevant.test(gap));
     }
 

@@ -54,6 +54,19 @@ final class OperationsScripts
         bulkFor(cluster, 4 * MB, ofSeconds(10));
     }
 
+    /** One datagram takes a quarter of a second, and each burst eight seconds. */
+    static void burstOnVeryThinLink(final Cluster cluster)
+    {
+        cluster.start(2).network().link(Simulation.DEFAULT_LINK);
+        cluster.run(ofSeconds(3));
+        cluster.network().limitBandwidth(1, new LinkRate(32_000, 16_384), ofSeconds(160));
+        for (int i = 0; i < 4; i++)
+        {
+            cluster.node(0).publishBulk(30, 1_000);
+            cluster.run(ofSeconds(40));
+        }
+    }
+
     /** The bulk messages are so short that they leave no space in A's ring for an invalidation. */
     static void invalidationsBehindBulk(final Cluster cluster)
     {

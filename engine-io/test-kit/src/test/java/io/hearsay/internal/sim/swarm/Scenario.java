@@ -78,6 +78,7 @@ enum Scenario
     SLOW_BULK_LISTENER(OperationsScripts::slowBulkListener),
     VERY_SLOW_BULK_LISTENER(OperationsScripts::verySlowBulkListener),
     MEMBER_BEHIND_THIN_LINK(OperationsScripts::memberBehindThinLink),
+    BURST_ON_VERY_THIN_LINK(OperationsScripts::burstOnVeryThinLink),
     INVALIDATIONS_BEHIND_BULK(OperationsScripts::invalidationsBehindBulk),
     MEMBER_AT_CPU_LIMIT(OperationsScripts::memberAtCpuLimit),
     MEMBER_CATCHES_UP(OperationsScripts::memberCatchesUp),

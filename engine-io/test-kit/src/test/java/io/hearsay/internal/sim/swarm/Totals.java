@@ -15,7 +15,7 @@ import io.hearsay.internal.sim.check.NodeHistory;
 import io.hearsay.internal.sim.check.Operation;
 import io.hearsay.internal.sim.check.Subscriber;
 
-/** What went wrong in a number of runs, and how much traffic they needed, as counts by name. */
+/** The gaps, failures and traffic of a number of runs, as counts by name. */
 final class Totals
 {
     private final Map<String, Long> counts = new TreeMap<>();
