@@ -218,8 +218,8 @@ public final class TestCluster
     }
 
     /**
-     * Sets the offset of a node's wall clock from virtual time. The running node sees a clock step. A step of more than a
-     * second gives it a new node ID. To test a node that starts with a wrong clock, call this method before
+     * Sets the offset of a node's wall clock from virtual time. A running node sees a clock step, and gets a new node
+     * ID if the step exceeds a second. To test a node that starts with a wrong clock, call this method before
      * {@link #join}. Monotonic time and {@link #clock()} are not affected.
      *
      * @param name the node name.

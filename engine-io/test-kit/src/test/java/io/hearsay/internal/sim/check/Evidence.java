@@ -106,13 +106,14 @@ record Evidence(History history, Violation violation)
             isRequest() && mayHaveServed(node));
     }
 
-    /** Returns true if a request failed immediately, shortly after its server or its own node had started. */
+    /** Returns true if a request failed immediately, shortly after its node had first listed the server. */
     boolean wasRefusedAfterJoin()
     {
         return isRequest() && operation().failure().contains(MemberUnreachableException.class.getName()) &&
-            period().lengthNs() < CALLBACK_SKEW_NS && history.nodes.stream().anyMatch(member ->
-            (member == node() || mayHaveServed(member)) &&
-            Interval.at(member.startNs()).extend(0, Timeouts.PEER_NS).overlaps(period()));
+            period().lengthNs() < CALLBACK_SKEW_NS + history.schedulingDelayNs() &&
+            history.nodes.stream().filter(this::mayHaveServed).anyMatch(member -> node().presenceOf(member).stream()
+            .limit(1).map(presence -> Interval.at(presence.startNs()).extend(Timeouts.TOLERANCE_NS, Timeouts.PEER_NS))
+            .anyMatch(period()::overlaps));
     }
 
     boolean hadLeftBeforeRestart()
