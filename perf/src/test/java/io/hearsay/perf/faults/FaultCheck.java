@@ -16,20 +16,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** Injects each fault once into real processes. <code>mvn -q -Pfaults</code> runs the same test for a longer time. */
+@Tag("long")
 class FaultCheck
 {
     @TempDir
     private Path directory;
 
     @Test
-    @Tag("system")
     void shouldKeepGuaranteesWithSharedKey() throws IOException
     {
         injectEachFault(false);
     }
 
     @Test
-    @Tag("long")
     void shouldKeepGuaranteesWithCertificatesAndJournals() throws IOException
     {
         injectEachFault(true);

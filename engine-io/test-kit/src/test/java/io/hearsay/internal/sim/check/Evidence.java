@@ -116,6 +116,15 @@ record Evidence(History history, Violation violation)
             .anyMatch(period()::overlaps));
     }
 
+    /** Returns true if the node has just joined, while a publisher was waiting for a crashed member and evicting. */
+    boolean joinedAfterCrashUnderLoad()
+    {
+        final Interval joining = Interval.at(node().startNs()).extend(0, Timeouts.PEER_NS);
+        return joining.covers(period().endNs(), period().endNs()) && history.nodes.stream().anyMatch(member ->
+            joining.extend(Timeouts.PEER_NS, 0).covers(member.killedNs(), member.killedNs()) &&
+            history.load().mayEvict(violation.peer(), Interval.at(member.killedNs()).span(joining)));
+    }
+
     boolean hadLeftBeforeRestart()
     {
         return node().journalPredecessor() != null && violation.peer().closedNs() <= node().startNs();

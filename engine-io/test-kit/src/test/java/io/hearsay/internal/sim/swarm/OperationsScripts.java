@@ -231,6 +231,15 @@ final class OperationsScripts
         }
     }
 
+    /** C crashes during a bulk transfer. Its replacement joins while A's receipts are still waiting for C. */
+    static void replacementJoinsDuringBulk(final Cluster cluster)
+    {
+        cluster.start(3).kill(2);
+        cluster.node(0).publishBulk(200, 100_000);
+        cluster.run(ofSeconds(3));
+        cluster.awaitReady(cluster.replace(2));
+    }
+
     static void oneOfTwoCrashes(final Cluster cluster)
     {
         Traffic.small(cluster.start(2), INTERVAL);

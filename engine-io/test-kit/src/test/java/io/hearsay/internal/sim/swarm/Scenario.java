@@ -98,6 +98,7 @@ enum Scenario
     POWER_FAILURE(cluster -> OperationsScripts.powerFailure(cluster, ofSeconds(40))),
     POWER_FAILURE_WITH_NEW_JOURNALS(cluster -> OperationsScripts.powerFailure(cluster, Duration.ZERO)),
     REQUEST_BEFORE_FIRST_CONTACT(OperationsScripts::requestBeforeFirstContact),
+    REPLACEMENT_JOINS_DURING_BULK(OperationsScripts::replacementJoinsDuringBulk),
     ONE_OF_TWO_CRASHES(OperationsScripts::oneOfTwoCrashes),
 
     FUTURE_DATED_WRITE(TableScripts::futureDatedWrite),
