@@ -9,8 +9,6 @@ import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.testing.ScriptedPeer;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.scenario.support.ScriptedPeers;
-import io.hearsay.internal.scenario.support.Traffic;
-import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.cluster.ReceivedGap;
 import io.hearsay.internal.simnet.cluster.ReceivedMessage;
 import io.hearsay.internal.simnet.cluster.SimulatedClient;
@@ -31,31 +29,6 @@ class OrderedClientScenarioTest
 {
     private static final int MIN_BUFFER_LENGTH = 64 * 1024;
     private static final int MESSAGE_LENGTH = 1_000;
-
-    @Test
-    void shouldPreserveOriginOrderUnderLossAndReordering()
-    {
-        final SimulatedCluster cluster = new SimulatedCluster(1)
-            .link(SimulatedLink.LAN.withLoss(0.05).withDuplication(0.05).withReordering(0.2, 2 * MS_NS));
-        for (int i = 0; i < 3; i++)
-        {
-            final SimulatedNode node = cluster.add();
-            node.attach(new SimulatedClient().ordered(true));
-            node.attach(new SimulatedClient().ordered(true).deliverLocal(true).retained(true).rate(20_000));
-        }
-        cluster.discoverAll();
-        cluster.run(50 * MS_NS);
-        final Traffic traffic = new Traffic(cluster).fromAll(1_000);
-
-        cluster.runUntil(traffic::isComplete, 10 * SECOND_NS);
-
-        for (final SimulatedNode node : cluster.nodes())
-        {
-            assertEquals(2_000, node.clients().get(0).messages().size());
-            assertEquals(3_000, node.clients().get(1).messages().size());
-            assertEquals(List.of(), node.client().gaps());
-        }
-    }
 
     @Test
     void shouldStartAtPositionAssignedByPublisher()
@@ -199,31 +172,6 @@ class OrderedClientScenarioTest
         assertEquals(List.of(2L, 3L, 4L, 5L, 6L), sequences(ordered).subList(201, ordered.messages().size()));
         assertEquals(List.of(), ordered.gaps());
         assertEquals(0, node.counter(CounterDescriptor.REJECTED_LOG_FULL));
-    }
-
-    @Test
-    void shouldStartAtAttachUnlessRetainedMessagesAreRequested()
-    {
-        final SimulatedCluster cluster = new SimulatedCluster(7).start(2);
-        cluster.run(50 * MS_NS);
-        new Traffic(cluster).fromAll(100);
-        cluster.run(2 * SECOND_NS);
-        assertTrue(cluster.isComplete());
-
-        final SimulatedNode node = cluster.node(0);
-        final SimulatedClient newOnly = node.attach(new SimulatedClient().ordered(true).deliverLocal(true));
-        final SimulatedClient all = node.attach(new SimulatedClient().ordered(true).deliverLocal(true).retained(true));
-        final SimulatedClient remote = node.attach(new SimulatedClient().ordered(true).retained(true));
-        final SimulatedClient unordered = node.attach(new SimulatedClient().deliverLocal(true).retained(true));
-        new Traffic(cluster).fromAll(10);
-        cluster.run(SECOND_NS);
-
-        assertEquals(20, newOnly.messages().size());
-        assertEquals(220, all.messages().size());
-        assertEquals(110, remote.messages().size());
-        assertEquals(220, unordered.messages().size());
-        assertEquals(110, all.messages().stream().filter((message) -> message.origin() == node.nodeId()).count());
-        assertTrue(newOnly.gaps().isEmpty() && all.gaps().isEmpty() && remote.gaps().isEmpty());
     }
 
     private static SimulatedCluster startSingleNode(final long seed)

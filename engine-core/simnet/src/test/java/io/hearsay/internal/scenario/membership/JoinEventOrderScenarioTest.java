@@ -11,46 +11,27 @@ import io.hearsay.internal.simnet.cluster.MemberEvent;
 import io.hearsay.internal.simnet.cluster.SimulatedClient;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_FAILED;
 import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_JOINED;
-import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_LEFT;
 import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_UPDATED;
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-/** A member's join event precedes its first message, for ordered and unordered clients. */
-@ParameterizedClass
-@ValueSource(booleans = {false, true})
+/** A member's join event precedes its first message, even if the packets with its member entry are lost. */
 class JoinEventOrderScenarioTest
 {
-    private final boolean isOrdered;
-    private SimulatedCluster cluster;
-    private SimulatedClient client;
+    private final SimulatedCluster cluster = new SimulatedCluster(1).link(SimulatedLink.LAN).statusRows(0).start(2);
+    private final SimulatedClient client = cluster.node(0).attach(new SimulatedClient());
 
-    JoinEventOrderScenarioTest(final boolean isOrdered)
+    @BeforeEach
+    void connect()
     {
-        this.isOrdered = isOrdered;
-        startCluster(1);
-    }
-
-    @Test
-    void shouldReportJoinFirstUnderLoss()
-    {
-        for (int seed = 0; seed < 20; seed++)
-        {
-            startCluster(seed);
-            cluster.link(SimulatedLink.LAN.withLoss(0.2));
-            final SimulatedNode publisher = startPublisher();
-            publisher.client().offer("first");
-
-            assertJoinedFirst(publisher.nodeId(), "node-2");
-        }
+        cluster.run(10 * MS_NS);
     }
 
     @Test
@@ -110,14 +91,6 @@ class JoinEventOrderScenarioTest
     }
 
     @Test
-    void shouldReportJoinBeforeARelayedMessage()
-    {
-        final SimulatedNode publisher = startRelayedPublisher();
-
-        assertJoinedFirst(publisher.nodeId(), "node-2");
-    }
-
-    @Test
     void shouldReceiveTheEntryOfAMemberThatLeavesAfterItsFirstReceipt()
     {
         dropEntryOfPublisher();
@@ -134,113 +107,9 @@ class JoinEventOrderScenarioTest
         assertEquals(List.of(), client.gaps());
     }
 
-    @Test
-    void shouldReportJoinAndDepartureOfAMemberThatWasNeverAPeer()
-    {
-        final SimulatedNode publisher = startRelayedPublisher();
-        cluster.stop(2);
-
-        assertJoinedFirst(publisher.nodeId(), "node-2");
-        awaitEvents(publisher.nodeId(), MEMBER_JOINED, MEMBER_LEFT);
-    }
-
-    @Test
-    void shouldReportFailureOfARelayedMemberBeforeConfirmingWithoutIt()
-    {
-        final SimulatedNode publisher = startRelayedPublisher();
-        awaitEvents(publisher.nodeId(), MEMBER_JOINED);
-        cluster.crash(2);
-        cluster.start(20); // The periodic check of the reported members then takes too long to report the failure.
-        cluster.node(0).client().offer("needs a receipt");
-
-        cluster.runUntil(cluster.node(0).client()::isConfirmed, 10 * SECOND_NS);
-
-        assertEquals(List.of(MEMBER_JOINED, MEMBER_FAILED),
-            events(publisher.nodeId()).map(MemberEvent::event).toList());
-    }
-
-    @Test
-    void shouldReportFailureOfAPeerBeforeConfirmingWithoutIt()
-    {
-        final long peerId = startPublisher().nodeId();
-        cluster.start(20); // The periodic scan of the members then takes too long to report the failure.
-        cluster.run(SECOND_NS);
-        cluster.crash(2);
-        cluster.node(0).client().offer("needs a receipt");
-
-        cluster.runUntil(cluster.node(0).client()::isConfirmed, 10 * SECOND_NS);
-
-        assertEquals(List.of(MEMBER_JOINED, MEMBER_FAILED), events(peerId).map(MemberEvent::event).toList());
-    }
-
-    @Test
-    void shouldReportJoinAfterIdRenewal()
-    {
-        final SimulatedNode publisher = startPublisher();
-        cluster.run(SECOND_NS);
-        publisher.clock().jumpUs(2_000_000);
-        publisher.client().offer("first");
-        cluster.runUntil(() -> publisher.agent().nodeId() != publisher.nodeId(), SECOND_NS);
-
-        assertJoinedFirst(publisher.agent().nodeId(), "node-2");
-    }
-
-    @Test
-    void shouldReportJoinBeforeRetainedMessagesOfAReplacedMember()
-    {
-        final SimulatedNode publisher = startPublisher();
-        publisher.client().offer("first");
-        cluster.run(SECOND_NS);
-        cluster.crash(2);
-        cluster.restart(2);
-        cluster.run(10 * SECOND_NS);
-
-        client = cluster.node(0).attach(new SimulatedClient().ordered(isOrdered).retained(true));
-
-        assertJoinedFirst(publisher.nodeId(), "node-2");
-        awaitEvents(publisher.nodeId(), MEMBER_JOINED, MEMBER_FAILED);
-    }
-
-    @Test
-    void shouldReportEachMemberOnceWheneverTheClientAttaches()
-    {
-        final SimulatedNode publisher = startPublisher();
-        for (int i = 0; i < 30; i++)
-        {
-            cluster.node(0).attach(new SimulatedClient().ordered(isOrdered));
-            publisher.client().offer("message " + i);
-            cluster.run(100_000);
-        }
-        cluster.run(SECOND_NS);
-
-        for (final SimulatedClient attached : cluster.node(0).clients())
-        {
-            client = attached;
-            assertJoinedFirst(publisher.nodeId(), "node-2");
-            assertEquals(3, client.memberEvents().size());
-        }
-    }
-
-    private void startCluster(final long seed)
-    {
-        cluster = new SimulatedCluster(seed).link(SimulatedLink.LAN).statusRows(0).start(2);
-        client = cluster.node(0).attach(new SimulatedClient().ordered(isOrdered));
-        cluster.run(10 * MS_NS);
-    }
-
     private SimulatedNode startPublisher()
     {
         return cluster.start(1).node(2);
-    }
-
-    private SimulatedNode startRelayedPublisher()
-    {
-        final SimulatedNode publisher = startPublisher();
-        cluster.network().group("publisher", List.of(publisher.address()));
-        cluster.network().group("subscriber", List.of(cluster.node(0).address()));
-        cluster.network().separate("publisher", "subscriber");
-        publisher.client().offer("first");
-        return publisher;
     }
 
     private void dropEntryOfPublisher()

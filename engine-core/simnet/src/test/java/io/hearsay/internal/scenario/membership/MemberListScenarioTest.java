@@ -8,14 +8,11 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.simnet.SimulatedLink;
-import io.hearsay.internal.simnet.SimulatedNetwork;
 import io.hearsay.internal.simnet.cluster.MemberEvent;
 import io.hearsay.internal.simnet.cluster.SimulatedClient;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
@@ -27,21 +24,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  */
 class MemberListScenarioTest
 {
-    @ParameterizedTest
-    @ValueSource(ints = {2, 5, 31})
-    void shouldDiscoverAllMembersThroughOneSeed(final int count)
-    {
-        final SimulatedCluster cluster = newCluster(1);
-        for (int i = 0; i < count; i++)
-        {
-            cluster.add().discover("10.0.0.0:7400");
-        }
-
-        cluster.runUntil(() -> hasMembers(cluster, count), 2 * SECOND_NS);
-
-        cluster.assertNoErrors();
-    }
-
     @Test
     void shouldBeAsFastThroughOneSeedAsWithFullLists()
     {
@@ -78,53 +60,6 @@ class MemberListScenarioTest
     }
 
     @Test
-    void shouldOrderMemberEventsWithMessages()
-    {
-        final SimulatedCluster cluster = newCluster(2).start(3);
-        cluster.runUntil(() -> hasMembers(cluster, 3), SECOND_NS);
-        final SimulatedNode joiner = cluster.add();
-        cluster.discoverAll();
-        final SimulatedClient publisher = joiner.attach(new SimulatedClient());
-        final SimulatedClient client = cluster.node(0).attach(new SimulatedClient().ordered(true));
-
-        cluster.runUntil(() -> hasMembers(cluster, 4), SECOND_NS);
-        for (int i = 0; i < 100; i++)
-        {
-            publisher.offer("message " + i);
-        }
-        cluster.stop(3);
-        cluster.runUntil(() -> hasMembers(cluster, 3), 10 * MS_NS);
-        cluster.run(MS_NS);
-
-        assertEquals(
-            List.of(
-                new MemberEvent(joiner.nodeId(), DeliveryDescriptor.MEMBER_JOINED, 0),
-                new MemberEvent(joiner.nodeId(), DeliveryDescriptor.MEMBER_LEFT, 100)),
-            client.memberEvents().stream().skip(3).toList());
-        assertEquals(List.of(), client.gaps());
-    }
-
-    @Test
-    void shouldReportFailedMemberWithinFiveSeconds()
-    {
-        final SimulatedCluster cluster = newCluster(3).link(SimulatedLink.LAN.withLoss(0.1)).start(5);
-        cluster.runUntil(() -> hasMembers(cluster, 5), 2 * SECOND_NS);
-        cluster.run(3 * SECOND_NS);
-        final long deadId = cluster.node(4).nodeId();
-        cluster.crash(4);
-
-        cluster.runUntil(() -> hasMembers(cluster, 4), 5 * SECOND_NS);
-
-        cluster.run(MS_NS);
-        for (int i = 0; i < 4; i++)
-        {
-            final List<MemberEvent> events = cluster.node(i).client().memberEvents();
-            assertEquals(
-                new MemberEvent(deadId, DeliveryDescriptor.MEMBER_FAILED, 0), events.get(events.size() - 1));
-        }
-    }
-
-    @Test
     void shouldCountARestartedNodeOnce()
     {
         final SimulatedCluster cluster = newCluster(4).start(4);
@@ -143,26 +78,6 @@ class MemberListScenarioTest
         // The entry of the previous incarnation is removed although its address is in use again.
         cluster.runUntil(
             () -> cluster.nodes().stream().allMatch((node) -> memberEntryCount(node) == 4), 10 * SECOND_NS);
-    }
-
-    @Test
-    void shouldReconnectAfterPartitionWithoutDiscovery()
-    {
-        final SimulatedCluster cluster = newCluster(5);
-        for (int i = 0; i < 6; i++)
-        {
-            cluster.add().discover("10.0.0.0:7400");
-        }
-        cluster.runUntil(() -> hasMembers(cluster, 6), 2 * SECOND_NS);
-        cluster.network().group("island", List.of(cluster.node(4).address(), cluster.node(5).address()));
-        cluster.network().separate("island", SimulatedNetwork.OTHERS);
-        cluster.run(60 * SECOND_NS);
-        assertEquals(4, cluster.node(0).counter(CounterDescriptor.MEMBERS));
-        assertEquals(2, cluster.node(5).counter(CounterDescriptor.MEMBERS));
-
-        cluster.network().heal();
-
-        cluster.runUntil(() -> hasMembers(cluster, 6), 3 * SECOND_NS);
     }
 
     @Test

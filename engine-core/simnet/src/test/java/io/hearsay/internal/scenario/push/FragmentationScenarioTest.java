@@ -5,14 +5,12 @@ import java.util.SplittableRandom;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.testing.Sweep;
 import io.hearsay.internal.core.wire.FragmentFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.scenario.support.WireTap;
 import io.hearsay.internal.simnet.SimulatedLink;
-import io.hearsay.internal.simnet.cluster.ReceivedGap;
 import io.hearsay.internal.simnet.cluster.ReceivedMessage;
 import io.hearsay.internal.simnet.cluster.SimulatedClient;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
@@ -345,27 +343,6 @@ class FragmentationScenarioTest
         cluster.run(SECOND_NS);
 
         assertEquals(List.of(), joiner.messages());
-    }
-
-    @Test
-    void shouldReportMessageThatWasPartlyJournaledBeforeRestart()
-    {
-        final SimulatedCluster cluster = new SimulatedCluster(7).rings(4 * MIB, 4 * MIB).journals()
-            .link(SimulatedLink.LAN.withDelay(5 * MS_NS, 5 * MS_NS)).start(3);
-        cluster.run(300 * MS_NS);
-        assertTrue(cluster.node(0).client().offer(0, PublicationDescriptor.RELIABLE, message(1, MIB)));
-        assertTrue(cluster.node(0).client().offer(0, PublicationDescriptor.RELIABLE, message(2, 10_000)));
-        cluster.runUntil(() -> cluster.journal(2).appendedCount() > 100, SECOND_NS);
-        cluster.crash(2);
-
-        final SimulatedClient restarted = cluster.restart(2).client();
-        cluster.run(10 * SECOND_NS);
-
-        assertEquals(1, restarted.messages().size());
-        assertArrayEquals(message(2, 10_000), restarted.messages().get(0).payload());
-        assertEquals(
-            List.of(DeliveryDescriptor.GAP_CAUSE_INCOMPLETE),
-            restarted.gaps().stream().map(ReceivedGap::cause).toList());
     }
 
     private static SimulatedCluster start(final long seed, final int nodes, final SimulatedLink link)

@@ -352,7 +352,7 @@ class PointToPointScenarioTest
     void shouldSendPacketsOnlyBetweenSourceAndDestination(final long seed)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed)
-            .zones(2).set(EngineOption.LOG_LENGTH, 2 * MIN_BUFFER_LENGTH).journals()
+            .zones(2).set(EngineOption.LOG_LENGTH, 2 * MIN_BUFFER_LENGTH)
             .link(SimulatedLink.LAN.withLoss(0.1)).start(12);
         cluster.runUntil(() -> cluster.sum(CounterDescriptor.PEERS_LIVE) == 12 * 11, 10 * SECOND_NS);
         final WireTap tap = WireTap.on(cluster);
@@ -365,7 +365,7 @@ class PointToPointScenarioTest
             }
             cluster.run(MS_NS);
         }
-        cluster.restart(0); // The node restarts from a journal that contains no point-to-point messages.
+        cluster.restart(0);
         cluster.settle(30 * SECOND_NS);
 
         int count = 0;

@@ -26,7 +26,7 @@ class DeadlineScenarioTest
     @Sweep(value = "3, 0", whenLong = {"8, 0", "12, 3"})
     void shouldHaveNoWorkBeforeTheDeadline(final int size, final int zones)
     {
-        final SimulatedCluster cluster = new SimulatedCluster(size).auditDeadlines().journals()
+        final SimulatedCluster cluster = new SimulatedCluster(size).auditDeadlines()
             .zones(zones).link(SimulatedLink.LAN.withLoss(0.1)).start(size);
         final TableClient table = new TableClient(cluster, 1).unchecked();
         publish(cluster, table);

@@ -22,7 +22,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Records every broadcast message that is offered or received in a {@link SimulatedCluster}. Fails immediately if a
  * client receives:
  * <ul>
- * <li>a duplicate, including a message that its node journaled before a restart;</li>
+ * <li>a duplicate;</li>
  * <li>a message that was never offered, or one offered message under two sequences;</li>
  * <li>content that differs from the content that other clients received under the same sequence;</li>
  * <li>a local message or a topic to which it did not subscribe;</li>
@@ -73,14 +73,11 @@ public final class DeliveryLedger
         return account != null && account.gaps.contains(renewal.published + sequence);
     }
 
-    /**
-     * Returns how many of an origin's messages were delivered to a client, reported as lost, or restored from the
-     * journal.
-     */
+    /** Returns how many of an origin's messages were delivered to a client or reported as lost. */
     long accountedCount(final SimulatedClient client, final long origin)
     {
         final Account account = find(client, origin);
-        return account == null ? 0 : account.received.total() + account.gaps.total() + account.restored.total();
+        return account == null ? 0 : account.received.total() + account.gaps.total();
     }
 
     /** Records that a node used a sequence for a table or member entry. */
@@ -100,22 +97,6 @@ public final class DeliveryLedger
             range.add(renewal.published + first, renewal.published + last);
         }
         return range.total() - range.totalWithout(offersOf(renewal.firstId).table);
-    }
-
-    /**
-     * Returns how many of an origin's messages a client does not receive because they were journaled before a restart.
-     */
-    public long restoredCount(final SimulatedClient client, final long origin)
-    {
-        final Account account = find(client, origin);
-        return account == null ? 0 : account.restored.totalWithout(offersOf(origin).table);
-    }
-
-    /** Records a range of messages that the client's node journaled before it restarted. */
-    void onRestored(final SimulatedClient client, final long origin, final long first, final long last)
-    {
-        final Renewal renewal = renewalOf(origin);
-        account(client, renewal.firstId).restored.add(renewal.published + first, renewal.published + last);
     }
 
     /** Registers a message on topic 0 from a node that exists only in injected packets. */
@@ -221,9 +202,6 @@ public final class DeliveryLedger
         checkContent(client, message, origin, sequence);
         require(account.received.add(sequence, sequence), client, "received a message twice", origin, sequence);
         require(
-            !account.restored.contains(sequence), client, "received a message that was already journaled", origin,
-            sequence);
-        require(
             !account.gaps.contains(sequence), client, "received a message that was reported as lost", origin, sequence);
         require(
             client.deliversLocal() || origin != client.node().nodeId(), client,
@@ -322,8 +300,8 @@ public final class DeliveryLedger
         long sequence = first;
         while (sequence <= last)
         {
-            final long next = account.restored.nextMissing(
-                account.gaps.nextMissing(account.received.nextMissing(known.table.nextMissing(sequence))));
+            final long next =
+                account.gaps.nextMissing(account.received.nextMissing(known.table.nextMissing(sequence)));
             if (next == sequence && isRequired(client, known.contents.get(sequence)))
             {
                 return sequence;
@@ -377,7 +355,7 @@ public final class DeliveryLedger
         known.times.put(sequence, message.publishedMs());
     }
 
-    /** Checks that an ordered client skips only table entries, journaled messages and topics that it filters out. */
+    /** Checks that an ordered client skips only table entries and topics that it filters out. */
     private void requireOrder(
         final SimulatedClient client, final Account account, final long origin, final long sequence)
     {
@@ -394,7 +372,7 @@ public final class DeliveryLedger
             return; // A slow-consumer gap does not identify the origins of the skipped messages.
         }
 
-        final long next = account.restored.nextMissing(last + 1, offersOf(origin).table);
+        final long next = offersOf(origin).table.nextMissing(last + 1);
         require(client.topics() != null || sequence <= next, client, description, origin, sequence);
         for (long skipped = next; skipped < sequence; skipped++)
         {
@@ -473,7 +451,6 @@ public final class DeliveryLedger
 
         private final SequenceSet received = new SequenceSet();
         private final SequenceSet gaps = new SequenceSet();
-        private final SequenceSet restored = new SequenceSet();
         /** The first sequence of ordered delivery. Earlier sequences may appear only in gap notifications. */
         private long begin = NOTHING;
         private long last = NOTHING;

@@ -93,12 +93,6 @@ final class GapOracle
         }
     }
 
-    /** Records a message that the node restored from its journal. */
-    void onRestored(final long origin, final long sequence)
-    {
-        record(histories, origin, sequence);
-    }
-
     /**
      * Records the node's counters at the end of a duty cycle.
      *

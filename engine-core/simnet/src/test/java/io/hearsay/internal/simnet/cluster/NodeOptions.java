@@ -30,8 +30,6 @@ final class NodeOptions
     boolean hasClients = true;
     boolean keepsMessages = true;
     IntFunction<UnsafeBuffer> logMemory = (length) -> null;
-    /** Returns the journal for a node index, or null if the node has no journal. */
-    IntFunction<SimulatedJournal> journals = (index) -> null;
     boolean signsBroadcasts;
 
     /** Creates a node's settings with reduced memory limits, then applies the test's overrides. */

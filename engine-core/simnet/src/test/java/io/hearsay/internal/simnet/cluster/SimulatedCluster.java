@@ -52,7 +52,6 @@ public final class SimulatedCluster
     private final DeliveryLedger ledger = new DeliveryLedger();
     private final PointToPointLedger pointToPointLedger = new PointToPointLedger(ledger);
     private final List<SimulatedNode> nodes = new ArrayList<>();
-    private final List<SimulatedJournal> journals = new ArrayList<>(0);
     private final NodeOptions options = new NodeOptions();
     private final SimulatedDiscovery discovery = new SimulatedDiscovery();
     private boolean isDisturbed;
@@ -160,37 +159,12 @@ public final class SimulatedCluster
         return this;
     }
 
-    /** Gives each node that starts after this call a journal, which survives restarts. */
-    public SimulatedCluster journals()
-    {
-        options.journals = this::journal;
-        return this;
-    }
-
-    /** Disables the journal for nodes that start after this call. */
-    public SimulatedCluster withoutJournals()
-    {
-        options.journals = (index) -> null;
-        return this;
-    }
-
     /** Makes the nodes that start after this call sign their broadcasts. Without certificates, this is simulated. */
     public SimulatedCluster signedBroadcasts()
     {
         options.signsBroadcasts = true;
         ledger.maxPayloadLength(BatchFlyweight.MAX_PAYLOAD_LENGTH - AuthenticatorDescriptor.OVERHEAD);
         return this;
-    }
-
-    /** Returns the journal that all incarnations of a node share, creating an empty journal if necessary. */
-    public SimulatedJournal journal(final int index)
-    {
-        while (journals.size() <= index)
-        {
-            journals.add(new SimulatedJournal(network::nowNs));
-        }
-
-        return journals.get(index);
     }
 
     /**
@@ -590,7 +564,7 @@ public final class SimulatedCluster
 
         private long received()
         {
-            return ledger.receivedCount(client, origin.nodeId()) + ledger.restoredCount(client, origin.nodeId());
+            return ledger.receivedCount(client, origin.nodeId());
         }
 
         private String describe()
