@@ -4,6 +4,7 @@ import io.hearsay.Discovery;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.EngineProperty;
 import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.discovery.AddressSource;
@@ -322,16 +323,21 @@ final class EngineInputs
         }
 
         final long ageNs = settings.get(EngineOption.JOURNAL_AGE);
-        journal = new JournalContext(Path.of(path))
-            .segmentLength(host.disk(Path.of(path)).segmentLength())
-            .syncPolicy(policy)
-            .syncIntervalNs(settings.get(EngineOption.JOURNAL_SYNC_INTERVAL))
-            .retainedLength(settings.get(EngineOption.JOURNAL_LENGTH))
-            .retainedMs(ageNs == 0 ? Long.MAX_VALUE : Math.max(1, TimeUnit.NANOSECONDS.toMillis(ageNs)))
-            .maxOrigins(Math.min(MAX_JOURNAL_ORIGINS, settings.getInt(EngineOption.ORIGIN_TOMBSTONES)))
-            .host(host)
-            .epochClock(host)
-            .nanoClock(journalClock);
+        journal = new JournalContext(
+            Path.of(path),
+            new JournalContext.Limits(
+                host.disk(Path.of(path)).segmentLength(),
+                settings.get(EngineOption.JOURNAL_LENGTH),
+                ageNs == 0 ? Long.MAX_VALUE : Math.max(1, TimeUnit.NANOSECONDS.toMillis(ageNs)),
+                Math.min(MAX_JOURNAL_ORIGINS, settings.getInt(EngineOption.ORIGIN_TOMBSTONES)),
+                MessageJournal.MAX_RESTORED_RANGES),
+            new JournalContext.Timing(
+                policy,
+                settings.get(EngineOption.JOURNAL_SYNC_INTERVAL),
+                JournalContext.Timing.DEFAULT_RETRY_INTERVAL_NS,
+                host,
+                journalClock),
+            host);
     }
 
     private void requireNoJournalOption()

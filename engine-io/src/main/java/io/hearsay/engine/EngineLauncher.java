@@ -343,7 +343,7 @@ final class EngineLauncher
     {
         try
         {
-            return Journal.open(inputs.journal.errorHandler(errors));
+            return Journal.open(inputs.journal.withErrorHandler(errors));
         }
         catch (final IOException ex)
         {

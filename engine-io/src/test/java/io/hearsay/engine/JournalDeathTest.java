@@ -121,7 +121,7 @@ class JournalDeathTest
                 child.kill();
 
                 final long accepted = ledger.accepted(0);
-                try (Journal journal = Journal.open(JournalProcess.context(journal()).errorHandler(errors::add)))
+                try (Journal journal = JournalProcess.context(journal()).errorHandler(errors::add).open())
                 {
                     assertEquals(0, journal.damageCount());
                     final long[] last = new long[1];
@@ -171,7 +171,7 @@ class JournalDeathTest
      */
     private long recoverAndAppend(final long accepted, final long position)
     {
-        try (Journal journal = Journal.open(JournalProcess.context(journal()).errorHandler(errors::add)))
+        try (Journal journal = JournalProcess.context(journal()).errorHandler(errors::add).open())
         {
             final long[] last = new long[1];
             journal.restore((origin, first, end) ->
@@ -261,12 +261,12 @@ class JournalDeathTest
     @Test
     void shouldKeepLockAfterFailedOpenInSameProcess() throws IOException
     {
-        try (Journal journal = Journal.open(JournalProcess.context(journal()).errorHandler(errors::add)))
+        try (Journal journal = JournalProcess.context(journal()).errorHandler(errors::add).open())
         {
             final Path link = Files.createSymbolicLink(parent.resolve("link"), journal());
             for (final Path path : new Path[]{journal(), link})
             {
-                assertThrows(IOException.class, () -> Journal.open(JournalProcess.context(path)));
+                assertThrows(IOException.class, () -> JournalProcess.context(path).open());
                 final ChildJvm child = start(1, "1");
                 final String line = child.line();
                 assertTrue(line.contains("is locked by another process"), line);

@@ -7,7 +7,7 @@ import java.util.List;
 import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.journal.Journal;
-import io.hearsay.internal.journal.JournalContext;
+import io.hearsay.internal.journal.JournalBuilder;
 import io.hearsay.internal.journal.SyncPolicy;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -33,9 +33,9 @@ public final class JournalProcess
         return command;
     }
 
-    static JournalContext context(final Path directory)
+    static JournalBuilder context(final Path directory)
     {
-        return new JournalContext(directory).segmentLength(SEGMENT_LENGTH).syncPolicy(SyncPolicy.NONE);
+        return new JournalBuilder(directory).segmentLength(SEGMENT_LENGTH).syncPolicy(SyncPolicy.NONE);
     }
 
     static int putBatch(final UnsafeBuffer batch, final long sequence)
@@ -59,13 +59,13 @@ public final class JournalProcess
         ChildJvm.endWithParent();
         try (ClientLedger ledger = new ClientLedger(Path.of(args[1])))
         {
-            final JournalContext context = context(Path.of(args[0])).retryIntervalNs(1_000_000).errorHandler(ex ->
+            final JournalBuilder context = context(Path.of(args[0])).retryIntervalNs(1_000_000).errorHandler(ex ->
             {
                 System.out.println("error " + ex.getMessage());
                 System.out.flush();
             });
             final Journal journal =
-                Journal.open(args.length > 4 ? context.retainedLength(Long.parseLong(args[4])) : context);
+                (args.length > 4 ? context.retainedLength(Long.parseLong(args[4])) : context).open();
             final UnsafeBuffer batch = new UnsafeBuffer(new byte[MAX_PAYLOAD_LENGTH + 100]);
             final long last = Long.parseLong(args[3]);
             long sequence = Long.parseLong(args[2]);

@@ -6,7 +6,7 @@ import java.util.List;
 import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.journal.Journal;
-import io.hearsay.internal.journal.JournalContext;
+import io.hearsay.internal.journal.JournalBuilder;
 import io.hearsay.internal.journal.SyncPolicy;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
@@ -52,11 +52,11 @@ class ManyOriginsTest
         ChildJvm.endWithParent();
         final long first = Long.parseLong(args[1]);
         final UnsafeBuffer batch = new UnsafeBuffer(new byte[100]);
-        try (Journal journal = Journal.open(new JournalContext(Path.of(args[0]))
+        try (Journal journal = new JournalBuilder(Path.of(args[0]))
             .segmentLength(SEGMENT_LENGTH)
             .syncPolicy(SyncPolicy.NONE)
             .errorHandler(ManyOriginsTest::fail)
-            .manualMaintenance(true)))
+            .manualMaintenance(true).open())
         {
             for (long origin = first; origin < first + ORIGINS; origin++)
             {

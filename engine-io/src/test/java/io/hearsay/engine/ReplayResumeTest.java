@@ -13,7 +13,7 @@ import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.FragmentFlyweight;
 import io.hearsay.internal.journal.Journal;
-import io.hearsay.internal.journal.JournalContext;
+import io.hearsay.internal.journal.JournalBuilder;
 import io.hearsay.internal.journal.SyncPolicy;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -246,8 +246,8 @@ class ReplayResumeTest
 
     private void openJournal(final long retainedLength) throws IOException
     {
-        journal = Journal.open(new JournalContext(directory.resolve("journal"))
-            .segmentLength(SEGMENT_LENGTH).retainedLength(retainedLength).syncPolicy(SyncPolicy.NONE));
+        journal = new JournalBuilder(directory.resolve("journal"))
+            .segmentLength(SEGMENT_LENGTH).retainedLength(retainedLength).syncPolicy(SyncPolicy.NONE).open();
     }
 
     private void launch()

@@ -16,7 +16,7 @@ import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.core.testing.Seeded;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.journal.Journal;
-import io.hearsay.internal.journal.JournalContext;
+import io.hearsay.internal.journal.JournalBuilder;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -356,7 +356,7 @@ class ReplayTest
         final UnsafeBuffer batch = new UnsafeBuffer(
             new byte[BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH + payloadLength]);
         BatchFlyweight.entryLength(batch, BatchFlyweight.HEADER_LENGTH, payloadLength);
-        try (Journal journal = Journal.open(new JournalContext(directory).segmentLength(1 << 20)))
+        try (Journal journal = new JournalBuilder(directory).segmentLength(1 << 20).open())
         {
             for (int i = 1; i <= COUNT; i++)
             {

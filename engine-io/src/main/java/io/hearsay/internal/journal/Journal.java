@@ -59,8 +59,8 @@ public final class Journal implements MessageJournal, AutoCloseable
     {
         this.directory = directory;
         damage = new DamageReport(context.errorHandler());
-        history = new RangeTable(context.maxOrigins(), context.maxRanges());
-        stored = new StoredOrigins(context.maxOrigins());
+        history = new RangeTable(context.limits().maxOrigins(), context.limits().maxRanges());
+        stored = new StoredOrigins(context.limits().maxOrigins());
         notices = new RemovalNotices(stored);
         final Recovery recovery = Recovery.run(context, history, damage);
         final ActiveSegment active = recovery.active();
@@ -68,7 +68,7 @@ public final class Journal implements MessageJournal, AutoCloseable
         writer = new SegmentWriter(active, position);
         catalog = new SegmentCatalog(context, recovery, history, notices);
         stored.restore(recovery.segments, history);
-        sync = new JournalSync(context, catalog.forcedPosition(position), context.nanoClock().nanoTime());
+        sync = new JournalSync(context, catalog.forcedPosition(position), context.timing().nanoClock().nanoTime());
         maintenance = new JournalMaintenance(
             context,
             writer,
@@ -79,7 +79,7 @@ public final class Journal implements MessageJournal, AutoCloseable
             recovery.nextFirst());
         errorHandler = context.errorHandler();
         signal = new Signal(context.host());
-        isSyncedPerBatch = context.syncPolicy() == SyncPolicy.EACH_BATCH;
+        isSyncedPerBatch = context.timing().syncPolicy() == SyncPolicy.EACH_BATCH;
         disk = context.disk();
         disk.onMapped(writer::position);
     }
@@ -92,7 +92,6 @@ public final class Journal implements MessageJournal, AutoCloseable
      */
     public static Journal open(final JournalContext context) throws IOException
     {
-        context.conclude();
         SegmentMemory.requireFlags();
         final DirectoryLock directory = JournalDirectory.claim(context.directory());
         try

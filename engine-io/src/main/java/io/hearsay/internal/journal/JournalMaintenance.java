@@ -68,7 +68,7 @@ final class JournalMaintenance implements Agent
         this.nextFirst = nextFirst;
         preparation = new SegmentPreparation(context, catalog.spare);
         this.context = context;
-        retryNs = context.nanoClock().nanoTime();
+        retryNs = context.timing().nanoClock().nanoTime();
     }
 
     /** Returns true if the most recent attempt to create a segment failed. Thread-safe. */
@@ -104,9 +104,10 @@ final class JournalMaintenance implements Agent
         {
             return Signal.POLL_INTERVAL_NS; // The engine has yet to make space for the response.
         }
-        final long intervalNs = Math.min(IDLE_INTERVAL_NS, context.retryIntervalNs());
-        return context.syncPolicy() != SyncPolicy.INTERVAL ? intervalNs :
-            Math.max(Signal.POLL_INTERVAL_NS, Math.min(intervalNs, sync.nextNs() - context.nanoClock().nanoTime()));
+        final long intervalNs = Math.min(IDLE_INTERVAL_NS, context.timing().retryIntervalNs());
+        return context.timing().syncPolicy() != SyncPolicy.INTERVAL ? intervalNs :
+            Math.max(
+                Signal.POLL_INTERVAL_NS, Math.min(intervalNs, sync.nextNs() - context.timing().nanoClock().nanoTime()));
     }
 
     private void cycle()
@@ -114,7 +115,7 @@ final class JournalMaintenance implements Agent
         workCount = 0;
         try
         {
-            final long nowNs = context.nanoClock().nanoTime();
+            final long nowNs = context.timing().nanoClock().nanoTime();
             if (isOutOfMemory && memoryRetryNs - nowNs > 0)
             {
                 return;
@@ -138,7 +139,7 @@ final class JournalMaintenance implements Agent
         }
 
         isOutOfMemory = true;
-        memoryRetryNs = context.nanoClock().nanoTime() + context.retryIntervalNs();
+        memoryRetryNs = context.timing().nanoClock().nanoTime() + context.timing().retryIntervalNs();
         rangeScan.leaveSegment();
         tail.release();
         context.errorHandler().onError(new IllegalStateException(
@@ -186,7 +187,7 @@ final class JournalMaintenance implements Agent
         {
             if (!preparation.isInProgress())
             {
-                preparation.begin(nextFirst, context.epochClock().time());
+                preparation.begin(nextFirst, context.timing().epochClock().time());
             }
             final ActiveSegment segment = preparation.step();
             if (segment != null)
@@ -199,7 +200,7 @@ final class JournalMaintenance implements Agent
         }
         catch (final IOException ex)
         {
-            retryNs = nowNs + context.retryIntervalNs();
+            retryNs = nowNs + context.timing().retryIntervalNs();
             if (!isDiskFull)
             {
                 isDiskFull = true;
@@ -280,13 +281,13 @@ final class JournalMaintenance implements Agent
 
         isIndexFailing = !catalog.index();
         isIndexPending = isIndexFailing;
-        indexNs = nowNs + context.retryIntervalNs();
+        indexNs = nowNs + context.timing().retryIntervalNs();
         return isIndexFailing ? 0 : 1;
     }
 
     private int applyRetention()
     {
-        final StoredSegment removed = catalog.applyRetention(context.epochClock().time());
+        final StoredSegment removed = catalog.applyRetention(context.timing().epochClock().time());
         if (removed == null)
         {
             return 0;
@@ -368,7 +369,7 @@ final class JournalMaintenance implements Agent
                     segment.scannedOffset(
                         segment.active() == null ? segment.scannedOffset() : segment.active().endOffset());
                 }
-                sync.syncAll(pending, context.nanoClock().nanoTime());
+                sync.syncAll(pending, context.timing().nanoClock().nanoTime());
             }
             finally
             {
@@ -397,7 +398,7 @@ final class JournalMaintenance implements Agent
         rangeScan.leaveSegment();
         rangeScan.unmap();
         releaseAll();
-        sync.syncAll(pending, context.nanoClock().nanoTime());
+        sync.syncAll(pending, context.timing().nanoClock().nanoTime());
         complete();
         tail.release();
         closeActive();

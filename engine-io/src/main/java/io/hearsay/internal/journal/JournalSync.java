@@ -61,7 +61,7 @@ final class JournalSync
     int sync(final List<StoredSegment> pending, final long nowNs)
     {
         final boolean isEarly = nextNs - nowNs > 0;
-        if (context.syncPolicy() == SyncPolicy.NONE || isFailing && isEarly)
+        if (context.timing().syncPolicy() == SyncPolicy.NONE || isFailing && isEarly)
         {
             return 0;
         }
@@ -70,7 +70,7 @@ final class JournalSync
         // Restart the periodic sync timer after every successful disk sync, even if a full segment triggered the sync
         // before the timer expired. In that case, only recent data in the next segment remains unsynced, and that data
         // can wait for one more interval.
-        nextNs = !isFailing && (count > 0 || !isEarly) ? nowNs + context.syncIntervalNs() : nextNs;
+        nextNs = !isFailing && (count > 0 || !isEarly) ? nowNs + context.timing().syncIntervalNs() : nextNs;
         return count;
     }
 
@@ -106,7 +106,7 @@ final class JournalSync
             return false;
         }
 
-        return active.isFull() ? !segment.isScanned() : context.syncPolicy() == SyncPolicy.INTERVAL && isEarly;
+        return active.isFull() ? !segment.isScanned() : context.timing().syncPolicy() == SyncPolicy.INTERVAL && isEarly;
     }
 
     private boolean needsForce(final StoredSegment segment)
@@ -117,7 +117,7 @@ final class JournalSync
     /** Returns true if a full segment must be synced to disk after it is unmapped. */
     boolean needsForce(final ActiveSegment active)
     {
-        return context.syncPolicy() != SyncPolicy.NONE && isDirty(active);
+        return context.timing().syncPolicy() != SyncPolicy.NONE && isDirty(active);
     }
 
     private boolean isDirty(final ActiveSegment active)
@@ -149,7 +149,7 @@ final class JournalSync
         catch (final IOException ex)
         {
             failureCount = failureCount + 1;
-            nextNs = nowNs + context.retryIntervalNs();
+            nextNs = nowNs + context.timing().retryIntervalNs();
             if (!isFailing)
             {
                 isFailing = true;

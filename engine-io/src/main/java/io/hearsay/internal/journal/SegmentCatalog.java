@@ -31,7 +31,7 @@ final class SegmentCatalog
     SegmentCatalog(
         final JournalContext context, final Recovery recovery, final RangeTable history, final RemovalNotices notices)
     {
-        spare = new SpareFile(context.segmentLength());
+        spare = new SpareFile(context.limits().segmentLength());
         this.context = context;
         this.history = history;
         this.notices = notices;
@@ -137,7 +137,8 @@ final class SegmentCatalog
     {
         final StoredSegment oldest = segments.peekFirst();
         if (oldest == null || !oldest.isIndexed() || oldest.active() != null ||
-            totalLength <= context.retainedLength() && nowMs - oldest.lastMs() <= context.retainedMs())
+            totalLength <= context.limits().retainedLength() &&
+                nowMs - oldest.lastMs() <= context.limits().retainedMs())
         {
             return null;
         }

@@ -46,7 +46,7 @@ final class SegmentPreparation implements AutoCloseable
     SegmentPreparation(final JournalContext context, final SpareFile spare)
     {
         this.context = context;
-        length = context.segmentLength();
+        length = context.limits().segmentLength();
         this.spare = spare;
     }
 

@@ -11,7 +11,7 @@ import io.hearsay.internal.core.testing.Allocation;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.journal.Journal;
-import io.hearsay.internal.journal.JournalContext;
+import io.hearsay.internal.journal.JournalBuilder;
 import io.hearsay.internal.journal.SyncPolicy;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -42,12 +42,12 @@ class JournalAllocationTest implements MessageJournal.ReadHandler
     @Test
     void shouldAllocateNothingOnAgentThread(@TempDir final Path directory) throws IOException
     {
-        try (Journal journal = Journal.open(new JournalContext(directory)
+        try (Journal journal = new JournalBuilder(directory)
             .segmentLength(1024 * 1024)
             .maxOrigins(ORIGINS / 2)
             .retainedLength(4 * 1024 * 1024)
             .syncPolicy(SyncPolicy.NONE)
-            .errorHandler(errors::add)))
+            .errorHandler(errors::add).open())
         {
             exchange(journal);
             exchange(journal); // Warm up until the retention policy starts to remove segments.

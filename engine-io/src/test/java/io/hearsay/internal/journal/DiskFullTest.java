@@ -169,7 +169,7 @@ class DiskFullTest
         fixture.append(2, 1, 1, 0);
         for (int i = 0; i < 2; i++)
         {
-            final IOException ex = assertThrows(IOException.class, () -> Journal.open(fixture.context()));
+            final IOException ex = assertThrows(IOException.class, () -> fixture.context().open());
             assertTrue(
                 ex.getMessage().contains(fixture.directory + ": is already locked by this process"), ex.getMessage());
         }
@@ -181,7 +181,7 @@ class DiskFullTest
     @Test
     void shouldRejectInvalidConfiguration()
     {
-        for (final JournalContext context : List.of(
+        for (final JournalBuilder context : List.of(
             fixture.context().segmentLength(1 << 19),
             fixture.context().segmentLength(3 << 20),
             fixture.context().segmentLength(1 << 29),
@@ -193,7 +193,7 @@ class DiskFullTest
             fixture.context().maxRanges(0),
             fixture.context().maxOrigins(1 << 20).maxRanges(1 << 20)))
         {
-            assertThrows(IllegalArgumentException.class, () -> Journal.open(context));
+            assertThrows(IllegalArgumentException.class, () -> context.open());
         }
         assertFalse(Files.exists(fixture.directory));
     }

@@ -41,7 +41,7 @@ class ForeignJournalTest
         for (final Path open : new Path[]{fixture.directory, parent})
         {
             chmod(open, "rwxrwxrwx");
-            assertRejected(open, () -> Journal.open(fixture.context()));
+            assertRejected(open, () -> fixture.context().open());
             assertRejected(open, () -> JournalReader.open(fixture.directory));
             assertRejected(open, () -> JournalInspector.requireJournal(fixture.directory));
             assertRejected(open, () -> new JournalInspector(fixture.directory, fixture.errors::add));

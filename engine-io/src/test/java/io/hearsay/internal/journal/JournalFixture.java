@@ -43,9 +43,9 @@ final class JournalFixture implements AutoCloseable
         this.directory = directory;
     }
 
-    JournalContext context()
+    JournalBuilder context()
     {
-        return new JournalContext(directory)
+        return new JournalBuilder(directory)
             .segmentLength(SEGMENT_LENGTH)
             .epochClock(() -> nowMs)
             .nanoClock(() -> nowNs)
@@ -58,11 +58,11 @@ final class JournalFixture implements AutoCloseable
         return open(context -> context);
     }
 
-    Journal open(final UnaryOperator<JournalContext> options)
+    Journal open(final UnaryOperator<JournalBuilder> options)
     {
         try
         {
-            journal = Journal.open(options.apply(context()));
+            journal = options.apply(context()).open();
             runMaintenance();
             return journal;
         }

@@ -237,7 +237,7 @@ class JournalTest
     @Test
     void shouldRejectAppendsUntilSegmentIsPreallocated() throws Exception
     {
-        fixture.journal = Journal.open(fixture.context());
+        fixture.journal = fixture.context().open();
         assertEquals(MessageJournal.FULL, fixture.tryAppend(1, 1, 1, 10));
         assertEquals(MessageJournal.FULL, fixture.journal.appendGap(1, 1));
         assertEquals(2, fixture.journal.backPressureCount());
@@ -260,7 +260,7 @@ class JournalTest
     @Test
     void shouldRejectSmallRecordsOnceLargeRecordDidNotFit() throws Exception
     {
-        fixture.journal = Journal.open(fixture.context());
+        fixture.journal = fixture.context().open();
         fixture.runMaintenance();
         for (long sequence = 1; fixture.tryAppend(1, sequence, 1, 8_000) != MessageJournal.FULL;)
         {
@@ -484,7 +484,7 @@ class JournalTest
         fixture.journal.close();
 
         Files.delete(fixture.directory.resolve(fixture.names(".index").get(0)));
-        fixture.journal = Journal.open(fixture.context().syncPolicy(SyncPolicy.INTERVAL));
+        fixture.journal = fixture.context().syncPolicy(SyncPolicy.INTERVAL).open();
         assertEquals(2, fixture.names(".index").size());
         assertEquals(2 * JournalFixture.SEGMENT_LENGTH, fixture.journal.syncedPosition());
         fixture.runMaintenance();
@@ -495,7 +495,7 @@ class JournalTest
     void shouldRejectOperationsAfterMaintenanceThreadFails() throws IOException
     {
         final AtomicReference<Error> fault = new AtomicReference<>();
-        fixture.journal = Journal.open(new JournalContext(fixture.directory)
+        fixture.journal = new JournalBuilder(fixture.directory)
             .segmentLength(JournalFixture.SEGMENT_LENGTH)
             .errorHandler(fixture.errors::add)
             .nanoClock(() ->
@@ -505,7 +505,7 @@ class JournalTest
                     throw fault.get();
                 }
                 return fixture.nowNs;
-            }));
+            }).open();
         assertTrue(fixture.tryAppend(1, 1, 1, 100) > 0);
         fault.set(new AssertionError("Injected failure."));
         Await.until(() -> Thread.getAllStackTraces().keySet().stream()
@@ -526,8 +526,8 @@ class JournalTest
     @Test
     void shouldRunMaintenanceOnDedicatedThread() throws IOException
     {
-        fixture.journal = Journal.open(new JournalContext(fixture.directory)
-            .segmentLength(JournalFixture.SEGMENT_LENGTH).errorHandler(fixture.errors::add));
+        fixture.journal = new JournalBuilder(fixture.directory)
+            .segmentLength(JournalFixture.SEGMENT_LENGTH).errorHandler(fixture.errors::add).open();
         assertTrue(Thread.getAllStackTraces().keySet().stream()
             .anyMatch(thread -> thread.getName().equals("hearsay-journal") && thread.isDaemon()));
         for (int sequence = 1; sequence <= 1_000; sequence++)

@@ -151,11 +151,11 @@ class SpareFileTest
     @Test
     void shouldNotReadTornRecordsDuringFileReuse() throws Exception
     {
-        fixture.journal = Journal.open(new JournalContext(fixture.directory)
+        fixture.journal = new JournalBuilder(fixture.directory)
             .segmentLength(JournalFixture.SEGMENT_LENGTH)
             .retainedLength(2 * JournalFixture.SEGMENT_LENGTH)
             .syncPolicy(SyncPolicy.NONE)
-            .errorHandler(fixture.errors::add));
+            .errorHandler(fixture.errors::add).open();
         final AtomicBoolean isOver = new AtomicBoolean();
         final AtomicReference<Throwable> failure = new AtomicReference<>();
         final Thread thread = new Thread(() ->

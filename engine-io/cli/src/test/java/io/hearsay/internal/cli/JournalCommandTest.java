@@ -12,7 +12,7 @@ import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.FragmentFlyweight;
 import io.hearsay.internal.journal.Journal;
-import io.hearsay.internal.journal.JournalContext;
+import io.hearsay.internal.journal.JournalBuilder;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -41,7 +41,7 @@ class JournalCommandTest
     @BeforeEach
     void write() throws IOException
     {
-        try (Journal journal = Journal.open(new JournalContext(directory).segmentLength(1024 * 1024)))
+        try (Journal journal = new JournalBuilder(directory).segmentLength(1024 * 1024).open())
         {
             append(journal, 0xAB, 1, true, NOON_MS, "one".getBytes(UTF_8), "w\u00f6r\u001bld\"".getBytes(UTF_8));
             for (int i = 1; i <= 150; i++)
@@ -182,7 +182,7 @@ class JournalCommandTest
     @Test
     void shouldReadJournalWhileWriterIsOpen() throws IOException
     {
-        try (Journal journal = Journal.open(new JournalContext(directory).segmentLength(1024 * 1024)))
+        try (Journal journal = new JournalBuilder(directory).segmentLength(1024 * 1024).open())
         {
             append(journal, 0xCD, 151, false, NOON_MS, new byte[10]);
             assertEquals(154, run(0, "journal", "print", dir()).size());
@@ -233,7 +233,7 @@ class JournalCommandTest
     @Test
     void shouldReassembleFragmentsAndOmitInternalRecords(@TempDir final Path other) throws IOException
     {
-        try (Journal journal = Journal.open(new JournalContext(other).segmentLength(1024 * 1024)))
+        try (Journal journal = new JournalBuilder(other).segmentLength(1024 * 1024).open())
         {
             appendHalf(journal, 7, 1, 0, "abc");
             appendHalf(journal, BatchFlyweight.TABLE_TOPIC, 2, 0, "key");
@@ -255,7 +255,7 @@ class JournalCommandTest
     @Test
     void shouldPrintLostMessages(@TempDir final Path other) throws IOException
     {
-        try (Journal journal = Journal.open(new JournalContext(other).segmentLength(1024 * 1024)))
+        try (Journal journal = new JournalBuilder(other).segmentLength(1024 * 1024).open())
         {
             assertTrue(journal.appendLost(0xAB, 3, 5, true, NOON_MS));
         }

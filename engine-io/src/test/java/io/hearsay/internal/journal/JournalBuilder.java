@@ -1,0 +1,128 @@
+package io.hearsay.internal.journal;
+
+import java.io.IOException;
+import java.nio.file.Path;
+
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.spi.MessageJournal;
+import io.hearsay.internal.host.Disk;
+import io.hearsay.internal.host.Host;
+import org.agrona.ErrorHandler;
+import org.agrona.concurrent.EpochClock;
+import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.SystemEpochClock;
+import org.agrona.concurrent.SystemNanoClock;
+
+/** Opens a journal whose options have default values unless a test sets them. See {@link JournalContext}. */
+public final class JournalBuilder
+{
+    private final Path directory;
+    private int segmentLength = Disk.REAL.segmentLength();
+    private SyncPolicy syncPolicy = SyncPolicy.INTERVAL;
+    private long syncIntervalNs = EngineOption.JOURNAL_SYNC_INTERVAL.defaultValue();
+    private long retainedLength = EngineOption.JOURNAL_LENGTH.defaultValue();
+    private long retainedMs = Long.MAX_VALUE;
+    private int maxOrigins = 65_536;
+    private int maxRanges = MessageJournal.MAX_RESTORED_RANGES;
+    private long retryIntervalNs = JournalContext.Timing.DEFAULT_RETRY_INTERVAL_NS;
+    private EpochClock epochClock = SystemEpochClock.INSTANCE;
+    private NanoClock nanoClock = SystemNanoClock.INSTANCE;
+    private ErrorHandler errorHandler = Throwable::printStackTrace;
+    private BlockWriter blockWriter = BlockWriter::writeFully;
+    private boolean manualMaintenance;
+
+    public JournalBuilder(final Path directory)
+    {
+        this.directory = directory;
+    }
+
+    public Journal open() throws IOException
+    {
+        return Journal.open(new JournalContext(
+            directory,
+            new JournalContext.Limits(segmentLength, retainedLength, retainedMs, maxOrigins, maxRanges),
+            new JournalContext.Timing(syncPolicy, syncIntervalNs, retryIntervalNs, epochClock, nanoClock),
+            Host.REAL,
+            errorHandler,
+            blockWriter,
+            manualMaintenance));
+    }
+
+    public JournalBuilder segmentLength(final int value)
+    {
+        segmentLength = value;
+        return this;
+    }
+
+    public JournalBuilder syncPolicy(final SyncPolicy value)
+    {
+        syncPolicy = value;
+        return this;
+    }
+
+    public JournalBuilder syncIntervalNs(final long value)
+    {
+        syncIntervalNs = value;
+        return this;
+    }
+
+    public JournalBuilder retainedLength(final long value)
+    {
+        retainedLength = value;
+        return this;
+    }
+
+    public JournalBuilder retainedMs(final long value)
+    {
+        retainedMs = value;
+        return this;
+    }
+
+    public JournalBuilder maxOrigins(final int value)
+    {
+        maxOrigins = value;
+        return this;
+    }
+
+    public JournalBuilder maxRanges(final int value)
+    {
+        maxRanges = value;
+        return this;
+    }
+
+    public JournalBuilder retryIntervalNs(final long value)
+    {
+        retryIntervalNs = value;
+        return this;
+    }
+
+    public JournalBuilder epochClock(final EpochClock value)
+    {
+        epochClock = value;
+        return this;
+    }
+
+    public JournalBuilder nanoClock(final NanoClock value)
+    {
+        nanoClock = value;
+        return this;
+    }
+
+    public JournalBuilder errorHandler(final ErrorHandler value)
+    {
+        errorHandler = value;
+        return this;
+    }
+
+    JournalBuilder blockWriter(final BlockWriter value)
+    {
+        blockWriter = value;
+        return this;
+    }
+
+    public JournalBuilder manualMaintenance(final boolean value)
+    {
+        manualMaintenance = value;
+        return this;
+    }
+}
