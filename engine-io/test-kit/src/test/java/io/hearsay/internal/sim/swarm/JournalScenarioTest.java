@@ -1,0 +1,386 @@
+package io.hearsay.internal.sim.swarm;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+import io.hearsay.internal.sim.Simulation;
+import io.hearsay.internal.sim.check.Operation;
+import io.hearsay.internal.sim.check.Subscriber;
+import io.hearsay.internal.simnet.SimulatedLink;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/**
+ * Tests recovery from journals. The logs are small, so that only the journals retain a backlog. The checkers permit a
+ * gap or a duplicate after a crash, so these tests also assert the exact outcome.
+ */
+class JournalScenarioTest
+{
+    private static final int LENGTH = 1_000;
+    /** The number of messages that fill a log three times. */
+    private static final int BACKLOG = 800;
+    /** The number of messages that exceed the preallocated segments of a journal, and then the log. */
+    private static final int DISK_BACKLOG = 3_500;
+
+    @Test
+    void shouldCatchUpFromPeerJournals()
+    {
+        verify(1, cluster -> catchUpWhilePeersPublish(cluster, 3, 0.05));
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({"2, 3, 0, 0", "3, 3, 0, 0.2", "4, 3, 2, 0.01", "5, 20, 2, 0.05", "6, 20, 2, 0"})
+    void shouldCatchUpFromPeerJournalsOnOtherNetworks(
+        final long seed, final int size, final int zones, final double loss)
+    {
+        verify(seed, cluster -> catchUpWhilePeersPublish(cluster.zones(zones), size, loss));
+    }
+
+    private static void catchUpWhilePeersPublish(final Cluster cluster, final int size, final double loss)
+    {
+        cluster.useJournals(size).start(size).network().link(SimulatedLink.LAN.withLoss(loss));
+        publish(cluster, 0, 100);
+        cluster.kill(2);
+        publish(cluster, 0, BACKLOG);
+        cluster.redeploy(1, Duration.ZERO); // The node that is down has never seen the stream of this process.
+        publish(cluster, 1, BACKLOG);
+
+        final Application restarted = cluster.restart(2);
+        cluster.node(0).publishBulk(BACKLOG, LENGTH);
+
+        assertReceives(cluster, restarted, 3 * BACKLOG);
+        assertTrue(cluster.counter("journal-messages-sent") >= BACKLOG, "The logs retained the backlog");
+    }
+
+    @Test
+    void shouldServeNodeWithoutJournal()
+    {
+        verify(1, cluster ->
+        {
+            cluster.useJournals(2).start(3).network().partition(ofSeconds(12), 2);
+            publish(cluster, 0, BACKLOG);
+
+            assertReceives(cluster, cluster.node(2), BACKLOG);
+        });
+    }
+
+    @Test
+    void shouldNotDeclareGapBeforeAnyPeerIsReachable()
+    {
+        verify(1, cluster ->
+        {
+            cluster.useJournals(3).start(3);
+            killWithHoles(cluster, 100);
+            final long before = received(cluster.node(2));
+
+            final Application restarted = cluster.restart(2);
+            cluster.network().partition(ofSeconds(25), 2);
+            cluster.run(ofSeconds(25));
+
+            assertEquals(List.of(), restarted.node().listener().gaps());
+            assertTrue(cluster.runUntil(() -> received(restarted) > 0));
+            assertTrue(before + received(restarted) <= 100, "Messages were delivered again");
+            assertEquals(0, cluster.counter("gaps-declared"));
+        });
+    }
+
+    @Test
+    void shouldFetchEveryMissingMessageAfterCrash()
+    {
+        verify(1, cluster ->
+        {
+            cluster.option("logLength", 16 << 20).useJournals(3).start(3);
+            killWithHoles(cluster, 2_000);
+            cluster.restart(2);
+        });
+    }
+
+    /** Kills node 2 while it cannot request the messages that it has lost. */
+    private static void killWithHoles(final Cluster cluster, final int count)
+    {
+        cluster.network().link(SimulatedLink.LAN.withLoss(0.2));
+        cluster.network().partitionOutbound(ofSeconds(3), 2);
+        cluster.node(0).publishBulk(count, LENGTH);
+        cluster.run(ofSeconds(2));
+        cluster.kill(2);
+        assertTrue(received(cluster.node(2)) < count, "No message was lost");
+        cluster.network().restore();
+        awaitReceipts(cluster);
+    }
+
+    /** Small messages are published at the same time, so that they lie between the fragments. */
+    @Test
+    void shouldResumeInsideLargeMessage()
+    {
+        verify(1, cluster ->
+        {
+            cluster.option("logLength", 16 << 20).useJournals(3).start(3);
+            cluster.network().link(SimulatedLink.LAN.withDelay(20_000_000, 20_000_000));
+            final long appended = cluster.node(2).hearsay().engine().counter("journal-appended");
+            cluster.node(0).publishBulk(2, 500_000);
+            Traffic.small(cluster, ofMillis(50));
+            cluster.runUntil(() -> cluster.node(2).hearsay().engine().counter("journal-appended") > appended + 50);
+            assertEquals(0, received(cluster.node(2)), "The first message is already complete");
+
+            cluster.kill(2);
+            cluster.restart(2);
+        });
+    }
+
+    @Test
+    void shouldNotReportALossAgainAfterRestart()
+    {
+        verify(1, cluster ->
+        {
+            cluster.useJournal(2).start(3).network().partition(ofSeconds(12), 2);
+            publish(cluster, 0, BACKLOG);
+            assertTrue(cluster.runUntil(() -> !cluster.node(2).node().listener().gaps().isEmpty()));
+            cluster.run(ofSeconds(1));
+            cluster.kill(2);
+
+            final Application restarted = cluster.restart(2);
+            publish(cluster, 0, 1);
+            cluster.run(ofSeconds(15));
+
+            assertReceives(cluster, restarted, 1);
+        });
+    }
+
+    /** The publisher crashes while it is partitioned, so its journal holds the only copy of its last messages. */
+    @Test
+    void shouldDisseminateMessagesOfPreviousProcess()
+    {
+        verify(1, cluster ->
+        {
+            cluster.useJournals(3).start(3).network().partition(ofSeconds(2), 1);
+            cluster.node(1).publishBulk(20, LENGTH);
+            cluster.run(ofSeconds(1));
+            cluster.kill(1);
+            cluster.run(ofSeconds(20));
+
+            final Application restarted = cluster.restart(1);
+
+            assertReceives(cluster, cluster.node(0), 20);
+            assertReceives(cluster, cluster.node(2), 20);
+            assertEquals(0, received(restarted));
+        });
+    }
+
+    /** All nodes crash, so the only remaining copies are in journals that end at different positions. */
+    @Test
+    void shouldConvergeAfterOutageOfAllNodes()
+    {
+        verify(1, cluster ->
+        {
+            cluster.useJournals(3).start(3).network().link(SimulatedLink.LAN.withLoss(0.05));
+            publish(cluster, 0, 100);
+            cluster.kill(1);
+            publish(cluster, 0, BACKLOG);
+            cluster.kill(0);
+            cluster.kill(2);
+
+            cluster.restart(1);
+            cluster.restart(2);
+
+            assertReceives(cluster, cluster.node(1), BACKLOG);
+            assertEquals(0, received(cluster.node(2)));
+        });
+    }
+
+    /**
+     * Two groups of nodes are connected only through node 4. Motivated by Hyperledger Fabric, where organizations did
+     * not resynchronize after the node that connected them returned.
+     */
+    @Test
+    void shouldConvergeAfterBridgeNodeRestarts()
+    {
+        verify(1, cluster ->
+        {
+            cluster.useJournal(4).start(5);
+            for (int i = 0; i < 4; i++)
+            {
+                cluster.network().breakPath(i / 2, 2 + i % 2, ofSeconds(30));
+                cluster.network().breakPath(2 + i % 2, i / 2, ofSeconds(30));
+            }
+            cluster.run(ofSeconds(6));
+            cluster.kill(4);
+            IntStream.range(0, 4).forEach(slot -> cluster.node(slot).publishBulk(10, LENGTH));
+            cluster.run(ofSeconds(10));
+            IntStream.range(0, 4).forEach(slot -> assertEquals(20, received(cluster.node(slot))));
+
+            cluster.restart(4);
+            cluster.run(ofSeconds(10));
+
+            cluster.running().forEach(node -> assertEquals(40, received(node), node::toString));
+        });
+    }
+
+    /** The journal contains no message of the stream, so only the stored start position shows where to resume. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldStartAtJoinAndResumeThereAfterRestart(final boolean hasPublisherCrashed)
+    {
+        verify(1, cluster ->
+        {
+            cluster.useJournals(4).start(3).network().link(Simulation.DEFAULT_LINK.withLoss(0.02));
+            publish(cluster, 1, 100);
+            publish(cluster, 2, 100);
+            cluster.kill(2);
+            cluster.awaitReady(cluster.scaleUp());
+            cluster.run(ofSeconds(7));
+            assertEquals(0, received(cluster.node(3)));
+            cluster.kill(3);
+            publish(cluster, 1, BACKLOG);
+            if (hasPublisherCrashed)
+            {
+                cluster.kill(1);
+            }
+
+            assertReceives(cluster, cluster.restart(3), BACKLOG);
+        });
+    }
+
+    @Test
+    void shouldLeaveSpaceForRunningNodesInOriginTable()
+    {
+        verify(1, cluster ->
+        {
+            Capacity.ORIGINS.shrink(cluster, 3);
+            cluster.useJournal(2).start(3);
+            for (int i = 0; i < 15; i++)
+            {
+                cluster.redeploy(1, ofSeconds(1));
+                publish(cluster, 1, 5);
+            }
+
+            cluster.redeploy(2, Duration.ZERO);
+            publish(cluster, 0, 5);
+            publish(cluster, 1, 5);
+
+            assertReceives(cluster, cluster.node(2), 10);
+        });
+    }
+
+    @Test
+    void shouldNotDeliverMessageBeforeItIsJournaled()
+    {
+        verify(1, cluster ->
+        {
+            cluster.option("logLength", 16 << 20).useJournal(2).start(3).fillDisk(2, ofSeconds(5));
+            cluster.node(0).publishBulk(35, 100_000);
+            cluster.run(ofMillis(500));
+
+            assertEquals(35, received(cluster.node(1)));
+            assertTrue(received(cluster.node(2)) < 35, "The node did not wait for its journal");
+            cluster.run(ofSeconds(2));
+            assertEquals(35, received(cluster.node(2)), "The node kept waiting for a stalled journal");
+        });
+    }
+
+    @Test
+    void shouldFetchOnlyUnjournaledMessagesAfterCrash()
+    {
+        verify(1, cluster ->
+        {
+            cluster.option("logLength", 16 << 20).useJournal(2).start(3).fillDisk(2, ofSeconds(2));
+            publish(cluster, 0, DISK_BACKLOG);
+            final long before = received(cluster.node(2));
+            assertTrue(before > 0 && before < DISK_BACKLOG, "Messages before the crash: " + before);
+            cluster.kill(2);
+
+            assertReceives(cluster, cluster.restart(2), DISK_BACKLOG - before);
+        });
+    }
+
+    @Test
+    void shouldNotRedeliverSkippedMessagesAfterRestart()
+    {
+        verify(1, cluster ->
+        {
+            cluster.useJournals(3).start(3).fillDisk(2, ofSeconds(20));
+            publish(cluster, 0, DISK_BACKLOG);
+            assertReceives(cluster, cluster.node(2), DISK_BACKLOG);
+            assertTrue(cluster.counter("journal-skipped") > 0);
+            cluster.run(ofSeconds(20));
+            publish(cluster, 0, 1);
+            cluster.kill(2);
+
+            final Application restarted = cluster.restart(2);
+            cluster.run(ofSeconds(15));
+            publish(cluster, 0, 1);
+
+            assertReceives(cluster, restarted, 1);
+        });
+    }
+
+    @Test
+    void shouldReportGapForMessagesThatEveryJournalSkipped()
+    {
+        verify(1, cluster ->
+        {
+            cluster.useJournal(0).useJournal(1).start(3).stop(1);
+            cluster.runUntil(cluster.node(1)::hasEnded);
+            cluster.fillDisk(0, ofSeconds(20));
+            publish(cluster, 0, DISK_BACKLOG);
+            cluster.run(ofSeconds(20));
+            publish(cluster, 0, BACKLOG);
+
+            final Application restarted = cluster.restart(1);
+            final List<Subscriber.GapNotice> gaps = restarted.node().listener().gaps();
+
+            cluster.run(ofSeconds(15));
+            assertEquals(
+                DISK_BACKLOG + BACKLOG,
+                received(restarted) + gaps.stream().mapToLong(Subscriber.GapNotice::count).sum());
+            assertEquals(1, gaps.size());
+            assertTrue(received(restarted) > 2 * BACKLOG, "The messages around the gap were lost too");
+        });
+    }
+
+    private static void verify(final long seed, final Consumer<Cluster> script)
+    {
+        Outcome.of("with the seed " + seed, seed, cluster ->
+        {
+            Capacity.LOG.shrink(cluster, 3);
+            script.accept(cluster);
+        }).assertNoViolations();
+    }
+
+    /** Publishes on the bulk topic, which the harness itself does not use, and waits for the receipts. */
+    private static void publish(final Cluster cluster, final int slot, final int count)
+    {
+        cluster.node(slot).publishBulk(count, LENGTH);
+        awaitReceipts(cluster);
+    }
+
+    private static void awaitReceipts(final Cluster cluster)
+    {
+        assertTrue(cluster.runUntil(() -> cluster.running().stream().allMatch(Application::isIdle) &&
+            cluster.history().operations.stream().allMatch(Operation::isDone)), "Publishing did not finish");
+    }
+
+    private static void assertReceives(final Cluster cluster, final Application process, final long count)
+    {
+        cluster.runUntil(() -> received(process) >= count);
+        cluster.run(ofSeconds(1));
+        assertEquals(List.of(), process.node().listener().gaps());
+        assertEquals(count, received(process), "Messages that " + process + " received");
+    }
+
+    private static long received(final Application process)
+    {
+        return process.node().listener().events(Subscriber.Delivery.class).stream()
+            .filter(delivery -> delivery.message().key().equals(Subscriber.BULK)).count();
+    }
+}
