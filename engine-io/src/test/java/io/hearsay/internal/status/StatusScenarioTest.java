@@ -15,8 +15,6 @@ import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -163,9 +161,8 @@ class StatusScenarioTest
         assertEquals(0, origin.get(CounterDescriptor.ORIGIN_LOST));
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void shouldExcludeReplayedMessagesFromLatency(final boolean isOrdered)
+    @Test
+    void shouldExcludeReplayedMessagesFromLatency()
     {
         cluster.start(3).run(2_000 * MS_NS);
         for (int i = 0; i < 5; i++)
@@ -177,7 +174,7 @@ class StatusScenarioTest
         assertEquals(5, latency(cluster.node(1), LatencyDescriptor.PUBLISH_TO_DELIVER).count());
 
         final SimulatedClient late =
-            cluster.node(1).attach(new SimulatedClient().retained(true).ordered(isOrdered));
+            cluster.node(1).attach(new SimulatedClient().retained(true));
         cluster.run(100 * MS_NS);
         assertEquals(5, late.messages().size());
         assertEquals(5, latency(cluster.node(1), LatencyDescriptor.PUBLISH_TO_DELIVER).count());

@@ -112,7 +112,7 @@ class KeyRotationScenarioTest
             });
         for (int i = 0; i < nodes; i++)
         {
-            cluster.add().attach(new SimulatedClient().ordered(true));
+            cluster.add().attach(new SimulatedClient());
         }
         cluster.discoverAll();
         for (final SimulatedNode node : cluster.nodes())

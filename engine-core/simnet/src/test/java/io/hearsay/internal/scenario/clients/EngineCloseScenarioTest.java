@@ -32,7 +32,7 @@ class EngineCloseScenarioTest
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed).start(3);
         final SimulatedNode node = cluster.node(0);
-        final SimulatedClient second = node.attach(new SimulatedClient().ordered(true));
+        final SimulatedClient second = node.attach(new SimulatedClient());
         cluster.run(300 * MS_NS);
         final Traffic traffic = new Traffic(cluster).fromAll(MESSAGES);
         cluster.runUntil(() -> node.client().messages().size() > 50 * seed, SECOND_NS);

@@ -54,10 +54,10 @@ class OrderedBackPressureScenarioTest
         for (final SimulatedNode node : cluster.nodes())
         {
             final long origin = cluster.node(1 - node.index()).nodeId();
-            final SimulatedClient ordered = node.clients().get(0);
-            assertEquals(LongStream.rangeClosed(2, MESSAGES + 1).boxed().toList(), sequences(ordered, origin));
-            assertEquals(List.of(), ordered.gaps());
-            assertEquals(List.of(), node.clients().get(1).gaps(), "The unordered client should see no gaps");
+            final SimulatedClient subscriber = node.clients().get(0);
+            assertEquals(LongStream.rangeClosed(2, MESSAGES + 1).boxed().toList(), sequences(subscriber, origin));
+            assertEquals(List.of(), subscriber.gaps());
+            assertEquals(List.of(), node.clients().get(1).gaps(), "The second client should see no gaps");
         }
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
         assertEquals(0, cluster.sum(CounterDescriptor.SLOW_CLIENTS_DISCONNECTED));
@@ -112,7 +112,7 @@ class OrderedBackPressureScenarioTest
     }
 
     /**
-     * Starts two nodes, each with an ordered and an unordered client, and publishes one message per node to start its
+     * Starts two nodes, each with two slow clients, and publishes one message per node to start its
      * stream.
      */
     private static SimulatedCluster startCluster(final long seed)
@@ -122,7 +122,7 @@ class OrderedBackPressureScenarioTest
         {
             final SimulatedNode node = cluster.add();
             node.attach(
-                new SimulatedClient().rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH).ordered(true).rate(SLOW_RATE));
+                new SimulatedClient().rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH).rate(SLOW_RATE));
             node.attach(new SimulatedClient().rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH).rate(SLOW_RATE));
         }
         cluster.discoverAll();

@@ -22,8 +22,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Tests clients that request per-origin ordering. The simulator already fails on any out-of-order delivery, so these
- * tests check that every available message is delivered and that all other messages are reported as gaps.
+ * Tests the order of delivery with a scripted publisher. The simulator already fails on any out-of-order delivery, so
+ * these tests check that every available message is delivered and that all other messages are reported as gaps.
  */
 class OrderedClientScenarioTest
 {
@@ -35,7 +35,7 @@ class OrderedClientScenarioTest
     {
         final SimulatedCluster cluster = startSingleNode(2);
         final SimulatedNode node = cluster.node(0);
-        final SimulatedClient ordered = node.attach(new SimulatedClient().ordered(true));
+        final SimulatedClient subscriber = node.attach(new SimulatedClient());
         final ScriptedPeer peer = ScriptedPeers.addPublisher(cluster, "10.9.0.1:1", 77);
         ScriptedPeers.storeMemberEntry(peer, node);
         ScriptedPeers.publish(cluster, peer, node, 5, 1, 10);
@@ -48,9 +48,8 @@ class OrderedClientScenarioTest
         ScriptedPeers.publish(cluster, peer, node, 4, 1, 10);
         ScriptedPeers.publish(cluster, peer, node, 3, 1, 10);
 
-        assertEquals(List.of(4L, 5L), sequences(ordered));
-        assertEquals(List.of(), ordered.gaps());
-        assertEquals(List.of(5L, 4L), sequences(node.client()));
+        assertEquals(List.of(4L, 5L), sequences(subscriber));
+        assertEquals(List.of(), subscriber.gaps());
         assertEquals(1, node.counter(CounterDescriptor.BELOW_BASE));
     }
 
@@ -59,23 +58,19 @@ class OrderedClientScenarioTest
     {
         final SimulatedCluster cluster = startSingleNode(3).set(EngineOption.GAP_TIMEOUT, 2 * SECOND_NS);
         final SimulatedNode node = cluster.add();
-        final SimulatedClient unordered = node.attach(new SimulatedClient());
-        final SimulatedClient ordered = node.attach(new SimulatedClient().ordered(true));
+        final SimulatedClient subscriber = node.attach(new SimulatedClient());
         final ScriptedPeer peer = ScriptedPeers.addPublisher(cluster, "10.9.0.1:1", 77);
         ScriptedPeers.publish(cluster, peer, node, 1, 2, 10);
         ScriptedPeers.publish(cluster, peer, node, 5, 1, 10);
         cluster.run(1_500 * MS_NS);
-        assertEquals(List.of(1L, 2L), sequences(ordered));
+        assertEquals(List.of(1L, 2L), sequences(subscriber));
 
         cluster.run(SECOND_NS);
 
-        assertEquals(List.of(1L, 2L, 5L), sequences(ordered));
-        assertEquals(List.of(1L, 2L, 5L), sequences(unordered));
-        assertGap(ordered, 3, 4, DeliveryDescriptor.GAP_CAUSE_LOST);
-        assertGap(unordered, 3, 4, DeliveryDescriptor.GAP_CAUSE_LOST);
+        assertEquals(List.of(1L, 2L, 5L), sequences(subscriber));
+        assertGap(subscriber, 3, 4, DeliveryDescriptor.GAP_CAUSE_LOST);
         ScriptedPeers.publish(cluster, peer, node, 3, 1, 10);
-        assertEquals(3, ordered.messages().size());
-        assertEquals(3, unordered.messages().size());
+        assertEquals(3, subscriber.messages().size());
     }
 
     @Test
@@ -83,16 +78,14 @@ class OrderedClientScenarioTest
     {
         final SimulatedCluster cluster = startSingleNode(9).set(EngineOption.GAP_TIMEOUT, SECOND_NS / 2);
         final SimulatedNode node = cluster.add();
-        final SimulatedClient unordered = node.attach(new SimulatedClient());
-        final SimulatedClient ordered = node.attach(new SimulatedClient().ordered(true));
+        final SimulatedClient subscriber = node.attach(new SimulatedClient());
         final ScriptedPeer peer = ScriptedPeers.addPublisher(cluster, "10.9.0.1:1", 77);
         peer.advertise(node.address(), peer.nodeId(), 1, 2);
         cluster.run(ScriptedPeers.ARRIVAL_NS);
         ScriptedPeers.publish(cluster, peer, node, 3, 1, 10);
         cluster.run(600 * MS_NS);
-        assertGap(unordered, 1, 2, DeliveryDescriptor.GAP_CAUSE_LOST);
-        assertGap(ordered, 1, 2, DeliveryDescriptor.GAP_CAUSE_LOST);
-        assertEquals(List.of(3L), sequences(ordered));
+        assertGap(subscriber, 1, 2, DeliveryDescriptor.GAP_CAUSE_LOST);
+        assertEquals(List.of(3L), sequences(subscriber));
     }
 
     @Test
@@ -100,7 +93,7 @@ class OrderedClientScenarioTest
     {
         final SimulatedCluster cluster = startSingleNode(7);
         final SimulatedNode node = cluster.node(0);
-        final SimulatedClient ordered = node.attach(new SimulatedClient().ordered(true));
+        final SimulatedClient subscriber = node.attach(new SimulatedClient());
         final ScriptedPeer peer = ScriptedPeers.addPublisher(cluster, "10.9.0.1:1", 77);
         ScriptedPeers.publish(cluster, peer, node, 1, 1, MESSAGE_LENGTH);
         cluster.run(1_100 * MS_NS);
@@ -114,8 +107,8 @@ class OrderedClientScenarioTest
 
         ScriptedPeers.publish(cluster, peer, node, 2, 2, MESSAGE_LENGTH);
 
-        assertEquals(LongStream.rangeClosed(1, next - 2).boxed().toList(), sequences(ordered));
-        assertEquals(List.of(), ordered.gaps());
+        assertEquals(LongStream.rangeClosed(1, next - 2).boxed().toList(), sequences(subscriber));
+        assertEquals(List.of(), subscriber.gaps());
         assertEquals(1, node.counter(CounterDescriptor.REJECTED_LOG_FULL));
     }
 
@@ -124,27 +117,27 @@ class OrderedClientScenarioTest
     {
         final SimulatedCluster cluster = startSingleNode(8);
         final SimulatedNode node = cluster.node(0);
-        final SimulatedClient ordered =
-            node.attach(new SimulatedClient().ordered(true).rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH));
+        final SimulatedClient subscriber =
+            node.attach(new SimulatedClient().rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH));
         final ScriptedPeer peer = ScriptedPeers.addPublisher(cluster, "10.9.0.1:1", 77);
         ScriptedPeers.publish(cluster, peer, node, 1, 1, MESSAGE_LENGTH);
         cluster.run(1_100 * MS_NS);
-        ordered.rate(0);
+        subscriber.rate(0);
         long rejected = 1;
         while (node.counter(CounterDescriptor.REJECTED_LOG_FULL) == 0)
         {
             assertTrue(rejected < 200, "The log never filled up");
             ScriptedPeers.publish(cluster, peer, node, ++rejected, 1, MESSAGE_LENGTH);
         }
-        ordered.rate(SimulatedClient.UNLIMITED);
+        subscriber.rate(SimulatedClient.UNLIMITED);
         cluster.run(10 * MS_NS);
-        assertEquals(rejected - 1, ordered.messages().size());
+        assertEquals(rejected - 1, subscriber.messages().size());
 
         ScriptedPeers.publish(cluster, peer, node, rejected + 1, 1, MESSAGE_LENGTH);
-        assertEquals(rejected - 1, ordered.messages().size());
+        assertEquals(rejected - 1, subscriber.messages().size());
         ScriptedPeers.publish(cluster, peer, node, rejected, 3, MESSAGE_LENGTH);
 
-        assertEquals(LongStream.rangeClosed(1, rejected + 2).boxed().toList(), sequences(ordered));
+        assertEquals(LongStream.rangeClosed(1, rejected + 2).boxed().toList(), sequences(subscriber));
         assertEquals(1, node.counter(CounterDescriptor.REJECTED_LOG_FULL));
     }
 
@@ -153,7 +146,7 @@ class OrderedClientScenarioTest
     {
         final SimulatedCluster cluster = startSingleNode(4);
         final SimulatedNode node = cluster.node(0);
-        final SimulatedClient ordered = node.attach(new SimulatedClient().ordered(true));
+        final SimulatedClient subscriber = node.attach(new SimulatedClient());
         final ScriptedPeer peer = ScriptedPeers.addPublisher(cluster, "10.9.0.1:1", 77);
         final ScriptedPeer other = ScriptedPeers.addPublisher(cluster, "10.9.0.2:1", 78);
         ScriptedPeers.storeMemberEntry(peer, node);
@@ -166,11 +159,11 @@ class OrderedClientScenarioTest
         {
             ScriptedPeers.publish(cluster, other, node, sequence, 1, MESSAGE_LENGTH);
         }
-        assertEquals(201, ordered.messages().size());
+        assertEquals(201, subscriber.messages().size());
         ScriptedPeers.publish(cluster, peer, node, 2, 2, MESSAGE_LENGTH);
 
-        assertEquals(List.of(2L, 3L, 4L, 5L, 6L), sequences(ordered).subList(201, ordered.messages().size()));
-        assertEquals(List.of(), ordered.gaps());
+        assertEquals(List.of(2L, 3L, 4L, 5L, 6L), sequences(subscriber).subList(201, subscriber.messages().size()));
+        assertEquals(List.of(), subscriber.gaps());
         assertEquals(0, node.counter(CounterDescriptor.REJECTED_LOG_FULL));
     }
 

@@ -79,7 +79,7 @@ class FirstContactScenarioTest
     void shouldRecoverFirstMessageOfPausedPublisher(final long seed, final long pauseMs)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed).start(2);
-        final SimulatedClient ordered = cluster.node(1).attach(new SimulatedClient().ordered(true));
+        final SimulatedClient subscriber = cluster.node(1).attach(new SimulatedClient());
         cluster.run(3 * SECOND_NS);
 
         cluster.network().filter((from, to, packet) -> false);
@@ -96,7 +96,7 @@ class FirstContactScenarioTest
             assertEquals(2, client.messages().size());
             assertEquals(List.of(), client.gaps());
         }
-        assertEquals(List.of(2L, 3L), ordered.messages().stream().map(ReceivedMessage::sequence).toList());
+        assertEquals(List.of(2L, 3L), subscriber.messages().stream().map(ReceivedMessage::sequence).toList());
     }
 
     /** Messages published after a node has joined must be repaired if they are lost. */
@@ -106,7 +106,6 @@ class FirstContactScenarioTest
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed).start(3);
         final SimulatedNode receiver = cluster.node(1);
-        final SimulatedClient ordered = receiver.attach(new SimulatedClient().ordered(true));
         cluster.run(3 * SECOND_NS);
         final int count = 2_000;
         final AtomicInteger pushed = new AtomicInteger();
@@ -121,9 +120,6 @@ class FirstContactScenarioTest
 
         assertEquals(count, cluster.node(2).client().receivedCount());
         assertEquals(List.of(), receiver.client().gaps());
-        final long skipped = ordered.gaps().stream().mapToLong((gap) -> gap.last() - gap.first() + 1).sum();
-        assertEquals(
-            count, ordered.receivedCount() + skipped, "Every message should be delivered in order or covered by a gap");
     }
 
     /** The first message remains unavailable beyond the gap timeout, so the client must be notified of a gap. */
@@ -151,16 +147,16 @@ class FirstContactScenarioTest
 
     @ParameterizedTest
     @CsvSource({"41, 2", "42, 5"})
-    void shouldDeliverFirstMessageOfNewNodeToOrderedClientImmediately(final long seed, final int nodeCount)
+    void shouldDeliverFirstMessageOfNewNodeImmediately(final long seed, final int nodeCount)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed).start(nodeCount);
-        final SimulatedClient ordered = cluster.node(1).attach(new SimulatedClient().ordered(true));
+        final SimulatedClient subscriber = cluster.node(1).attach(new SimulatedClient());
         for (int incarnation = 0; incarnation < 3; incarnation++)
         {
             cluster.run(2 * SECOND_NS);
             assertTrue(cluster.node(0).client().offer("first of boot " + incarnation));
             cluster.run(MS_NS);
-            assertEquals(incarnation + 1, ordered.messages().size());
+            assertEquals(incarnation + 1, subscriber.messages().size());
             cluster.crash(0);
             cluster.restart(0).attach(new SimulatedClient());
         }

@@ -113,8 +113,8 @@ class IdRenewalScenarioTest
     {
         final SimulatedCluster cluster =
             new SimulatedCluster(seed).link(SimulatedLink.LAN.withLoss(0.02)).start(NODES);
-        cluster.node(1).attach(new SimulatedClient().ordered(true));
-        cluster.node(0).attach(new SimulatedClient().ordered(true));
+        cluster.node(1).attach(new SimulatedClient());
+        cluster.node(0).attach(new SimulatedClient());
         cluster.node(0).attach(new SimulatedClient().deliverLocal(true));
         cluster.run(SECOND_NS);
         publish(cluster);

@@ -193,7 +193,7 @@ class IncarnationScenarioTest
         cluster.run(500 * MS_NS);
         final Traffic traffic = new Traffic(cluster).lengths(50, 300).fromAll(2 * MESSAGES);
         cluster.runUntil(
-            () -> cluster.node(0).client().messages().size() > 20 * seed &&
+            () -> accepted(cluster.node(0)) > 20 * seed &&
                 cluster.node(1).client().messages().size() > 0 && (link != SimulatedLink.LAN || hasNoHoles(cluster)),
             2 * SECOND_NS);
         assertTrue(
@@ -204,8 +204,12 @@ class IncarnationScenarioTest
     /** Returns true if no client is waiting for a reordered message, which a crash would leave permanently missing. */
     private static boolean hasNoHoles(final SimulatedCluster cluster)
     {
-        return cluster.nodes().stream().allMatch((node) -> node.client().messages().size() ==
-            last(node.client(), cluster.node(1 - node.index()).nodeId(), Long.MAX_VALUE));
+        return cluster.nodes().stream().allMatch((node) -> node.client().messages().size() == accepted(node));
+    }
+
+    private static long accepted(final SimulatedNode node)
+    {
+        return node.messages(CounterDescriptor.MESSAGES_BY_PUSH) + node.messages(CounterDescriptor.MESSAGES_BY_PULL);
     }
 
     private static void crash(final SimulatedCluster cluster, final boolean a, final boolean b)

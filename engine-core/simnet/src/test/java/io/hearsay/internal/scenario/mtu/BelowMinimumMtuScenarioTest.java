@@ -33,7 +33,6 @@ class BelowMinimumMtuScenarioTest
 
     private final SimulatedCluster cluster = new SimulatedCluster(18).link(LINK).start(HEALTHY + 1);
     private final SimulatedNode lowMtuNode = cluster.node(HEALTHY);
-    private final SimulatedClient ordered = lowMtuNode.attach(new SimulatedClient().ordered(true));
     private int delayedCount;
 
     @Test
@@ -57,10 +56,9 @@ class BelowMinimumMtuScenarioTest
 
         assertEquals(HEALTHY * EACH, cluster.messages(CounterDescriptor.MESSAGES_PUBLISHED));
         assertHealthyNodesNotDelayed();
-        assertEquals(HEALTHY * EACH / 2, lowMtuNode.client().receivedCount());
         cluster.run(MAX_GAP_DELAY_NS);
+        assertEquals(HEALTHY * EACH / 2, lowMtuNode.client().receivedCount());
         assertEquals(HEALTHY * EACH / 2, lost(lowMtuNode.client()));
-        assertEquals(HEALTHY * EACH / 2, lost(ordered));
         cluster.assertNoErrors();
     }
 
@@ -74,7 +72,6 @@ class BelowMinimumMtuScenarioTest
         cluster.runUntil(() -> lost(lowMtuNode.client()) == HEALTHY * EACH, MAX_GAP_DELAY_NS);
 
         cluster.run(MS_NS);
-        assertEquals(HEALTHY * EACH, lost(ordered));
         assertEquals(0, lowMtuNode.client().receivedCount());
         final long firstNs = lowMtuNode.client().gaps().get(0).atNs();
         assertTrue(firstNs < endNs + SECOND_NS, "The first gap was reported too late, at time (ns) " + firstNs);
@@ -82,7 +79,6 @@ class BelowMinimumMtuScenarioTest
         setLinksToLowMtuNode(LINK);
         publish(10, LONG, LONG);
         assertEquals(HEALTHY * 10, lowMtuNode.client().receivedCount());
-        assertEquals(HEALTHY * 10, ordered.receivedCount());
         assertHealthyNodesNotDelayed();
         cluster.assertNoErrors();
     }

@@ -38,7 +38,7 @@ class GapDeclarationScenarioTest
     void shouldDeclareGapForMessagesLostWithCrashedOrigin()
     {
         final SimulatedCluster cluster = new SimulatedCluster(1).start(4);
-        cluster.node(1).attach(new SimulatedClient().ordered(true));
+        cluster.node(1).attach(new SimulatedClient());
         cluster.run(300 * MS_NS);
         final long origin = cluster.node(0).nodeId();
         offerUnbatched(cluster, "first");
@@ -72,10 +72,10 @@ class GapDeclarationScenarioTest
     {
         final SimulatedCluster cluster = new SimulatedCluster(1).start(1);
         final SimulatedNode node = cluster.node(0);
-        node.attach(new SimulatedClient().ordered(true));
+        node.attach(new SimulatedClient());
         reportUnverifiedGap(cluster, 5);
         node.attach(new SimulatedClient());
-        node.attach(new SimulatedClient().ordered(true));
+        node.attach(new SimulatedClient());
 
         advertiseFromFakeOrigin(cluster, 0, 2, 10, 9);
         cluster.run(2 * SECOND_NS);

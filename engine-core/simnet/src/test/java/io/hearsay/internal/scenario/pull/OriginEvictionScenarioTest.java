@@ -55,7 +55,7 @@ class OriginEvictionScenarioTest
     @Test
     void shouldReportMessagesMissedWhileOriginWasEvicted()
     {
-        node.attach(new SimulatedClient().ordered(true));
+        node.attach(new SimulatedClient());
         ScriptedPeers.expectMessages(cluster, FAKE_ORIGIN, 4);
         push(publisher, 1, 1);
         evictFakeOrigin();

@@ -134,7 +134,7 @@ class StartPositionScenarioTest
         cluster.run(waitMs * MS_NS);
         assertFalse(cluster.node(0).client().isConfirmed());
 
-        final SimulatedClient peer = cluster.restart(1).attach(new SimulatedClient().ordered(true));
+        final SimulatedClient peer = cluster.restart(1).attach(new SimulatedClient());
         cluster.run(QUIET_NS);
 
         assertReceived(expected, peer);
@@ -147,7 +147,7 @@ class StartPositionScenarioTest
     void shouldReceiveWholeStreamThatStartedDuringPartition(final boolean hasPublisherLeft)
     {
         final SimulatedCluster cluster = new SimulatedCluster(31).start(2).awaitMembers();
-        final SimulatedClient member = cluster.node(1).attach(new SimulatedClient().ordered(true));
+        final SimulatedClient member = cluster.node(1).attach(new SimulatedClient());
         final List<Long> expected = publishFromNewNodeDuringPartition(cluster, COUNT, hasPublisherLeft);
 
         cluster.network().heal();
@@ -162,7 +162,7 @@ class StartPositionScenarioTest
     {
         final SimulatedCluster cluster =
             new SimulatedCluster(32).set(EngineOption.LOG_LENGTH, SMALL_LOG_LENGTH).start(2).awaitMembers();
-        final SimulatedClient member = cluster.node(1).attach(new SimulatedClient().ordered(true));
+        final SimulatedClient member = cluster.node(1).attach(new SimulatedClient());
         final List<Long> expected = publishFromNewNodeDuringPartition(cluster, 10 * COUNT, hasPublisherLeft);
 
         cluster.network().heal();
@@ -296,7 +296,7 @@ class StartPositionScenarioTest
 
     private static SimulatedClient join(final SimulatedCluster cluster)
     {
-        final SimulatedClient client = cluster.add().attach(new SimulatedClient().ordered(true));
+        final SimulatedClient client = cluster.add().attach(new SimulatedClient());
         cluster.discoverAll();
 
         return client;

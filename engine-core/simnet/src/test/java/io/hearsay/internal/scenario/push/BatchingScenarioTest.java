@@ -58,11 +58,11 @@ class BatchingScenarioTest
             node.attach(new SimulatedClient().rings(MIN_BUFFER_LENGTH, lengths[i]).deliverLocal(true));
             // This client's delivery ring limits a record to 4 KiB, which is smaller than a datagram.
             node.attach(
-                new SimulatedClient().rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH / 2).deliverLocal(true).ordered(true));
+                new SimulatedClient().rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH / 2).deliverLocal(true));
         }
         cluster.discoverAll();
         cluster.run(10 * MS_NS);
-        final Traffic traffic = new Traffic(cluster).lengths(0, 100).fromAll(2_000);
+        final Traffic traffic = new Traffic(cluster).topics(2).lengths(0, 100).fromAll(2_000);
 
         cluster.runUntil(traffic::isComplete, 5 * SECOND_NS);
 

@@ -162,7 +162,7 @@ class FragmentationScenarioTest
     void shouldPreserveClientOrderOfFragmentedAndSmallMessages()
     {
         final SimulatedCluster cluster = start(7, 3, SimulatedLink.LAN.withLoss(0.1));
-        final SimulatedClient reader = cluster.node(1).attach(new SimulatedClient().ordered(true));
+        final SimulatedClient reader = cluster.node(1).attach(new SimulatedClient());
         cluster.run(10 * MS_NS);
         for (int i = 0; i < 20; i++)
         {
@@ -208,13 +208,13 @@ class FragmentationScenarioTest
         final SimulatedCluster cluster = new SimulatedCluster(5).set(EngineOption.LOG_LENGTH, 64 * 1024)
             .rings(2 * MIB, 64 * 1024).link(SimulatedLink.LAN.withLoss(0.01)).start(3);
         cluster.run(300 * MS_NS);
-        final SimulatedClient ordered = cluster.node(1).attach(new SimulatedClient().ordered(true));
+        final SimulatedClient subscriber = cluster.node(1).attach(new SimulatedClient());
         cluster.run(MS_NS);
 
         assertTrue(cluster.node(0).client().offer(0, 0, message(9, MIB)));
         cluster.runUntil(cluster::isComplete, 60 * SECOND_NS);
 
-        assertArrayEquals(message(9, MIB), ordered.messages().get(0).payload());
+        assertArrayEquals(message(9, MIB), subscriber.messages().get(0).payload());
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
     }
 

@@ -46,7 +46,7 @@ class PointToPointEvictionScenarioTest
         "TOMBSTONE, NOTHING, true", "TOMBSTONE, STREAM, true", "TOMBSTONE, TOMBSTONE, true"})
     void shouldDeliverOnceWithoutGap(final Evicted atSender, final Evicted atDestination, final boolean evictsPeer)
     {
-        destination.attach(new SimulatedClient().ordered(true));
+        destination.attach(new SimulatedClient());
         send(destination, "first");
         evict(sender, atSender);
         evict(destination, atDestination);
@@ -83,7 +83,7 @@ class PointToPointEvictionScenarioTest
         send(destination, "first");
         evict(sender, Evicted.TOMBSTONE);
         final SimulatedNode other = cluster.restart(2);
-        other.attach(new SimulatedClient().ordered(true));
+        other.attach(new SimulatedClient());
         cluster.run(SECOND_NS);
 
         send(other, "hello");
@@ -94,7 +94,7 @@ class PointToPointEvictionScenarioTest
     @Test
     void shouldResumeAboveVeryLongStreamToAnotherNode()
     {
-        destination.attach(new SimulatedClient().ordered(true));
+        destination.attach(new SimulatedClient());
         send(destination, "first");
         final OriginTable origins = sender.agent().state().store.origins();
         final Origin longStream = origins.addPointToPoint(sender.nodeId(), 7, true, 0);

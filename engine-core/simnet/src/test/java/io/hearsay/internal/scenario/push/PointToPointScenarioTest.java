@@ -64,11 +64,11 @@ class PointToPointScenarioTest
     }
 
     @ParameterizedTest
-    @Sweep(value = {"2, 0.05, false", "3, 0.3, true"}, whenLong = {"1, 0.05, true", "4, 0.3, false"})
-    void shouldDeliverOnceAndInOrderUnderLoss(final long seed, final double loss, final boolean isOrdered)
+    @Sweep(value = {"2, 0.05", "3, 0.3"}, whenLong = {"1, 0.05", "4, 0.3"})
+    void shouldDeliverOnceAndInOrderUnderLoss(final long seed, final double loss)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed).link(SimulatedLink.LAN.withLoss(loss)).start(4);
-        final SimulatedClient receiver = cluster.node(3).attach(new SimulatedClient().ordered(isOrdered));
+        final SimulatedClient receiver = cluster.node(3).attach(new SimulatedClient());
         cluster.runUntil(() -> cluster.sum(CounterDescriptor.PEERS_LIVE) == 4 * 3, 10 * SECOND_NS);
 
         for (int i = 0; i < 500; i++)
@@ -204,7 +204,7 @@ class PointToPointScenarioTest
             new SimulatedCluster(seed).link(SimulatedLink.LAN.withLoss(0.05)).rings(2 * MIB, 4 * MIB).start(3);
         cluster.runUntil(() -> cluster.sum(CounterDescriptor.PEERS_LIVE) == 3 * 2, 10 * SECOND_NS);
         final SimulatedNode to = cluster.node(2);
-        final SimulatedClient receiver = to.attach(new SimulatedClient().ordered(true).rings(MIB, 4 * MIB));
+        final SimulatedClient receiver = to.attach(new SimulatedClient().rings(MIB, 4 * MIB));
         final SimulatedClient other = cluster.node(0).attach(new SimulatedClient().rings(2 * MIB, MIB));
         final int[] lengths = {MIB, 10, 1_057, 100_000, 0};
         for (final int length : lengths)
@@ -335,14 +335,14 @@ class PointToPointScenarioTest
     {
         final SimulatedCluster cluster = start(12, 2);
         final SimulatedNode node = cluster.node(0);
-        final SimulatedClient ordered = node.attach(new SimulatedClient().ordered(true));
+        final SimulatedClient subscriber = node.attach(new SimulatedClient());
         final long packets = node.counter(CounterDescriptor.PUSHES_SENT);
         sendMany(node, node, 3);
         cluster.run(10 * MS_NS);
 
         final List<String> texts = List.of("message 0", "message 1", "message 2");
         assertEquals(texts, node.client().texts());
-        assertEquals(texts, ordered.texts());
+        assertEquals(texts, subscriber.texts());
         assertEquals(packets, node.counter(CounterDescriptor.PUSHES_SENT));
         assertEquals(0, node.counter(CounterDescriptor.UNACKED_BYTES));
     }

@@ -189,7 +189,7 @@ class MutualBackPressureScenarioTest
     {
         final SimulatedCluster cluster = startWithSlowClients(seed, 2, MIN_BUFFER_LENGTH, SLOW_RATE);
         cluster.nodes().forEach(
-            (node) -> node.attach(new SimulatedClient().rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH).onlyTopics()));
+            (node) -> node.attach(new SimulatedClient().rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH).publishOnly()));
         final Traffic reliable = new Traffic(cluster).lengths(500, 1_000);
         final Traffic bestEffort = new Traffic(cluster).lengths(500, 1_000).flags(PublicationDescriptor.BEST_EFFORT);
         for (final SimulatedNode node : cluster.nodes())

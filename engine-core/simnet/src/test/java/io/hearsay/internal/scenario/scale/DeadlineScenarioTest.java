@@ -12,7 +12,6 @@ import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import io.hearsay.internal.simnet.cluster.TableClient;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
@@ -62,13 +61,12 @@ class DeadlineScenarioTest
         assertTrue(perSecond <= 30 + 3 * size, perSecond + " cycles per second");
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void shouldSleepWhileADeliveryRingIsFull(final boolean isOrdered)
+    @Test
+    void shouldSleepWhileADeliveryRingIsFull()
     {
         final SimulatedCluster cluster = new SimulatedCluster(3).auditDeadlines().start(3);
         final SimulatedClient stalled =
-            cluster.node(0).attach(new SimulatedClient().rings(65_536, 65_536).ordered(isOrdered).rate(0));
+            cluster.node(0).attach(new SimulatedClient().rings(65_536, 65_536).rate(0));
         for (int i = 0; i < 100; i++)
         {
             assertTrue(cluster.node(1).client().offer("x".repeat(1_000)));

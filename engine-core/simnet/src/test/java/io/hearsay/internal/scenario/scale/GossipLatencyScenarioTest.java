@@ -1,13 +1,22 @@
 package io.hearsay.internal.scenario.scale;
 
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.LongStream;
+
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.testing.Sweep;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.scenario.support.WireTap;
+import io.hearsay.internal.simnet.NetworkEvent;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.junit.jupiter.params.ParameterizedTest;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
@@ -108,12 +117,27 @@ class GossipLatencyScenarioTest
     /**
      * Publishes one message per millisecond from the first node.
      *
-     * @return the latency of every delivery on the other nodes in nanoseconds, in ascending order.
+     * @return the time until each message first arrived at each other node in nanoseconds, in ascending order. This
+     *     excludes the time for which a message then waits for its predecessors.
      */
     private static long[] stream(final SimulatedCluster cluster, final int count)
     {
         final long startNs = cluster.network().nowNs();
         final SimulatedNode publisher = cluster.node(0);
+        final Map<List<?>, Long> latenciesNs = new HashMap<>();
+        cluster.network().observer((nowNs, event, from, to, packet) ->
+        {
+            if (event == NetworkEvent.ARRIVED && !to.equals(publisher.address()) &&
+                PacketFlyweight.hasBatches(WireTap.type(packet)))
+            {
+                // Sequence 1 is the publisher's member entry, so the first message of the stream has sequence 2.
+                WireTap.parse(nowNs, from, to, packet).ranges().stream()
+                    .filter((range) -> range.origin() == publisher.nodeId() && range.last() <= count + 1)
+                    .flatMapToLong((range) -> LongStream.rangeClosed(Math.max(2, range.first()), range.last()))
+                    .forEach((sequence) ->
+                    latenciesNs.putIfAbsent(List.of(to, sequence), nowNs - startNs - (sequence - 2) * MS_NS));
+            }
+        });
         for (int i = 0; i < count; i++)
         {
             assertTrue(publisher.client().offer("message " + i));
@@ -121,11 +145,8 @@ class GossipLatencyScenarioTest
         }
         cluster.runUntil(cluster::isComplete, 1_000 * MS_NS);
 
-        // Sequence 1 is the publisher's member entry, so the first message of the stream has sequence 2.
-        return cluster.nodes().stream().filter((node) -> node != publisher)
-            .flatMapToLong((node) -> node.client().messages().stream()
-                .mapToLong((message) -> message.atNs() - startNs - (message.sequence() - 2) * MS_NS))
-            .sorted().toArray();
+        assertEquals(count * (cluster.nodes().size() - 1), latenciesNs.size());
+        return latenciesNs.values().stream().mapToLong(Long::longValue).sorted().toArray();
     }
 
     private static long quantile(final long[] sorted, final double quantile)

@@ -100,9 +100,10 @@ class PointToPointAttackScenarioTest
             attacker.packet(PacketFlyweight.PUSH_MESSAGE).batch(bob.nodeId(), FIRST + 1, 1, bytes("second")));
         cluster.pointToPointLedger().onOffered(attacker.nodeId(), bob.nodeId(), 0, bytes("second"));
         alice.client().offerTo(bob, "first of Alice");
-        cluster.runUntil(() -> bob.client().receivedCount() == 2, SECOND_NS);
+        cluster.runUntil(() -> bob.client().receivedCount() == 1, SECOND_NS);
         cluster.run(15 * SECOND_NS); // The attacker never sends its first message, so the gap timeout expires.
 
+        assertEquals(List.of("first of Alice", "second"), bob.client().texts());
         assertEquals(1, bob.client().gaps().size());
         assertEquals(attacker.nodeId(), bob.client().gaps().get(0).origin());
     }

@@ -193,7 +193,7 @@ final class ConvergenceCheck
         for (final SimulatedClient client : node.clients())
         {
             received += client.receivedCount();
-            final boolean receivesAll = client.attachedNs() == node.startNs() && client.topics() == null &&
+            final boolean receivesAll = client.attachedNs() == node.startNs() && !client.isPublishOnly() &&
                 !client.deliversLocal() && !client.isClosed() && !client.isDead() &&
                 node.counter(CounterDescriptor.GAPS_ORDER) == 0;
             final long reported = client.lostCount(DeliveryDescriptor.GAP_CAUSE_LOST) + missedCount(client);

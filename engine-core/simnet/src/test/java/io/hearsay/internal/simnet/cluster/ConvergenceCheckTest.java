@@ -35,7 +35,7 @@ class ConvergenceCheckTest
                 .withCorruption(0.02).withBandwidth(50_000_000, 100_000))
             .set(EngineOption.LOG_LENGTH, hasLargeLog ? 1 << 20 : SMALLEST)
             .start(5);
-        cluster.node(1).attach(new SimulatedClient().ordered(true));
+        cluster.node(1).attach(new SimulatedClient());
         cluster.node(2).attach(new SimulatedClient().rings(SMALLEST, SMALLEST).rate(500));
         cluster.node(3).slow(20);
         cluster.node(4).clock().driftPpm(500).jumpUs(-3_000_000);

@@ -25,8 +25,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <li>a duplicate;</li>
  * <li>a message that was never offered, or one offered message under two sequences;</li>
  * <li>content that differs from the content that other clients received under the same sequence;</li>
- * <li>a local message or a topic to which it did not subscribe;</li>
- * <li>a message out of order without a gap notification, if the client is ordered;</li>
+ * <li>a message that it did not subscribe to;</li>
+ * <li>a message out of order without a gap notification;</li>
  * <li>two gap notifications for the same message, or both a message and a gap notification for it.</li>
  * </ul>
  * The ledger stores each message once, plus a few bytes per client and origin.
@@ -45,17 +45,10 @@ public final class DeliveryLedger
         return known == null ? 0 : known.count;
     }
 
-    /** Returns the number of messages that were offered on a node and match a client's topic filter. */
+    /** Returns the number of messages that were offered on a node and that a client should receive. */
     public long subscribedCount(final SimulatedClient client, final long nodeId)
     {
-        final Offers known = offers.get(nodeId);
-        if (client.topics() == null || known == null)
-        {
-            return offeredCount(nodeId);
-        }
-
-        return Arrays.stream(client.topics()).distinct()
-            .mapToLong((topic) -> known.topicCounts.getOrDefault(topic, 0L)).sum();
+        return client.isPublishOnly() ? 0 : offeredCount(nodeId);
     }
 
     /** Returns the number of messages that a client received from an origin. */
@@ -85,18 +78,6 @@ public final class DeliveryLedger
     {
         final Renewal renewal = renewalOf(id);
         offersOf(renewal.firstId).table.add(renewal.published + sequence, renewal.published + sequence);
-    }
-
-    /** Returns how many sequences of a range a node used for table and member entries. */
-    public long tableCount(final long id, final long first, final long last)
-    {
-        final Renewal renewal = renewalOf(id);
-        final SequenceSet range = new SequenceSet();
-        if (first <= last)
-        {
-            range.add(renewal.published + first, renewal.published + last);
-        }
-        return range.total() - range.totalWithout(offersOf(renewal.firstId).table);
     }
 
     /** Registers a message on topic 0 from a node that exists only in injected packets. */
@@ -184,7 +165,6 @@ public final class DeliveryLedger
         final Offers known = offersOf(nodeId);
         known.count++;
         known.unseen.merge(new Content(topic, ByteBuffer.wrap(payload)), 1, Integer::sum);
-        known.topicCounts.merge(topic, 1L, Long::sum);
     }
 
     /** Returns true if messages from a node are permitted without having been registered with this ledger. */
@@ -206,15 +186,10 @@ public final class DeliveryLedger
         require(
             client.deliversLocal() || origin != client.node().nodeId(), client,
             "received a local message without enabling local delivery", origin, sequence);
-        if (client.isOrdered())
-        {
-            final Account order = account(client, message.origin());
-            requireOrder(client, order, origin, sequence);
-            order.advance(sequence, sequence);
-        }
-        require(
-            isSubscribed(client, message.topic()), client, "received a message on an unsubscribed topic", origin,
-            sequence);
+        final Account order = account(client, message.origin());
+        requireOrder(client, order, origin, sequence);
+        order.advance(sequence, sequence);
+        require(!client.isPublishOnly(), client, "is publish-only but received a message", origin, sequence);
     }
 
     /** Checks that a message that a client reassembled from fragments matches an offered message. */
@@ -245,17 +220,9 @@ public final class DeliveryLedger
         final long origin = renewal.firstId;
         final long first = renewal.published + gap.first();
         final long last = renewal.published + gap.last();
-        if (gap.cause() == DeliveryDescriptor.GAP_CAUSE_SLOW_CONSUMER)
-        {
-            require(client.isObserver(), client, "is not an observer but received a slow-consumer gap", origin, last);
-            require(origin == 0 && first == 1 && last >= 1, client, "received an invalid gap", origin, first);
-            return;
-        }
-
         final Account account = account(client, origin);
         require(first >= 1 && first <= last, client, "received an invalid gap", origin, first);
-        final boolean isPublishOnly = client.topics() != null && client.topics().length == 0;
-        require(!isPublishOnly, client, "is publish-only but received a gap", origin, first);
+        require(!client.isPublishOnly(), client, "is publish-only but received a gap", origin, first);
         if (gap.cause() == DeliveryDescriptor.GAP_CAUSE_INCOMPLETE)
         {
             // The gap identifies a message whose remaining fragments are still delivered.
@@ -266,12 +233,8 @@ public final class DeliveryLedger
         require(
             !account.received.overlaps(first, last), client, "received a gap for a delivered message", origin, first);
         require(account.gaps.add(first, last), client, "received a duplicate gap", origin, first);
-        if (gap.cause() == DeliveryDescriptor.GAP_CAUSE_ORDER)
-        {
-            require(client.isOrdered(), client, "is unordered but received an ordering gap", origin, first);
-        }
         final Account order = account(client, gap.origin());
-        if (client.isOrdered() && last >= order.begin)
+        if (last >= order.begin)
         {
             requireOrder(client, order, origin, first);
             order.advance(first, last);
@@ -302,7 +265,7 @@ public final class DeliveryLedger
         {
             final long next =
                 account.gaps.nextMissing(account.received.nextMissing(known.table.nextMissing(sequence)));
-            if (next == sequence && isRequired(client, known.contents.get(sequence)))
+            if (next == sequence && !client.isPublishOnly())
             {
                 return sequence;
             }
@@ -310,15 +273,6 @@ public final class DeliveryLedger
         }
 
         return sequence;
-    }
-
-    /**
-     * Returns true if a message is known to match the client's topic filter. The content is null, and the topic
-     * unknown, until some client has received the message.
-     */
-    private static boolean isRequired(final SimulatedClient client, final Content content)
-    {
-        return client.topics() == null || content != null && isSubscribed(client, content.topic);
     }
 
     private void checkContent(
@@ -355,7 +309,7 @@ public final class DeliveryLedger
         known.times.put(sequence, message.publishedMs());
     }
 
-    /** Checks that an ordered client skips only table entries and topics that it filters out. */
+    /** Checks that a client skips only table entries. */
     private void requireOrder(
         final SimulatedClient client, final Account account, final long origin, final long sequence)
     {
@@ -367,23 +321,9 @@ public final class DeliveryLedger
 
         final String description = "received a message out of order after sequence " + last;
         require(sequence > last, client, description, origin, sequence);
-        if (client.lostCount(DeliveryDescriptor.GAP_CAUSE_SLOW_CONSUMER) > 0)
-        {
-            return; // A slow-consumer gap does not identify the origins of the skipped messages.
-        }
 
         final long next = offersOf(origin).table.nextMissing(last + 1);
-        require(client.topics() != null || sequence <= next, client, description, origin, sequence);
-        for (long skipped = next; skipped < sequence; skipped++)
-        {
-            final Content content = offersOf(origin).contents.get(skipped);
-            require(content == null || !isSubscribed(client, content.topic), client, description, origin, sequence);
-        }
-    }
-
-    private static boolean isSubscribed(final SimulatedClient client, final int topic)
-    {
-        return client.topics() == null || Arrays.stream(client.topics()).anyMatch((wanted) -> wanted == topic);
+        require(sequence <= next, client, description, origin, sequence);
     }
 
     private Renewal renewalOf(final long origin)
@@ -436,7 +376,6 @@ public final class DeliveryLedger
         private final Map<Content, Integer> unseen = new HashMap<>();
         private final Long2ObjectHashMap<Content> contents = new Long2ObjectHashMap<>();
         private final Long2LongHashMap times = new Long2LongHashMap(-1);
-        private final Map<Integer, Long> topicCounts = new HashMap<>();
         private final Set<Content> fragmentedMessages = new HashSet<>();
         /** Sequences of table messages, which no client receives. */
         private final SequenceSet table = new SequenceSet();
@@ -451,7 +390,7 @@ public final class DeliveryLedger
 
         private final SequenceSet received = new SequenceSet();
         private final SequenceSet gaps = new SequenceSet();
-        /** The first sequence of ordered delivery. Earlier sequences may appear only in gap notifications. */
+        /** The first sequence that the client received. Earlier sequences may appear only in gap notifications. */
         private long begin = NOTHING;
         private long last = NOTHING;
 

@@ -15,13 +15,13 @@ class DeliveryLedgerTest
     private final SimulatedCluster cluster = new SimulatedCluster(1);
     private final DeliveryLedger ledger = cluster.ledger();
     private SimulatedClient client;
-    private SimulatedClient ordered;
+    private SimulatedClient other;
 
     @BeforeEach
     void offer()
     {
         client = cluster.add().attach(new SimulatedClient());
-        ordered = cluster.add().attach(new SimulatedClient().ordered(true));
+        other = cluster.add().attach(new SimulatedClient());
         for (byte i = 1; i <= 9; i++)
         {
             ledger.onOffered(ORIGIN, 0, new byte[]{i});
@@ -31,10 +31,10 @@ class DeliveryLedgerTest
     @Test
     void shouldCountValidDeliveries()
     {
-        ledger.onReceived(client, message(2, 2));
         ledger.onReceived(client, message(1, 1));
+        ledger.onReceived(client, message(2, 2));
         assertEquals(2, ledger.receivedCount(client, ORIGIN));
-        assertEquals(0, ledger.receivedCount(ordered, ORIGIN));
+        assertEquals(0, ledger.receivedCount(other, ORIGIN));
         assertEquals(9, ledger.offeredCount(ORIGIN));
     }
 
@@ -42,7 +42,7 @@ class DeliveryLedgerTest
     void shouldDetectDuplicate()
     {
         ledger.onReceived(client, message(1, 1));
-        assertDoesNotThrow(() -> ledger.onReceived(ordered, message(1, 1)));
+        assertDoesNotThrow(() -> ledger.onReceived(other, message(1, 1)));
         assertFails("twice", () -> ledger.onReceived(client, message(1, 1)));
     }
 
@@ -61,7 +61,7 @@ class DeliveryLedgerTest
     void shouldDetectConflictingContent()
     {
         ledger.onReceived(client, message(1, 1));
-        assertFails("different content", () -> ledger.onReceived(ordered, message(1, 2)));
+        assertFails("different content", () -> ledger.onReceived(other, message(1, 2)));
     }
 
     @Test
@@ -77,12 +77,12 @@ class DeliveryLedgerTest
     @Test
     void shouldDetectSkippedMessageWithoutGap()
     {
-        ledger.onReceived(ordered, message(2, 2));
-        ledger.onReceived(ordered, message(3, 3));
-        ledger.onGap(ordered, new ReceivedGap(ORIGIN, 4, 6, 1, 0));
-        ledger.onReceived(ordered, message(7, 7));
-        assertFails("out of order", () -> ledger.onReceived(ordered, message(9, 9)));
-        assertFails("invalid gap", () -> ledger.onGap(ordered, new ReceivedGap(ORIGIN, 9, 8, 1, 0)));
+        ledger.onReceived(other, message(2, 2));
+        ledger.onReceived(other, message(3, 3));
+        ledger.onGap(other, new ReceivedGap(ORIGIN, 4, 6, 1, 0));
+        ledger.onReceived(other, message(7, 7));
+        assertFails("out of order", () -> ledger.onReceived(other, message(9, 9)));
+        assertFails("invalid gap", () -> ledger.onGap(other, new ReceivedGap(ORIGIN, 9, 8, 1, 0)));
     }
 
     @Test
@@ -91,7 +91,7 @@ class DeliveryLedgerTest
         ledger.onReceived(client, message(1, 1));
         assertFails("never offered", () -> ledger.onReceived(client, message(2, 1)));
         ledger.onOffered(ORIGIN, 0, new byte[]{1});
-        assertDoesNotThrow(() -> ledger.onReceived(client, message(3, 1)));
+        assertDoesNotThrow(() -> ledger.onReceived(client, message(2, 1)));
     }
 
     @Test
@@ -102,7 +102,6 @@ class DeliveryLedgerTest
         assertFails("gap for a delivered message", () -> ledger.onGap(client, new ReceivedGap(ORIGIN, 1, 2, 1, 0)));
         assertFails("duplicate gap", () -> ledger.onGap(client, new ReceivedGap(ORIGIN, 5, 6, 1, 0)));
         assertFails("reported as lost", () -> ledger.onReceived(client, message(4, 4)));
-        assertFails("is unordered", () -> ledger.onGap(client, new ReceivedGap(ORIGIN, 7, 7, 2, 0)));
     }
 
     @Test
@@ -110,13 +109,14 @@ class DeliveryLedgerTest
     {
         ledger.onReceived(client, message(2, 2));
         ledger.onGap(client, new ReceivedGap(ORIGIN, 3, 5, 1, 0));
+        assertEquals(6, ledger.nextOutstanding(client, ORIGIN, 2, 9));
+        ledger.onReceived(client, message(6, 6));
         ledger.onReceived(client, message(7, 7));
         assertEquals(1, ledger.nextOutstanding(client, ORIGIN, 1, 9));
-        assertEquals(6, ledger.nextOutstanding(client, ORIGIN, 2, 9));
         assertEquals(8, ledger.nextOutstanding(client, ORIGIN, 7, 9));
         assertEquals(8, ledger.nextOutstanding(client, ORIGIN, 7, 7));
         assertEquals(2, ledger.lowest(client, ORIGIN, 99));
-        assertEquals(99, ledger.lowest(ordered, ORIGIN, 99));
+        assertEquals(99, ledger.lowest(other, ORIGIN, 99));
     }
 
     private static ReceivedMessage message(final long sequence, final int content)

@@ -3,7 +3,6 @@ package io.hearsay.internal.simnet.cluster;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
-import io.hearsay.internal.core.spi.ClientPort;
 
 /**
  * Checks that a node's counters stay within their limits and agree with its clients' deliveries. The check runs after
@@ -80,11 +79,6 @@ final class NodeInvariants
             require(client.closedCount() <= 1, "sent more than one close notification to client", client.id());
             require(client.lostCount(DeliveryDescriptor.GAP_CAUSE_LOST) <= get(CounterDescriptor.GAPS_DECLARED),
                 "reported undeclared losses to client", client.id());
-            require(
-                client.lostCount(DeliveryDescriptor.GAP_CAUSE_SLOW_CONSUMER) <= get(CounterDescriptor.OBSERVERS_MISSED),
-                "reported uncounted slow-consumer gaps to client", client.id());
-            require(!client.isObserver() || client.closedReason() != ClientPort.CLOSED_TOO_SLOW,
-                "disconnected an observer for being slow: client", client.id());
         }
         require(
             received <= get(CounterDescriptor.MESSAGES_DELIVERED),

@@ -11,7 +11,7 @@ import io.hearsay.internal.core.rings.DeliveryDescriptor;
 
 /**
  * Records every point-to-point message in a {@link SimulatedCluster}. Fails immediately if a client receives a
- * duplicate or a message for another node, or if an ordered client receives a message out of order.
+ * duplicate or a message for another node, or if a client receives a message out of order.
  */
 public final class PointToPointLedger
 {
@@ -77,7 +77,7 @@ public final class PointToPointLedger
         if (client.node().ids().size() == 1 && message.origin() == route.from)
         {
             require(account.received.add(sequence, sequence), client, "received a message twice", message);
-            require(!client.isOrdered() || sequence > account.last, client, "received a message out of order", message);
+            require(sequence > account.last, client, "received a message out of order", message);
             account.last = sequence;
         }
     }
@@ -149,7 +149,7 @@ public final class PointToPointLedger
             {
                 final Offers known = offers.get(new Route(from.nodeId(), to.nodeId()));
                 final SimulatedClient client = to.client();
-                if (known == null || client.isClosed() || client.isDead() || client.topics() != null ||
+                if (known == null || client.isClosed() || client.isDead() || client.isPublishOnly() ||
                     from.clients().stream().anyMatch(PointToPointLedger::mayMissReports))
                 {
                     continue;
@@ -192,7 +192,7 @@ public final class PointToPointLedger
 
     private static boolean mayMissReports(final SimulatedClient client)
     {
-        return client.isClosed() || client.isDead() || client.topics() != null && client.topics().length == 0 ||
+        return client.isClosed() || client.isDead() || client.isPublishOnly() ||
             client.lostCount(DeliveryDescriptor.GAP_CAUSE_SLOW_CONSUMER) > 0;
     }
 

@@ -223,9 +223,7 @@ final class ReceiptOracle
             (message.sequence > origin.window.base() || other.counter(CounterDescriptor.ORIGINS_EVICTED) > 0) &&
             origin.window.nextMissing(message.sequence) > message.sequence;
         return !isAccepted || other.clients().stream()
-            // An ordered client may skip a message that its node has received.
-            .anyMatch((client) -> !client.isOrdered() &&
-                other.ledger().isReportedLost(client, message.origin, message.sequence));
+            .anyMatch((client) -> other.ledger().isReportedLost(client, message.origin, message.sequence));
     }
 
     private record Content(int topic, ByteBuffer payload)
