@@ -1,5 +1,10 @@
 package io.hearsay;
 
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+
+import io.hearsay.internal.codec.JsonMapping;
+
 /**
  * Converts the values of a topic, table or endpoint to and from bytes. All nodes must use compatible codecs for the
  * same name. Implementations must be thread-safe, and must treat the bytes that they decode as untrusted input.
@@ -15,7 +20,7 @@ public interface Codec<T>
      */
     static Codec<String> text()
     {
-        return Codecs.TEXT;
+        return of(text -> text.getBytes(StandardCharsets.UTF_8), bytes -> new String(bytes, StandardCharsets.UTF_8));
     }
 
     /**
@@ -25,7 +30,7 @@ public interface Codec<T>
      */
     static Codec<byte[]> bytes()
     {
-        return Codecs.BYTES;
+        return of(bytes -> bytes, bytes -> bytes);
     }
 
     /**
@@ -40,7 +45,8 @@ public interface Codec<T>
      */
     static <T> Codec<T> json(final Class<T> type)
     {
-        return Codecs.json(type);
+        final JsonMapping<T> mapping = JsonMapping.of(type);
+        return of(mapping::encode, mapping::decode);
     }
 
     /**
@@ -56,7 +62,22 @@ public interface Codec<T>
      */
     static <T> Codec<T> of(final Conversion<? super T, byte[]> encoder, final Conversion<byte[], ? extends T> decoder)
     {
-        return Codecs.of(encoder, decoder);
+        Objects.requireNonNull(encoder, "encoder");
+        Objects.requireNonNull(decoder, "decoder");
+        return new Codec<>()
+        {
+            @Override
+            public byte[] encode(final T value) throws Exception
+            {
+                return encoder.apply(value);
+            }
+
+            @Override
+            public T decode(final byte[] bytes) throws Exception
+            {
+                return decoder.apply(bytes);
+            }
+        };
     }
 
     /**

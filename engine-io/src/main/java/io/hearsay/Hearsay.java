@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-import io.hearsay.engine.GossipEngine;
-import io.hearsay.internal.node.NodeBuilder;
+import io.hearsay.internal.provider.NodeFactory;
+import io.hearsay.internal.provider.Providers;
 
 /**
  * A cluster node. Build it, register its listeners, and then start it:
@@ -62,7 +62,7 @@ public interface Hearsay extends AutoCloseable
      */
     static HearsayBuilder builder()
     {
-        return new NodeBuilder();
+        return Providers.<NodeFactory<HearsayBuilder>>get(NodeFactory.class).newBuilder();
     }
 
     /**
@@ -268,14 +268,6 @@ public interface Hearsay extends AutoCloseable
      * @throws IllegalStateException if the node has not been started.
      */
     boolean awaitInitialSync(Duration timeout);
-
-    /**
-     * Returns the engine of this node, for counters, key management and allocation-free clients.
-     *
-     * @return the engine. Closing it also closes this node.
-     * @throws IllegalStateException if the node has not been started, or is attached to an engine that it does not own.
-     */
-    GossipEngine engine();
 
     /**
      * Leaves the cluster, or detaches from the engine. First waits up to {@link HearsayBuilder#closeTimeout} for other

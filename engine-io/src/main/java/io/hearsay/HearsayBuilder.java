@@ -7,14 +7,16 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-import io.hearsay.engine.GossipEngine;
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.EngineProperty;
+import io.hearsay.internal.core.table.MemberTags;
 
 /**
  * Configures a {@link Hearsay} node. Each setter overrides the corresponding <code>hearsay.*</code> system property. A
  * node needs a {@linkplain #keyFile key}, a {@linkplain #passphrase passphrase} or
  * {@linkplain #certificates certificates}, and all but the first node of a cluster need {@linkplain #seeds seeds}. An
  * invalid value causes an {@link IllegalArgumentException} in its setter or in {@link #build()}. A builder creates one
- * node and is not thread-safe.
+ * node and is not thread-safe. {@link io.hearsay.engine.GossipEngine#configure} sets the options of the engine thread.
  */
 public interface HearsayBuilder
 {
@@ -39,7 +41,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder name(final String name)
     {
-        return engine(context -> context.nodeName(name));
+        return option(EngineProperty.NODE_NAME.key(), name);
     }
 
     /**
@@ -50,7 +52,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder bind(final String address)
     {
-        return engine(context -> context.bind(address));
+        return option(EngineProperty.BIND.key(), address);
     }
 
     /**
@@ -61,7 +63,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder advertise(final String address)
     {
-        return engine(context -> context.advertise(address));
+        return option(EngineProperty.ADVERTISE.key(), address);
     }
 
     /**
@@ -73,7 +75,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder seeds(final String... seeds)
     {
-        return engine(context -> context.discovery(seeds));
+        return option(EngineProperty.DISCOVERY.key(), String.join(",", seeds));
     }
 
     /**
@@ -82,10 +84,7 @@ public interface HearsayBuilder
      * @param discovery the source.
      * @return this builder.
      */
-    default HearsayBuilder discovery(final Discovery discovery)
-    {
-        return engine(context -> context.discovery(discovery));
-    }
+    HearsayBuilder discovery(Discovery discovery);
 
     /**
      * Sends broadcasts to an IP multicast group. Members that it does not reach receive unicast copies.
@@ -95,7 +94,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder multicast(final String group)
     {
-        return engine(context -> context.option("hearsay.multicast", group));
+        return option("hearsay.multicast", group);
     }
 
     /**
@@ -106,7 +105,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder tags(final Map<String, String> tags)
     {
-        return engine(context -> context.tags(tags));
+        return option(EngineProperty.TAGS.key(), MemberTags.encode(tags));
     }
 
     /**
@@ -119,7 +118,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder zone(final String name)
     {
-        return engine(context -> context.option("hearsay.zone", name));
+        return option("hearsay.zone", name);
     }
 
     /**
@@ -130,7 +129,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder cluster(final String name)
     {
-        return engine(context -> context.cluster(name));
+        return option(EngineProperty.CLUSTER.key(), name);
     }
 
     /**
@@ -139,22 +138,16 @@ public interface HearsayBuilder
      * @param files files created by <code>hearsay keygen</code>, which only their owner may read.
      * @return this builder.
      */
-    default HearsayBuilder keyFile(final Path... files)
-    {
-        return engine(context -> context.keyFile(files));
-    }
+    HearsayBuilder keyFile(Path... files);
 
     /**
      * Sets the cluster key from memory, for example from a secret store.
      *
-     * @param key the 32-byte key, which is copied. See {@link GossipEngine.Context#key}.
+     * @param key the 32-byte key, which is copied. See {@link io.hearsay.engine.GossipEngine.Context#key}.
      * @return this builder.
      * @throws IllegalArgumentException if the key has the wrong length.
      */
-    default HearsayBuilder key(final byte[] key)
-    {
-        return engine(context -> context.key(key));
-    }
+    HearsayBuilder key(byte[] key);
 
     /**
      * Sets the passphrase from which the cluster key is derived. Requires Bouncy Castle.
@@ -162,10 +155,7 @@ public interface HearsayBuilder
      * @param passphrase the passphrase, which must be the same on all nodes.
      * @return this builder.
      */
-    default HearsayBuilder passphrase(final String passphrase)
-    {
-        return engine(context -> context.passphrase(passphrase));
-    }
+    HearsayBuilder passphrase(String passphrase);
 
     /**
      * Sets the file from which the {@linkplain #passphrase passphrase} is read.
@@ -173,10 +163,7 @@ public interface HearsayBuilder
      * @param file a file whose first line is the passphrase, and which only its owner may read.
      * @return this builder.
      */
-    default HearsayBuilder passphraseFile(final Path file)
-    {
-        return engine(context -> context.passphraseFile(file));
-    }
+    HearsayBuilder passphraseFile(Path file);
 
     /**
      * Disables encryption and authentication. Any host on the network can then read and forge messages.
@@ -184,10 +171,7 @@ public interface HearsayBuilder
      * @param isInsecure true to run without a key. The default is false.
      * @return this builder.
      */
-    default HearsayBuilder insecure(final boolean isInsecure)
-    {
-        return engine(context -> context.insecure(isInsecure));
-    }
+    HearsayBuilder insecure(boolean isInsecure);
 
     /**
      * Sets the cipher suite for outgoing packets, which is <code>AES-256-OCB</code> by default.
@@ -197,7 +181,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder algorithm(final String name)
     {
-        return engine(context -> context.option("hearsay.algorithm", name));
+        return option("hearsay.algorithm", name);
     }
 
     /**
@@ -208,7 +192,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder acceptedAlgorithms(final String... names)
     {
-        return engine(context -> context.option("hearsay.acceptedAlgorithms", String.join(",", names)));
+        return option("hearsay.acceptedAlgorithms", String.join(",", names));
     }
 
     /**
@@ -224,7 +208,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder certificates(final Path directory)
     {
-        return engine(context -> context.certificates(directory));
+        return option(EngineProperty.CERTIFICATES.key(), directory.toString());
     }
 
     /**
@@ -238,7 +222,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder allowedIdentities(final String... patterns)
     {
-        return engine(context -> context.option("hearsay.allowedIdentities", String.join(",", patterns)));
+        return option("hearsay.allowedIdentities", String.join(",", patterns));
     }
 
     /**
@@ -249,7 +233,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder directory(final Path directory)
     {
-        return engine(context -> context.directory(directory));
+        return option(EngineProperty.DIRECTORY.key(), directory.toString());
     }
 
     /**
@@ -261,7 +245,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder journal(final Path directory)
     {
-        return engine(context -> context.journal(directory));
+        return option(EngineProperty.JOURNAL.key(), directory.toString());
     }
 
     /**
@@ -272,7 +256,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder journalSync(final JournalSync policy)
     {
-        return engine(context -> context.option("hearsay.journalSync", policy.name().toLowerCase(Locale.ROOT)));
+        return option("hearsay.journalSync", policy.name().toLowerCase(Locale.ROOT));
     }
 
     /**
@@ -283,7 +267,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder journalLength(final long bytes)
     {
-        return engine(context -> context.option("hearsay.journalLength", bytes));
+        return option("hearsay.journalLength", bytes);
     }
 
     /**
@@ -294,7 +278,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder journalAge(final Duration age)
     {
-        return engine(context -> context.option("hearsay.journalAge", TimeUnit.NANOSECONDS.convert(age)));
+        return option("hearsay.journalAge", TimeUnit.NANOSECONDS.convert(age));
     }
 
     /**
@@ -305,7 +289,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder peerTimeout(final Duration timeout)
     {
-        return engine(context -> context.option("hearsay.peerTimeout", TimeUnit.NANOSECONDS.convert(timeout)));
+        return option("hearsay.peerTimeout", TimeUnit.NANOSECONDS.convert(timeout));
     }
 
     /**
@@ -316,7 +300,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder deliveryTimeout(final Duration timeout)
     {
-        return engine(context -> context.option("hearsay.deliveryTimeout", TimeUnit.NANOSECONDS.convert(timeout)));
+        return option("hearsay.deliveryTimeout", TimeUnit.NANOSECONDS.convert(timeout));
     }
 
     /**
@@ -327,7 +311,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder closeTimeout(final Duration timeout)
     {
-        return engine(context -> context.option("hearsay.closeTimeout", TimeUnit.NANOSECONDS.convert(timeout)));
+        return option("hearsay.closeTimeout", TimeUnit.NANOSECONDS.convert(timeout));
     }
 
     /**
@@ -338,7 +322,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder minMembers(final int count)
     {
-        return engine(context -> context.minMembers(count));
+        return option(EngineOption.MIN_MEMBERS.key(), count);
     }
 
     /**
@@ -349,7 +333,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder logLength(final long bytes)
     {
-        return engine(context -> context.logLength(bytes));
+        return option(EngineOption.LOG_LENGTH.key(), bytes);
     }
 
     /**
@@ -361,7 +345,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder tableLength(final long bytes)
     {
-        return engine(context -> context.option("hearsay.tableLength", bytes));
+        return option("hearsay.tableLength", bytes);
     }
 
     /**
@@ -371,18 +355,16 @@ public interface HearsayBuilder
      * @param text the value, in the format of the system property.
      * @return this builder.
      */
-    default HearsayBuilder option(final String key, final String text)
-    {
-        return engine(context -> context.option(key, text));
-    }
+    HearsayBuilder option(String key, String text);
 
     /**
-     * Changes the options of the engine directly, for example to set its idle strategy or thread factory.
+     * Sets a numeric option from the reference.
      *
-     * @param customizer receives the options immediately. It must not enable <code>externalAgent</code>.
+     * @param key the name of the system property, such as <code>hearsay.fanout</code>.
+     * @param value the value. Lengths are in bytes and durations are in nanoseconds.
      * @return this builder.
      */
-    HearsayBuilder engine(Consumer<GossipEngine.Context> customizer);
+    HearsayBuilder option(String key, long value);
 
     /**
      * Uses an engine that is already running, usually in another process on the same machine, instead of starting

@@ -1,5 +1,16 @@
 package io.hearsay;
 
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
+
+import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.core.testing.TestCa;
@@ -10,16 +21,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-
-import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.LinkedBlockingQueue;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -68,7 +69,7 @@ class CertificateClusterTest
                 a.endpoint("who").request(a.member(name).orElseThrow(), "", TIMEOUT).get());
         }
         assertEquals(Optional.empty(), a.member("b"));
-        assertEquals(Optional.empty(), a.member(b.engine().localAddress()));
+        assertEquals(Optional.empty(), a.member(GossipEngine.of(b).localAddress()));
         assertEquals(List.of(), errors);
     }
 
@@ -108,7 +109,7 @@ class CertificateClusterTest
     {
         final TestCa.Issued revoked = ca.issue(PREFIX + "a");
         final Hearsay a = start(builder("a", revoked).option("hearsay.probeInterval", "20ms"));
-        final StatusPage page = new StatusPage(a.engine().directory(), Host.REAL);
+        final StatusPage page = new StatusPage(GossipEngine.of(a).directory(), Host.REAL);
         Await.until(() -> a.state() == Hearsay.State.RUNNING, "the node to run");
 
         TestCa.write(files("a").resolve("ca.crl"), ca.crl(1, revoked));
@@ -128,10 +129,12 @@ class CertificateClusterTest
         final Instant firstEnd = TestCa.END.minus(Duration.ofDays(2));
         final Instant secondEnd = TestCa.END.minus(Duration.ofDays(1));
         final Hearsay a = start("a", ca.issue("EC", TestCa.START, firstEnd, PREFIX + "a"));
-        Await.until(() -> a.engine().counter("certificate-expiry") == firstEnd.toEpochMilli(), "the first expiry");
+        Await.until(() -> GossipEngine.of(a).counter("certificate-expiry") == firstEnd.toEpochMilli(),
+            "the first expiry");
 
         ca.issue("EC", TestCa.START, secondEnd, PREFIX + "a").writeTo(files("a"), ca);
-        Await.until(() -> a.engine().counter("certificate-expiry") == secondEnd.toEpochMilli(), "the new expiry");
+        Await.until(() -> GossipEngine.of(a).counter("certificate-expiry") == secondEnd.toEpochMilli(),
+            "the new expiry");
     }
 
     @Test
@@ -209,7 +212,7 @@ class CertificateClusterTest
     private HearsayBuilder builder(final String name)
     {
         return Hearsay.builder().name(name).bind("127.0.0.1:0").directory(parent.resolve(name))
-            .seeds(nodes.stream().map(node -> node.engine().localAddress()).limit(1).toArray(String[]::new))
+            .seeds(nodes.stream().map(node -> GossipEngine.of(node).localAddress()).limit(1).toArray(String[]::new))
             .onError(error -> errors.add(error.getMessage()));
     }
 }

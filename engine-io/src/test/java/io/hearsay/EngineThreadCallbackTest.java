@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.core.testing.Seeded;
 import org.junit.jupiter.api.BeforeEach;
@@ -132,7 +133,7 @@ class EngineThreadCallbackTest extends HearsayFixture
         get(a.endpoint("e").serve(request -> new CompletableFuture<>()).ready());
         final CompletableFuture<String> pending = request(b, "a", "e", "x", NEVER);
 
-        b.engine().close();
+        GossipEngine.of(b).close();
 
         assertFails(HearsayException.class, pending);
     }

@@ -3,6 +3,7 @@ package io.hearsay;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
+import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.host.Host;
 import org.junit.jupiter.api.Test;
@@ -26,7 +27,7 @@ class HeapExhaustionTest extends HearsayFixture
 
         assertFails("failed", pending);
         awaitError("The engine stopped");
-        Await.until(node.engine()::isClosed, "the shutdown");
+        Await.until(GossipEngine.of(node)::isClosed, "the shutdown");
     }
 
     /** Injects the error through the clock, because a full heap does not fail a predictable thread. */

@@ -70,8 +70,8 @@ public abstract class HearsayFixture
     /** Creates a node that is closed after the test, without starting it. */
     protected Hearsay build(final String name, final UnaryOperator<GossipEngine.Context> options)
     {
-        final HearsayBuilder builder = TestEngines.builder(parent.resolve(name)).name(name)
-            .engine(context -> options.apply(context.errorHandler(errors::add)));
+        final HearsayBuilder builder = TestEngines.builder(parent.resolve(name)).name(name);
+        GossipEngine.configure(builder, context -> options.apply(context.errorHandler(errors::add)));
         builder.callbacksOnEngineThread(usesEngineThread);
         if (nodes.isEmpty())
         {
@@ -80,7 +80,7 @@ public abstract class HearsayFixture
         }
         else
         {
-            builder.seeds(nodes.get(0).engine().localAddress());
+            builder.seeds(GossipEngine.of(nodes.get(0)).localAddress());
         }
         final Hearsay node = builder.build();
         nodes.add(node);

@@ -74,9 +74,9 @@ class HearsayLifecycleTest extends HearsayFixture
         final CompletableFuture<String> request = request(b, "a", "limit", "", NEVER);
 
         // Holding this lock blocks the node's polling thread at its next health update, which stops its heartbeats.
-        synchronized (TestEngines.counterLock(b.engine()))
+        synchronized (TestEngines.counterLock(GossipEngine.of(b)))
         {
-            Await.until(() -> b.engine().counter("client-timeouts") == 1, "the disconnection");
+            Await.until(() -> GossipEngine.of(b).counter("client-timeouts") == 1, "the disconnection");
             awaitProblem(b, "HEARTBEAT_TIMEOUT");
             c.close();
             nodes.remove(c);
@@ -125,7 +125,7 @@ class HearsayLifecycleTest extends HearsayFixture
     {
         final Hearsay a = join("a");
 
-        IoUtil.delete(a.engine().directory().toFile(), false);
+        IoUtil.delete(GossipEngine.of(a).directory().toFile(), false);
 
         awaitProblem(a, "directory");
     }
@@ -139,7 +139,7 @@ class HearsayLifecycleTest extends HearsayFixture
         final BlockingQueue<CompletableFuture<?>> stages = new LinkedBlockingQueue<>();
         final List<Thread> publishers = Stream.generate(() -> new Thread(() ->
         {
-            while (!b.engine().isClosed())
+            while (!GossipEngine.of(b).isClosed())
             {
                 stages.add(b.topic("x").publish(""));
                 stages.add(b.endpoint("x").request(a, "", NEVER));
@@ -170,7 +170,7 @@ class HearsayLifecycleTest extends HearsayFixture
         final Consumer<Hearsay> close = node ->
         {
             node.close();
-            events.add("closed " + node.engine().isClosed());
+            events.add("closed " + GossipEngine.of(node).isClosed());
         };
         final Hearsay a = join("a");
         final Hearsay b = join("b");
@@ -194,7 +194,7 @@ class HearsayLifecycleTest extends HearsayFixture
     @Test
     void shouldLeaveNoThreadOrReferenceAfterClose()
     {
-        final WeakReference<GossipEngine> engine = new WeakReference<>(join("a").engine());
+        final WeakReference<GossipEngine> engine = new WeakReference<>(GossipEngine.of(join("a")));
         final WeakReference<Object> listener = subscribeBlockingListener(nodes.get(0));
 
         nodes.get(0).close();

@@ -19,6 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.EngineProperty;
@@ -39,7 +40,7 @@ class NodeStateTest extends HearsayFixture
     void shouldFailIfThePortIsInUse()
     {
         final Hearsay a = join("a");
-        final Hearsay b = build("b", context -> context.bind(a.engine().localAddress()));
+        final Hearsay b = build("b", context -> context.bind(GossipEngine.of(a).localAddress()));
 
         assertThrows(UncheckedIOException.class, b::start);
 
@@ -85,7 +86,8 @@ class NodeStateTest extends HearsayFixture
             join("b").close();
 
             Await.until(() -> events.toString().matches(".*INFO Member b \\(.*\\) left. Live members: 1.*"), "the log");
-            assertTrue(events.toString().contains("at " + nodes.get(0).engine().localAddress() + " with directory"));
+            assertTrue(events.toString()
+                .contains("at " + GossipEngine.of(nodes.get(0)).localAddress() + " with directory"));
         }
         finally
         {

@@ -8,6 +8,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
+import io.hearsay.engine.GossipEngine;
+import io.hearsay.internal.codec.JsonMapping;
 import io.hearsay.internal.core.testing.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -53,7 +55,7 @@ class TopicTest extends HearsayFixture
         a.topic("last").publish("");
 
         assertEquals("last", events.take());
-        assertEquals(0, a.engine().counter("table-used"));
+        assertEquals(0, GossipEngine.of(a).counter("table-used"));
         assertTrue(usedHeap() - before < 8_000_000);
     }
 
@@ -93,8 +95,9 @@ class TopicTest extends HearsayFixture
         final byte[] newer = "{\"symbol\":\"EURUSD\",\"quantity\":1,\"added\":1}".getBytes(StandardCharsets.UTF_8);
 
         assertArrayEquals(
-            Codecs.Jackson2.codec(Order.class).encode(order), Codecs.Jackson3.codec(Order.class).encode(order));
-        assertEquals(order, Codecs.Jackson2.codec(Order.class).decode(newer));
-        assertEquals(order, Codecs.Jackson3.codec(Order.class).decode(newer));
+            new JsonMapping.Jackson2<>(Order.class).encode(order),
+            new JsonMapping.Jackson3<>(Order.class).encode(order));
+        assertEquals(order, new JsonMapping.Jackson2<>(Order.class).decode(newer));
+        assertEquals(order, new JsonMapping.Jackson3<>(Order.class).decode(newer));
     }
 }

@@ -7,6 +7,8 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.hearsay.Hearsay;
 import io.hearsay.NodeClosedException;
 import io.hearsay.Topic;
+import io.hearsay.internal.provider.CacheFactory;
+import io.hearsay.internal.provider.Providers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,9 +53,12 @@ public interface NearCache<K, V> extends AutoCloseable
      * @throws IllegalArgumentException if the name is too long.
      * @throws NodeClosedException if the node is closed.
      */
+    @SuppressWarnings("unchecked")
     static <K, V> NearCache<K, V> create(final Hearsay node, final String name, final Caffeine<Object, Object> builder)
     {
-        return new InvalidatedCache<>(node, name, builder);
+        final CacheFactory<Hearsay, Caffeine<Object, Object>, NearCache<?, ?>> factory =
+            Providers.get(CacheFactory.class);
+        return (NearCache<K, V>)factory.newCache(node, name, builder);
     }
 
     /**

@@ -3,7 +3,6 @@ package io.hearsay.engine;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 
 import io.hearsay.GapCause;
 import io.hearsay.MemberHandler;
@@ -28,33 +27,23 @@ public final class ClientContext
     public static final int MAX_TOPICS = ClientFileDescriptor.MAX_TOPICS - RESERVED_TOPICS;
 
     private static final long DEFAULT_CONNECT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
-    private static final int[] NO_TOPICS = {};
 
     private boolean isUnordered;
-    boolean deliversLocal;
+    private boolean deliversLocal;
     private boolean isObserver;
     private boolean isPublishOnly;
     private boolean isManualKeepAlive;
-    boolean reattaches;
-    /**
-     * Whether the client also reattaches after an engine restart. If false, the client reattaches only when an engine
-     * that is still running has disconnected it.
-     */
-    boolean followsEngineRestarts = true;
-    /**
-     * The selection of past messages that the client receives before new messages, or null if it receives only new
-     * messages.
-     */
-    History history;
-    int[] topics;
+    private boolean reattaches;
+    private History history;
+    private int[] topics;
     private int publicationRingLength;
     private int deliveryRingLength;
-    long connectTimeoutNs = DEFAULT_CONNECT_TIMEOUT_NS;
-    AgentInvoker engineInvoker;
-    MemberHandler memberHandler;
-    GapHandler gapHandler;
-    MessageHandler requestHandler;
-    ErrorHandler errorHandler = ErrorLogger.INSTANCE;
+    private long connectTimeoutNs = DEFAULT_CONNECT_TIMEOUT_NS;
+    private AgentInvoker engineInvoker;
+    private MemberHandler memberHandler;
+    private GapHandler gapHandler;
+    private MessageHandler requestHandler;
+    private ErrorHandler errorHandler = ErrorLogger.INSTANCE;
 
     /**
      * Creates a context with the default options. The client receives new messages from other nodes on all topics, in
@@ -177,7 +166,7 @@ public final class ClientContext
      * the client are delivered first. Until the application has polled those messages, a second reattachment may be
      * delayed.
      * <p>
-     * The {@link #history} option determines which past messages the client receives from a new engine:
+     * The {@link #history(History)} option determines which past messages the client receives from a new engine:
      * <ul>
      * <li>With no history, the client misses messages that arrived while it was detached.</li>
      * <li>With in-memory history, the client may receive messages from other nodes twice.</li>
@@ -329,19 +318,6 @@ public final class ClientContext
         return this;
     }
 
-    /** Returns the topic filter including the reserved request and response topics, or null to deliver all topics. */
-    int[] topicsToDeliver()
-    {
-        if (topics == null || isPublishOnly())
-        {
-            return isPublishOnly ? NO_TOPICS : null;
-        }
-
-        final IntStream reserved = requestHandler == null ?
-            IntStream.of(Requests.RESPONSE_TOPIC) : IntStream.of(Requests.REQUEST_TOPIC, Requests.RESPONSE_TOPIC);
-        return IntStream.concat(reserved, Arrays.stream(topics)).toArray();
-    }
-
     private static int requireRingLength(final String name, final int length)
     {
         if (!ClientFileDescriptor.isRingLength(length))
@@ -354,56 +330,6 @@ public final class ClientContext
         return length;
     }
 
-    int flags()
-    {
-        return (isUnordered || replays() || isPublishOnly() ? 0 : ClientFileDescriptor.FLAG_ORDERED) |
-            (deliversLocal ? ClientFileDescriptor.FLAG_LOCAL : 0) |
-            (history != null && !replays() ? ClientFileDescriptor.FLAG_RETAINED : 0) |
-            (replays() ? ClientFileDescriptor.FLAG_REPLAYS : 0) |
-            (tailsJournal() ? ClientFileDescriptor.FLAG_FOLLOWS : 0) |
-            (requestHandler != null && !tailsJournal() ? ClientFileDescriptor.FLAG_RESPONDS : 0) |
-            (isObserver ? ClientFileDescriptor.FLAG_OBSERVES : 0);
-    }
-
-    void conclude()
-    {
-        final String ignored =
-            isUnordered ? "unordered" : deliversLocal ? "deliverLocal" : history != null ? "history" :
-            isObserver ? "observer" : gapHandler != null ? "gapHandler" : memberHandler != null ? "memberHandler" :
-            deliveryRingLength != 0 ? "deliveryRingLength" : requestHandler != null ? "requestHandler" : null;
-        if (memberHandler != null && tailsJournal())
-        {
-            throw new IllegalArgumentException(
-                "Option memberHandler cannot be combined with both journal history and reattach. Use a separate " +
-                "client for membership events.");
-        }
-        if (isPublishOnly() && ignored != null)
-        {
-            throw new IllegalArgumentException(
-                "Option " + ignored + " cannot be combined with publishOnly, which disables delivery.");
-        }
-    }
-
-    /**
-     * Returns true if the client always reads messages from the on-disk journal and never switches to live delivery.
-     * Such a client keeps its read position across engine restarts.
-     */
-    boolean tailsJournal()
-    {
-        return replays() && reattaches;
-    }
-
-    /** Returns true if the client starts by replaying the engine's journal. */
-    boolean replays()
-    {
-        return history != null && history.isInJournal();
-    }
-
-    boolean isPublishOnly()
-    {
-        return isPublishOnly;
-    }
-
     /**
      * Returns the value of the {@link #manualKeepAlive} option.
      *
@@ -414,18 +340,153 @@ public final class ClientContext
         return isManualKeepAlive;
     }
 
-    int publicationRingLengthOr(final int defaultLength)
+    /**
+     * Returns the value of the {@link #unordered} option.
+     *
+     * @return true for arrival order.
+     */
+    public boolean isUnordered()
     {
-        return publicationRingLength == 0 ? defaultLength : publicationRingLength;
+        return isUnordered;
     }
 
-    int deliveryRingLengthOr(final int defaultLength)
+    /**
+     * Returns the value of the {@link #deliverLocal} option.
+     *
+     * @return true if the client receives locally published messages.
+     */
+    public boolean deliversLocal()
     {
-        if (isPublishOnly())
-        {
-            return ClientFileDescriptor.MIN_RING_LENGTH;
-        }
+        return deliversLocal;
+    }
 
-        return deliveryRingLength == 0 ? defaultLength : deliveryRingLength;
+    /**
+     * Returns the value of the {@link #observer} option.
+     *
+     * @return true if the client never applies back pressure.
+     */
+    public boolean isObserver()
+    {
+        return isObserver;
+    }
+
+    /**
+     * Returns the value of the {@link #publishOnly} option.
+     *
+     * @return true if the client receives nothing.
+     */
+    public boolean isPublishOnly()
+    {
+        return isPublishOnly;
+    }
+
+    /**
+     * Returns the value of the {@link #reattach} option.
+     *
+     * @return true if the client reattaches after losing its connection.
+     */
+    public boolean reattaches()
+    {
+        return reattaches;
+    }
+
+    /**
+     * Returns the value of the {@link #history(History)} option.
+     *
+     * @return the selection, or null if the client receives only new messages.
+     */
+    public @Nullable History history()
+    {
+        return history;
+    }
+
+    /**
+     * Returns the value of the {@link #topics} option.
+     *
+     * @return a sorted copy of the topic numbers, or null if all topics are delivered.
+     */
+    public int @Nullable [] topicFilter()
+    {
+        return topics == null ? null : topics.clone();
+    }
+
+    /**
+     * Returns the value of the {@link #publicationRingLength(int)} option.
+     *
+     * @return the capacity in bytes, or 0 for the engine's default.
+     */
+    public int publicationRingLength()
+    {
+        return publicationRingLength;
+    }
+
+    /**
+     * Returns the value of the {@link #deliveryRingLength(int)} option.
+     *
+     * @return the capacity in bytes, or 0 for the engine's default.
+     */
+    public int deliveryRingLength()
+    {
+        return deliveryRingLength;
+    }
+
+    /**
+     * Returns the value of the {@link #connectTimeoutNs(long)} option.
+     *
+     * @return the timeout in nanoseconds.
+     */
+    public long connectTimeoutNs()
+    {
+        return connectTimeoutNs;
+    }
+
+    /**
+     * Returns the value of the {@link #engineInvoker(AgentInvoker)} option.
+     *
+     * @return the invoker, or null.
+     */
+    public @Nullable AgentInvoker engineInvoker()
+    {
+        return engineInvoker;
+    }
+
+    /**
+     * Returns the value of the {@link #memberHandler(MemberHandler)} option.
+     *
+     * @return the handler, or null.
+     */
+    public @Nullable MemberHandler memberHandler()
+    {
+        return memberHandler;
+    }
+
+    /**
+     * Returns the value of the {@link #gapHandler(GapHandler)} option.
+     *
+     * @return the handler, or null.
+     */
+    public @Nullable GapHandler gapHandler()
+    {
+        return gapHandler;
+    }
+
+    /**
+     * Returns the value of the {@link #requestHandler(MessageHandler)} option.
+     *
+     * @return the handler, or null.
+     */
+    public @Nullable MessageHandler requestHandler()
+    {
+        return requestHandler;
+    }
+
+    /**
+     * Returns the value of the {@link #errorHandler(ErrorHandler)} option.
+     *
+     * @return the handler.
+     */
+    public ErrorHandler errorHandler()
+    {
+        return errorHandler;
     }
 }

@@ -1,7 +1,5 @@
 package io.hearsay.engine;
 
-import io.hearsay.internal.core.spi.ClientPort;
-
 /**
  * The reason why the engine closed a client.
  *
@@ -10,49 +8,44 @@ import io.hearsay.internal.core.spi.ClientPort;
 public enum CloseReason
 {
     /** The value reported as the close reason when the engine has not closed the client. */
-    NONE(0, "the engine has not closed this client"),
+    NONE("the engine has not closed this client"),
 
     /**
      * The engine closed the client because the client polled too slowly. Reconnect, and either poll faster or use
      * {@link ClientContext#observer}. This reason replaces {@link #ENGINE_CLOSED} if a closing engine stops before it
      * has delivered all journaled messages.
      */
-    TOO_SLOW(ClientPort.CLOSED_TOO_SLOW, "the engine closed this client because it polled too slowly"),
+    TOO_SLOW("the engine closed this client because it polled too slowly"),
 
     /** The engine closed the client because their shared memory was corrupt. */
-    CORRUPT(ClientPort.CLOSED_CORRUPT, "the engine closed this client because its shared memory was corrupt"),
+    CORRUPT("the engine closed this client because its shared memory was corrupt"),
 
     /**
      * Indicates that the client was closed because its engine shut down. Connect a new client after the engine
      * restarts, or enable {@link ClientContext#reattach} to reconnect automatically.
      */
-    ENGINE_CLOSED(ClientPort.CLOSED_BY_ENGINE, "the engine was closed"),
+    ENGINE_CLOSED("the engine was closed"),
 
     /** Close reason: the application itself closed the client. */
-    CLIENT_CLOSED(ClientPort.CLOSED_BY_CLIENT, "this client was closed"),
+    CLIENT_CLOSED("this client was closed"),
 
     /**
      * Indicates that the engine closed the client because no heartbeat arrived for the duration of
      * <code>hearsay.clientLivenessTimeout</code>. One possible cause is a pause of the client's process. To recover,
      * connect a new client.
      */
-    HEARTBEAT_TIMEOUT(
-        ClientPort.CLOSED_TIMED_OUT, "the engine closed this client because its heartbeat timed out"),
+    HEARTBEAT_TIMEOUT("the engine closed this client because its heartbeat timed out"),
 
     /**
      * The fallback value for a close reason that this client does not recognize, because the engine runs a newer
      * version.
      */
-    UNKNOWN(-1, "the engine closed this client for a reason that this version does not recognize");
+    UNKNOWN("the engine closed this client for a reason that this version does not recognize");
 
-    private static final CloseReason[] VALUES = values();
-
-    private final int code;
     private final String explanation;
 
-    CloseReason(final int code, final String explanation)
+    CloseReason(final String explanation)
     {
-        this.code = code;
         this.explanation = explanation;
     }
 
@@ -64,18 +57,5 @@ public enum CloseReason
     public String explanation()
     {
         return explanation;
-    }
-
-    static CloseReason of(final int code)
-    {
-        for (final CloseReason reason : VALUES)
-        {
-            if (reason.code == code)
-            {
-                return reason;
-            }
-        }
-
-        return code == ClientPort.CLOSED_WITH_BACKLOG ? TOO_SLOW : UNKNOWN;
     }
 }

@@ -2,18 +2,13 @@ package io.hearsay.engine;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.LongSupplier;
 
 import io.hearsay.GapCause;
 import io.hearsay.Member;
-import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
-import io.hearsay.internal.core.table.TableLimits;
-import io.hearsay.internal.host.Host;
-import io.hearsay.internal.host.Wait;
-import io.hearsay.internal.shm.ClientEvents;
-import io.hearsay.internal.shm.JvmFlags;
-import io.hearsay.internal.shm.ReceiptOutcome;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.options.EngineFactory;
+import io.hearsay.internal.provider.Providers;
 import org.agrona.DirectBuffer;
 
 /**
@@ -42,75 +37,51 @@ import org.agrona.DirectBuffer;
  * A client uses two shared-memory ring buffers, and a bounded share of the heap for reassembly. After reconnecting to
  * the engine, it also keeps the two old ring buffers until their messages have been polled.
  */
-public final class GossipClient implements AutoCloseable
+public interface GossipClient extends AutoCloseable
 {
     /**
      * The result code for a message that could not be published because the client is not connected to an engine. Aeron
      * uses the same code for a disconnected publication.
      */
-    public static final long NOT_CONNECTED = ResultCodes.NOT_CONNECTED;
+    long NOT_CONNECTED = -1;
 
     /**
      * Result code: the message was not accepted because of back pressure, and may be offered again. The value equals
      * Aeron's {@code Publication.BACK_PRESSURED}.
      */
-    public static final long BACK_PRESSURED = ResultCodes.BACK_PRESSURED;
+    long BACK_PRESSURED = -2;
 
     /** The offer failed because the client is closed. This result code equals Aeron's {@code Publication.CLOSED}. */
-    public static final long CLOSED = ResultCodes.CLOSED;
+    long CLOSED = -4;
 
     /**
      * The result code for a best-effort message that was dropped because the client's outgoing ring buffer was full.
      */
-    public static final long DROPPED = ResultCodes.DROPPED;
+    long DROPPED = -6;
 
     /**
      * The result code for a message, table key or table value that was rejected because it exceeds its maximum length.
      */
-    public static final long TOO_LONG = ResultCodes.TOO_LONG;
+    long TOO_LONG = -7;
 
     /** The result code that {@link SharedTable#put} returns when the table is full. */
-    public static final long TABLE_FULL = ResultCodes.TABLE_FULL;
+    long TABLE_FULL = -8;
 
     /** The maximum payload length for {@link #tryClaim}, in bytes. Use {@link #offer} for larger payloads. */
-    public static final int MAX_CLAIM_LENGTH = ClientConnection.MAX_CLAIM_LENGTH;
+    int MAX_CLAIM_LENGTH = BatchFlyweight.MAX_PAYLOAD_LENGTH;
 
     /**
      * The default delivery mode. The message is subject to back pressure, and is retained for retransmission until
      * every responding member has acknowledged it or its delivery confirmation times out.
      */
-    public static final int RELIABLE = PublicationDescriptor.RELIABLE;
+    int RELIABLE = PublicationDescriptor.RELIABLE;
 
     /**
      * The delivery mode that never applies back pressure to the publisher. If there is no capacity for a message, the
      * message is dropped and a drop counter is incremented. A message that is published is repaired like a reliable
      * message, but has no delivery confirmation.
      */
-    public static final int BEST_EFFORT = PublicationDescriptor.BEST_EFFORT;
-
-    final Attachment attachment;
-    final Requests requests;
-    final Wait spaceWait;
-    private final Wait receiptWait;
-    private final Wait deliveryWait;
-    private final LongSupplier settledPosition = this::settledPosition;
-    /**
-     * The handler most recently passed to {@link #poll}. Its {@link ControlledMessageHandler} wrapper is reused until a
-     * different handler is passed.
-     */
-    private MessageHandler uncontrolled;
-    private ControlledMessageHandler controlled;
-
-    /** Attaches a client to its engine. The caller must ensure that a thread sends the client's heartbeats. */
-    GossipClient(final Connector connector)
-    {
-        attachment = new Attachment(connector);
-        requests = connector.requests;
-        requests.bind(attachment::offerTo, () -> attachment.current().view.counter(CounterDescriptor.REQUEST_HANDLERS));
-        spaceWait = attachment.newWait(ClientEvents.SPACE);
-        receiptWait = attachment.newWait(ClientEvents.RECEIPT);
-        deliveryWait = attachment.newWait(ClientEvents.DELIVERY);
-    }
+    int BEST_EFFORT = PublicationDescriptor.BEST_EFFORT;
 
     /**
      * Attaches a client with the default options to a running engine.
@@ -120,7 +91,7 @@ public final class GossipClient implements AutoCloseable
      * @throws IllegalStateException if the engine is not running, does not respond or rejects the client, or a required
      *     JVM flag is missing.
      */
-    public static GossipClient connect(final Path directory)
+    static GossipClient connect(final Path directory)
     {
         return connect(directory, new ClientContext());
     }
@@ -135,24 +106,10 @@ public final class GossipClient implements AutoCloseable
      * @throws IllegalStateException if the engine is not running, does not respond or rejects the client, or a required
      *     JVM flag is missing.
      */
-    public static GossipClient connect(final Path directory, final ClientContext context)
+    static GossipClient connect(final Path directory, final ClientContext context)
     {
-        return connect(directory, context, Host.CURRENT.get());
-    }
-
-    static GossipClient connect(final Path directory, final ClientContext context, final Host host)
-    {
-        JvmFlags.require();
-        context.conclude();
-        final GossipClient client = new GossipClient(new Connector(directory, context, host));
-        final Attachment attachment = client.attachment;
-        if (!context.isManualKeepAlive() &&
-            !host.tryRun(attachment::doWork, attachment::heartbeatDelayNs, attachment::close))
-        {
-            ClientHeartbeat.add(attachment);
-        }
-
-        return client;
+        return Providers.<EngineFactory<?, GossipClient, ClientContext, ?>>get(EngineFactory.class)
+            .connect(directory, context);
     }
 
     /**
@@ -165,10 +122,7 @@ public final class GossipClient implements AutoCloseable
      *     result code} on failure.
      * @throws IndexOutOfBoundsException if the payload extends outside the buffer.
      */
-    public long offer(final DirectBuffer buffer, final int offset, final int length)
-    {
-        return offer(buffer, offset, length, 0, RELIABLE);
-    }
+    long offer(DirectBuffer buffer, int offset, int length);
 
     /**
      * Publishes a reliable message without blocking.
@@ -180,10 +134,7 @@ public final class GossipClient implements AutoCloseable
      * @return the position after the message, or a negative {@linkplain OfferResult result code}.
      * @throws IndexOutOfBoundsException if the payload extends outside the buffer.
      */
-    public long offer(final DirectBuffer buffer, final int offset, final int length, final int topic)
-    {
-        return offer(buffer, offset, length, topic, RELIABLE);
-    }
+    long offer(DirectBuffer buffer, int offset, int length, int topic);
 
     /**
      * Publishes a message in the given delivery mode without blocking.
@@ -197,10 +148,7 @@ public final class GossipClient implements AutoCloseable
      *     result code} on failure.
      * @throws IndexOutOfBoundsException if the payload extends outside the buffer.
      */
-    public long offer(final DirectBuffer buffer, final int offset, final int length, final int topic, final int flags)
-    {
-        return attachment.offer(buffer, offset, length, topic, flags);
-    }
+    long offer(DirectBuffer buffer, int offset, int length, int topic, int flags);
 
     /**
      * Publishes a message. If there is back pressure or the client is not connected, retries until the timeout expires.
@@ -216,26 +164,13 @@ public final class GossipClient implements AutoCloseable
      *     {@link #NOT_CONNECTED}.
      * @throws IndexOutOfBoundsException if the payload extends outside the buffer.
      */
-    public long offer(
-        final DirectBuffer buffer,
-        final int offset,
-        final int length,
-        final int topic,
-        final int flags,
-        final long timeoutNs)
-    {
-        final long startNs = spaceWait.host().nanoTime();
-        long token = Wait.FIRST;
-        long result = offer(buffer, offset, length, topic, flags);
-        while ((result == BACK_PRESSURED || result == NOT_CONNECTED) && token != Wait.EXPIRED)
-        {
-            token = spaceWait.pause(token, startNs, timeoutNs);
-            attachment.keepAlive();
-            result = offer(buffer, offset, length, topic, flags);
-        }
-
-        return result;
-    }
+    long offer(
+        DirectBuffer buffer,
+        int offset,
+        int length,
+        int topic,
+        int flags,
+        long timeoutNs);
 
     /**
      * Returns the maximum payload length, which is half of the {@linkplain ClientContext#publicationRingLength
@@ -243,10 +178,14 @@ public final class GossipClient implements AutoCloseable
      *
      * @return the length in bytes, which is 1 MiB by default.
      */
-    public int maxMessageLength()
-    {
-        return attachment.current().maxMessageLength();
-    }
+    int maxMessageLength();
+
+    /**
+     * Creates an empty claim to pass to {@link #tryClaim}.
+     *
+     * @return a new claim, which can be reused for any number of messages and with any client.
+     */
+    MessageClaim newClaim();
 
     /**
      * Claims space for a reliable message on topic 0, so that the payload can be written without a copy.
@@ -256,10 +195,7 @@ public final class GossipClient implements AutoCloseable
      * @return the position after the message, or a negative {@linkplain OfferResult result code}.
      * @throws IllegalArgumentException if the length is negative.
      */
-    public long tryClaim(final int length, final MessageClaim claim)
-    {
-        return tryClaim(length, 0, RELIABLE, claim);
-    }
+    long tryClaim(int length, MessageClaim claim);
 
     /**
      * Claims space for a message, so that the payload can be written without a copy.
@@ -271,15 +207,7 @@ public final class GossipClient implements AutoCloseable
      * @return the position after the message, or a negative {@linkplain OfferResult result code}.
      * @throws IllegalArgumentException if the length is negative.
      */
-    public long tryClaim(final int length, final int topic, final int flags, final MessageClaim claim)
-    {
-        if (length < 0)
-        {
-            throw new IllegalArgumentException("The claim length must not be negative: " + length + ".");
-        }
-
-        return attachment.tryClaim(length, topic, flags, claim);
-    }
+    long tryClaim(int length, int topic, int flags, MessageClaim claim);
 
     /**
      * Waits until every live node has acknowledged a reliable message of this client. The live nodes are the peers that
@@ -293,11 +221,7 @@ public final class GossipClient implements AutoCloseable
      * @return true if the message {@linkplain #isConfirmed is confirmed}. The result is false if confirmation has
      *     failed, on timeout or interrupt, or if the client is closed or permanently disconnected.
      */
-    public boolean awaitConfirmed(final long position, final long timeoutNs)
-    {
-        receiptWait.await(position, timeoutNs, settledPosition);
-        return isConfirmed(position);
-    }
+    boolean awaitConfirmed(long position, long timeoutNs);
 
     /**
      * Checks whether the delivery of a message is confirmed. Any thread may call this method, which does not block or
@@ -310,10 +234,7 @@ public final class GossipClient implements AutoCloseable
      * @return true if every live node, and at least {@link #minMembers()} members, have the message. The result is
      *     false if confirmation is pending or has failed, or if the client is closed.
      */
-    public boolean isConfirmed(final long position)
-    {
-        return ReceiptOutcome.isConfirmed(outcome(position));
-    }
+    boolean isConfirmed(long position);
 
     /**
      * Returns the number of members that were known to have a message when its confirmation succeeded or failed. Any
@@ -323,10 +244,7 @@ public final class GossipClient implements AutoCloseable
      * @param position a position returned by an offer, claim or table write of this client.
      * @return the number of members, including this node, or 0 if confirmation is pending or the count is unavailable.
      */
-    public int memberCount(final long position)
-    {
-        return ReceiptOutcome.memberCount(outcome(position));
-    }
+    int memberCount(long position);
 
     /**
      * Returns the lowest {@linkplain #memberCount(long) member count} of the messages in a range of positions.
@@ -336,16 +254,7 @@ public final class GossipClient implements AutoCloseable
      * @return the lowest count, or 0 if the count of any message is pending or unavailable.
      * @throws IllegalArgumentException if the first position is above the last position.
      */
-    public int memberCount(final long firstPosition, final long lastPosition)
-    {
-        if (firstPosition > lastPosition)
-        {
-            throw new IllegalArgumentException(
-                "The first position " + firstPosition + " must not be above the last position " + lastPosition + ".");
-        }
-
-        return ReceiptOutcome.memberCount(attachment.current().outcome(firstPosition, lastPosition));
-    }
+    int memberCount(long firstPosition, long lastPosition);
 
     /**
      * Returns the engine's <code>hearsay.minMembers</code> option. Confirmation of a broadcast message or table write
@@ -353,22 +262,7 @@ public final class GossipClient implements AutoCloseable
      *
      * @return the required number of members, including this node, or 0 if the client is closed.
      */
-    public int minMembers()
-    {
-        return attachment.current().minMembers();
-    }
-
-    /** Returns the {@link ReceiptOutcome} of a message. */
-    int outcome(final long position)
-    {
-        return attachment.current().outcome(position, position);
-    }
-
-    private long settledPosition()
-    {
-        attachment.keepAlive();
-        return attachment.isTerminated() ? Wait.CLOSED : Math.max(confirmedPosition(), unconfirmedPosition());
-    }
+    int minMembers();
 
     /**
      * Returns the stream position up to which delivery of this client's reliable messages has finished. A message up to
@@ -378,10 +272,7 @@ public final class GossipClient implements AutoCloseable
      * @return the confirmed position, which is meaningful only while the client is open.
      * @see #awaitConfirmed
      */
-    public long confirmedPosition()
-    {
-        return attachment.current().confirmedPosition();
-    }
+    long confirmedPosition();
 
     /**
      * Returns the stream position after this client's latest message whose delivery could not be confirmed. Any message
@@ -393,10 +284,7 @@ public final class GossipClient implements AutoCloseable
      *
      * @return the unconfirmed position, or 0 if no confirmation has failed.
      */
-    public long unconfirmedPosition()
-    {
-        return attachment.current().unconfirmedPosition();
-    }
+    long unconfirmedPosition();
 
     /**
      * Opens a key-value table that is replicated to every node.
@@ -407,16 +295,7 @@ public final class GossipClient implements AutoCloseable
      * @throws IllegalArgumentException if the name is not 1 to 255 bytes long in UTF-8, or starts with the reserved
      *     prefix <code>hearsay.</code>.
      */
-    public SharedTable table(final String name)
-    {
-        TableLimits.requireValidName(name);
-        return reservedTable(name);
-    }
-
-    SharedTable reservedTable(final String name)
-    {
-        return new SharedTable(attachment, name, attachment.newWait(ClientEvents.TABLE));
-    }
+    SharedTable table(String name);
 
     /**
      * Sends a reliable point-to-point message on topic 0.
@@ -431,10 +310,7 @@ public final class GossipClient implements AutoCloseable
      * @throws IndexOutOfBoundsException if the payload extends outside the buffer.
      * @see #offerTo(long, DirectBuffer, int, int, int)
      */
-    public long offerTo(final long nodeId, final DirectBuffer buffer, final int offset, final int length)
-    {
-        return offerTo(nodeId, buffer, offset, length, 0);
-    }
+    long offerTo(long nodeId, DirectBuffer buffer, int offset, int length);
 
     /**
      * Sends a reliable point-to-point message to the clients of one node. Messages between two nodes are delivered once
@@ -455,11 +331,8 @@ public final class GossipClient implements AutoCloseable
      * @throws IllegalStateException if this client is {@linkplain ClientContext#publishOnly publish-only}.
      * @throws IndexOutOfBoundsException if the payload extends outside the buffer.
      */
-    public long offerTo(
-        final long nodeId, final DirectBuffer buffer, final int offset, final int length, final int topic)
-    {
-        return attachment.offerTo(nodeId, Requests.EMPTY, buffer, offset, length, topic);
-    }
+    long offerTo(
+        long nodeId, DirectBuffer buffer, int offset, int length, int topic);
 
     /**
      * Waits until the engine has read from the publication ring, after an offer has returned {@link #BACK_PRESSURED}.
@@ -469,22 +342,7 @@ public final class GossipClient implements AutoCloseable
      * @return true if space has been freed or the ring is empty, or false on timeout, on interrupt, or if the client is
      *     closed.
      */
-    public boolean awaitSpace(final long timeoutNs)
-    {
-        final long startNs = spaceWait.host().nanoTime();
-        final long position = attachment.current().publishedPosition();
-        for (long token = Wait.FIRST; token != Wait.EXPIRED && !attachment.isTerminated();)
-        {
-            if (attachment.current().hasFreedSpaceSince(position))
-            {
-                return true;
-            }
-            token = spaceWait.pause(token, startNs, timeoutNs);
-            attachment.keepAlive();
-        }
-
-        return false;
-    }
+    boolean awaitSpace(long timeoutNs);
 
     /**
      * Sends a request to the {@linkplain ClientContext#requestHandler request handlers} of one node without blocking. A
@@ -502,31 +360,14 @@ public final class GossipClient implements AutoCloseable
      * @throws IllegalStateException if this client is {@linkplain ClientContext#publishOnly publish-only}.
      * @throws IndexOutOfBoundsException if the payload extends outside the buffer.
      */
-    public long request(
-        final long nodeId,
-        final DirectBuffer buffer,
-        final int offset,
-        final int length,
-        final int topic,
-        final long timeoutNs,
-        final ResponseHandler handler)
-    {
-        final long id = requests.register(nodeId, timeoutNs, handler);
-        long result = CLOSED;
-        try
-        {
-            result = attachment.offerTo(
-                nodeId, Requests.requestHeader(id, topic, timeoutNs), buffer, offset, length, Requests.REQUEST_TOPIC);
-            return result;
-        }
-        finally
-        {
-            if (result < 0)
-            {
-                requests.cancel(nodeId, id);
-            }
-        }
-    }
+    long request(
+        long nodeId,
+        DirectBuffer buffer,
+        int offset,
+        int length,
+        int topic,
+        long timeoutNs,
+        ResponseHandler handler);
 
     /**
      * Sends the response to a request. Every request handler on this engine receives the request, and the requester
@@ -542,10 +383,7 @@ public final class GossipClient implements AutoCloseable
      * @throws IllegalArgumentException if the header does not belong to a request.
      * @throws IndexOutOfBoundsException if the payload extends outside the buffer.
      */
-    public long respond(final MessageHeader request, final DirectBuffer buffer, final int offset, final int length)
-    {
-        return requests.respond(request, Requests.STATUS_OK, buffer, offset, length);
-    }
+    long respond(MessageHeader request, DirectBuffer buffer, int offset, int length);
 
     /**
      * Responds to a request with a failure, so that the requester receives {@link ResponseHandler.Outcome#FAILED}.
@@ -557,10 +395,7 @@ public final class GossipClient implements AutoCloseable
      *     code}. The value cannot be used with {@link #awaitConfirmed}.
      * @throws IllegalArgumentException if the header does not belong to a request.
      */
-    public long failRequest(final MessageHeader request, final String reason)
-    {
-        return requests.fail(request, reason);
-    }
+    long failRequest(MessageHeader request, String reason);
 
     /**
      * Reports that this client does not serve a request's topic. The requester receives
@@ -572,10 +407,7 @@ public final class GossipClient implements AutoCloseable
      *     value cannot be used with {@link #awaitConfirmed}.
      * @throws IllegalArgumentException if the header does not belong to a request.
      */
-    public long declineRequest(final MessageHeader request)
-    {
-        return requests.decline(request);
-    }
+    long declineRequest(MessageHeader request);
 
     /**
      * Delivers available messages without blocking. Also runs the client's handlers for message loss, membership
@@ -590,26 +422,7 @@ public final class GossipClient implements AutoCloseable
      * @throws IllegalStateException if another poll is in progress or the ring buffer for incoming messages is corrupt.
      * @throws java.io.UncheckedIOException if a journal that is being replayed cannot be read.
      */
-    public int poll(final MessageHandler handler, final int limit)
-    {
-        if (handler != uncontrolled)
-        {
-            // Cache the handler's wrapper object, so that repeated polls with the same handler do not allocate.
-            uncontrolled = handler;
-            controlled = acceptAll(handler);
-        }
-
-        return controlledPoll(controlled, limit);
-    }
-
-    static ControlledMessageHandler acceptAll(final MessageHandler handler)
-    {
-        return (buffer, offset, length, header) ->
-        {
-            handler.onMessage(buffer, offset, length, header);
-            return ControlledMessageHandler.Action.CONTINUE;
-        };
-    }
+    int poll(MessageHandler handler, int limit);
 
     /**
      * Delivers available messages like {@link #poll}, but lets the handler stop the poll. If the handler returns
@@ -622,11 +435,7 @@ public final class GossipClient implements AutoCloseable
      * @throws IllegalStateException if another poll is in progress or the delivery ring is corrupt.
      * @throws java.io.UncheckedIOException if a journal that is being replayed cannot be read.
      */
-    public int controlledPoll(final ControlledMessageHandler handler, final int limit)
-    {
-        requests.onPoll();
-        return attachment.poll(handler, limit);
-    }
+    int controlledPoll(ControlledMessageHandler handler, int limit);
 
     /**
      * Blocks the polling thread until {@link #poll} may have something to do, so that an idle client uses no CPU. This
@@ -644,27 +453,7 @@ public final class GossipClient implements AutoCloseable
      * @return true if the caller should poll, or false on timeout, interrupt or close, or if the client has lost its
      *     engine and does not reattach. The interrupt flag is preserved.
      */
-    public boolean awaitDelivery(final long timeoutNs)
-    {
-        final long startNs = deliveryWait.host().nanoTime();
-        long token = Wait.FIRST;
-        while (!attachment.hasDeliveries() && requests.idleNs() > 0)
-        {
-            final long elapsedNs = deliveryWait.host().nanoTime() - startNs;
-            if (token == Wait.EXPIRED || attachment.isTerminated() && !attachment.current().isDraining())
-            {
-                return attachment.hasDeliveries(); // The engine may have delivered more just before it closed.
-            }
-            // A client that reads the journal looks for a new segment after each of its heartbeats.
-            final long idleNs = Math.min(requests.idleNs(),
-                isReplaying() ? attachment.current().heartbeatIntervalNs : HeartbeatTiming.MAX_SLEEP_NS);
-            final long result = deliveryWait.pause(token, startNs, Math.min(timeoutNs, elapsedNs + idleNs));
-            final boolean isOver = elapsedNs >= timeoutNs || Thread.currentThread().isInterrupted();
-            token = result == Wait.EXPIRED && !isOver ? Wait.FIRST : result;
-            attachment.keepAlive();
-        }
-        return true;
-    }
+    boolean awaitDelivery(long timeoutNs);
 
     /**
      * Returns the journal position from which {@link History#inJournalFrom} resumes with the next message, without
@@ -674,10 +463,7 @@ public final class GossipClient implements AutoCloseable
      *
      * @return the journal position, or -1 if the client does not read a journal.
      */
-    public long replayedPosition()
-    {
-        return attachment.polled().reader.replayedPosition();
-    }
+    long replayedPosition();
 
     /**
      * Returns whether {@link #poll} is reading from the journal. Only the polling thread may call this method.
@@ -685,10 +471,7 @@ public final class GossipClient implements AutoCloseable
      * @return true until the client has caught up and switched to live delivery. With {@link ClientContext#reattach}, a
      *     replaying client never switches and keeps reading from the journal.
      */
-    public boolean isReplaying()
-    {
-        return attachment.polled().reader.isReplaying();
-    }
+    boolean isReplaying();
 
     /**
      * Keeps this client connected to its engine. The method sends a heartbeat if one is due, and checks that the engine
@@ -702,17 +485,7 @@ public final class GossipClient implements AutoCloseable
      * @return 1 if a heartbeat was due, otherwise 0.
      * @throws IllegalStateException if {@link ClientContext#manualKeepAlive} is not enabled.
      */
-    public int keepAlive()
-    {
-        if (!attachment.isManualKeepAlive)
-        {
-            throw new IllegalStateException(
-                "Cannot call keepAlive() while a background thread sends this client's heartbeats. Connect with " +
-                "manualKeepAlive(true) to send them yourself.");
-        }
-
-        return attachment.keepAlive();
-    }
+    int keepAlive();
 
     /**
      * Returns whether the client is attached to a running engine. The client detects a closed or replaced engine
@@ -720,10 +493,7 @@ public final class GossipClient implements AutoCloseable
      *
      * @return true if offers can succeed.
      */
-    public boolean isConnected()
-    {
-        return attachment.current().isConnected();
-    }
+    boolean isConnected();
 
     /**
      * Waits until the cluster has at least the given number of members. With {@link ClientContext#reattach}, the wait
@@ -733,16 +503,7 @@ public final class GossipClient implements AutoCloseable
      * @param timeoutNs the maximum time to wait, in nanoseconds.
      * @return true if the count was reached, or false on timeout, interrupt or close.
      */
-    public boolean awaitMembers(final int count, final long timeoutNs)
-    {
-        return attachment.newWait(ClientEvents.MEMBERS).await(count, timeoutNs, this::memberCount);
-    }
-
-    private long memberCount()
-    {
-        attachment.keepAlive();
-        return isClosed() ? Wait.CLOSED : attachment.current().view.counter(CounterDescriptor.MEMBERS);
-    }
+    boolean awaitMembers(int count, long timeoutNs);
 
     /**
      * Lists the members known to the local node, including itself and members that departed within the last hour.
@@ -750,10 +511,7 @@ public final class GossipClient implements AutoCloseable
      * @return a snapshot of at most <code>hearsay.statusRows</code> members, which is empty if the client is not
      *     connected.
      */
-    public List<Member> members()
-    {
-        return attachment.current().view.members(MemberDirectory.ALL);
-    }
+    List<Member> members();
 
     /**
      * Returns whether the application or the engine has closed this client. If the engine closed the client, messages
@@ -761,10 +519,7 @@ public final class GossipClient implements AutoCloseable
      *
      * @return true if the client is closed. A client that is reattaching is not closed.
      */
-    public boolean isClosed()
-    {
-        return attachment.isClosed();
-    }
+    boolean isClosed();
 
     /**
      * Returns the reason why the engine closed this client.
@@ -772,20 +527,14 @@ public final class GossipClient implements AutoCloseable
      * @return the reason, or {@link CloseReason#NONE} if the engine has not closed the client. A client that is going
      *     to reattach also returns <code>NONE</code>.
      */
-    public CloseReason closeReason()
-    {
-        return CloseReason.of(attachment.current().closeReason());
-    }
+    CloseReason closeReason();
 
     /**
      * Returns the ID of this client, which can change on reattachment.
      *
      * @return an ID that is unique within one incarnation of the engine.
      */
-    public long id()
-    {
-        return attachment.current().id();
-    }
+    long id();
 
     /**
      * Returns the node ID of the attached engine. The ID changes when the client reattaches to a restarted engine,
@@ -793,10 +542,7 @@ public final class GossipClient implements AutoCloseable
      *
      * @return the node ID.
      */
-    public long nodeId()
-    {
-        return attachment.current().nodeId();
-    }
+    long nodeId();
 
     /**
      * Detaches this client from the engine. The engine still publishes all messages that the client has successfully
@@ -805,9 +551,5 @@ public final class GossipClient implements AutoCloseable
      * effect.
      */
     @Override
-    public void close()
-    {
-        ClientHeartbeat.remove(attachment);
-        attachment.close();
-    }
+    void close();
 }

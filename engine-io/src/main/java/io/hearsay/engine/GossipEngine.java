@@ -1,32 +1,22 @@
 package io.hearsay.engine;
 
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ThreadFactory;
-import java.util.function.Function;
-import java.util.function.UnaryOperator;
+import java.util.function.Consumer;
 
 import io.hearsay.Discovery;
 import io.hearsay.Hearsay;
+import io.hearsay.HearsayBuilder;
 import io.hearsay.Member;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.EngineProperty;
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.counters.CounterScope;
-import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.table.MemberTags;
-import io.hearsay.internal.crypto.keys.ClusterKey;
-import io.hearsay.internal.engine.CounterReader;
-import io.hearsay.internal.engine.EngineAgent;
 import io.hearsay.internal.host.Host;
-import io.hearsay.internal.host.Wait;
-import io.hearsay.internal.keys.OfferedKeys;
-import io.hearsay.internal.member.MemberSnapshot;
-import io.hearsay.internal.shm.JvmFlags;
-import org.agrona.CloseHelper;
+import io.hearsay.internal.options.EngineFactory;
+import io.hearsay.internal.options.EngineOptions;
+import io.hearsay.internal.provider.Providers;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
@@ -39,41 +29,8 @@ import org.agrona.concurrent.IdleStrategy;
  * The engine runs on a dedicated thread by default. With {@link Context#externalAgent(boolean)}, the application runs
  * {@link #agent()} instead. All methods are thread-safe, even after the engine has closed.
  */
-public final class GossipEngine implements AutoCloseable
+public interface GossipEngine extends AutoCloseable
 {
-    final Host host;
-    final EngineAgent agent;
-    private final LocalMember member;
-    private final EngineThread thread;
-    private final DiscoveryRefresh discovery;
-    final CounterReader counters;
-    private final OfferedKeys offeredKeys;
-    private final Path directory;
-    private final String localAddress;
-    private volatile boolean isClosing;
-
-    GossipEngine(
-        final Host host,
-        final EngineAgent agent,
-        final LocalMember member,
-        final EngineThread thread,
-        final DiscoveryRefresh discovery,
-        final CounterReader counters,
-        final OfferedKeys offeredKeys,
-        final Path directory,
-        final String localAddress)
-    {
-        this.host = host;
-        this.agent = agent;
-        this.member = member;
-        this.thread = thread;
-        this.discovery = discovery;
-        this.counters = counters;
-        this.offeredKeys = offeredKeys;
-        this.directory = directory;
-        this.localAddress = localAddress;
-    }
-
     /**
      * Starts a node. A failed launch releases all resources that it had acquired.
      *
@@ -85,9 +42,40 @@ public final class GossipEngine implements AutoCloseable
      * @throws java.io.UncheckedIOException if a socket or file cannot be opened, for example because the port is in
      *     use.
      */
-    public static GossipEngine launch(final Context context)
+    static GossipEngine launch(final Context context)
     {
-        return new EngineLauncher(context, resources -> {}).launch();
+        return factory().launch(context.inputs);
+    }
+
+    /**
+     * Returns the engine of a node, for counters and allocation-free clients.
+     *
+     * @param node a node from {@link Hearsay#builder()}.
+     * @return the engine. Closing it also closes the node.
+     * @throws IllegalStateException if the node has not been started, or is attached to an engine that it does not own.
+     */
+    static GossipEngine of(final Hearsay node)
+    {
+        return factory().engineOf(node);
+    }
+
+    /**
+     * Changes the options of a node's engine directly, for example to set its idle strategy or thread factory.
+     *
+     * @param builder a builder from {@link Hearsay#builder()}.
+     * @param customizer receives the options immediately. It must not enable {@link Context#externalAgent}.
+     * @return the builder.
+     * @throws IllegalStateException if the builder has already created a node.
+     */
+    static HearsayBuilder configure(final HearsayBuilder builder, final Consumer<Context> customizer)
+    {
+        customizer.accept(new Context(factory().optionsOf(builder)));
+        return builder;
+    }
+
+    private static EngineFactory<GossipEngine, ?, ?, ?> factory()
+    {
+        return Providers.get(EngineFactory.class);
     }
 
     /**
@@ -96,16 +84,7 @@ public final class GossipEngine implements AutoCloseable
      * @return the agent, which the caller must run and close, for example with an {@link AgentInvoker}.
      * @throws IllegalStateException if {@link Context#externalAgent} is not enabled.
      */
-    public Agent agent()
-    {
-        if (thread != null)
-        {
-            throw new IllegalStateException(
-                "This engine runs on a dedicated thread. Set externalAgent(true) to run its agent yourself.");
-        }
-
-        return agent;
-    }
+    Agent agent();
 
     /**
      * Returns an idle strategy that blocks until this engine has work, for an <code>AgentRunner</code> that runs only
@@ -114,11 +93,7 @@ public final class GossipEngine implements AutoCloseable
      * @return the idle strategy, which only the thread that runs the agent may call.
      * @throws IllegalStateException if {@link Context#externalAgent} is not enabled.
      */
-    public IdleStrategy blockingIdleStrategy()
-    {
-        agent();
-        return new BlockingIdleStrategy(agent);
-    }
+    IdleStrategy blockingIdleStrategy();
 
     /**
      * Attaches a client with the default options. It does not receive the messages that reached the engine before this
@@ -128,10 +103,7 @@ public final class GossipEngine implements AutoCloseable
      * @throws IllegalStateException if the engine is closed, does not respond or has reached
      *     <code>hearsay.maxClients</code>.
      */
-    public GossipClient newClient()
-    {
-        return newClient(new ClientContext());
-    }
+    GossipClient newClient();
 
     /**
      * Attaches a client. If the calling thread runs the engine, it must set {@link ClientContext#engineInvoker}.
@@ -142,30 +114,21 @@ public final class GossipEngine implements AutoCloseable
      * @throws IllegalStateException if the engine is closed, does not respond or has reached
      *     <code>hearsay.maxClients</code>.
      */
-    public GossipClient newClient(final ClientContext context)
-    {
-        return GossipClient.connect(directory, context, host);
-    }
+    GossipClient newClient(ClientContext context);
 
     /**
      * Returns the directory that contains the engine's shared-memory files.
      *
      * @return the path that other processes pass to {@link GossipClient#connect(Path)}.
      */
-    public Path directory()
-    {
-        return directory;
-    }
+    Path directory();
 
     /**
      * Returns the address to which the engine is bound.
      *
      * @return the address as <code>host:port</code>, with the assigned port if port 0 was requested.
      */
-    public String localAddress()
-    {
-        return localAddress;
-    }
+    String localAddress();
 
     /**
      * Returns this node's current ID. The ID changes if another node uses the same ID, or if the system clock jumps by
@@ -173,10 +136,7 @@ public final class GossipEngine implements AutoCloseable
      *
      * @return the node ID, which receivers see as {@link MessageHeader#nodeId()}.
      */
-    public long nodeId()
-    {
-        return agent.nodeId();
-    }
+    long nodeId();
 
     /**
      * Reads one engine counter.
@@ -185,29 +145,14 @@ public final class GossipEngine implements AutoCloseable
      * @return the current value.
      * @throws IllegalArgumentException if the name is unknown.
      */
-    public long counter(final String name)
-    {
-        return counters.get(CounterDescriptor.of(CounterScope.ENGINE).stream()
-            .filter(descriptor -> descriptor.label().equals(name)).findFirst()
-            .orElseThrow(
-                () -> new IllegalArgumentException("Unknown counter " + name + ". Use counters() to list the names.")));
-    }
+    long counter(String name);
 
     /**
      * Reads all engine counters. After the engine has closed, the counters keep their final values.
      *
      * @return a snapshot of the values, keyed by the names that <code>hearsay stat</code> prints.
      */
-    public Map<String, Long> counters()
-    {
-        final Map<String, Long> values = new LinkedHashMap<>();
-        for (final CounterDescriptor descriptor : CounterDescriptor.of(CounterScope.ENGINE))
-        {
-            values.put(descriptor.label(), counters.get(descriptor));
-        }
-
-        return values;
-    }
+    Map<String, Long> counters();
 
     /**
      * Waits until the cluster has at least the given number of members. The thread that runs the engine must use
@@ -217,23 +162,14 @@ public final class GossipEngine implements AutoCloseable
      * @param timeoutNs the maximum time to wait, in nanoseconds.
      * @return true if the count was reached, or false on timeout, interrupt or close. The interrupt flag is preserved.
      */
-    public boolean awaitMembers(final int count, final long timeoutNs)
-    {
-        return new Wait(host, null, agent.wakeups().stateSignal()).await(
-            count,
-            timeoutNs,
-            () -> isClosing || isClosed() ? Wait.CLOSED : counters.get(CounterDescriptor.MEMBERS));
-    }
+    boolean awaitMembers(int count, long timeoutNs);
 
     /**
      * Lists the members, including this node and members that departed within the last hour.
      *
      * @return a snapshot of at most <code>hearsay.statusRows</code> members, which is empty once the engine is closed.
      */
-    public List<Member> members()
-    {
-        return MemberSnapshot.listOf(counters.members());
-    }
+    List<Member> members();
 
     /**
      * Replaces the {@linkplain Member#metadata() metadata} that this node advertises. The option
@@ -242,10 +178,7 @@ public final class GossipEngine implements AutoCloseable
      * @param text the new metadata.
      * @throws IllegalArgumentException if the text exceeds 1,024 bytes in UTF-8.
      */
-    public void metadata(final String text)
-    {
-        member.metadata(text);
-    }
+    void metadata(String text);
 
     /**
      * Replaces the {@linkplain Member#tags() tags} that this node advertises. Every member then reports an
@@ -254,34 +187,7 @@ public final class GossipEngine implements AutoCloseable
      * @param tags the new tags, as described for {@link Context#tags}.
      * @throws IllegalArgumentException if a tag is invalid or the tags are too long.
      */
-    public void tags(final Map<String, String> tags)
-    {
-        member.tags(tags);
-    }
-
-    /**
-     * Opens an {@link EngineControl} for managing this engine's keys. The returned instance can add keys from byte
-     * arrays as well as from files. The thread that runs the engine must use {@link #control(AgentInvoker)} instead.
-     *
-     * @return a new EngineControl, which the caller must close.
-     * @throws IllegalStateException if the engine is closed.
-     */
-    public EngineControl control()
-    {
-        return control(null);
-    }
-
-    /**
-     * Opens an {@link EngineControl} for managing keys from the same thread that runs the engine.
-     *
-     * @param engineInvoker the invoker of {@link #agent()}, which runs the engine while a call waits.
-     * @return a new EngineControl, which the caller must close.
-     * @throws IllegalStateException if the engine is closed.
-     */
-    public EngineControl control(final AgentInvoker engineInvoker)
-    {
-        return EngineControl.connect(directory, engineInvoker, offeredKeys, host);
-    }
+    void tags(Map<String, String> tags);
 
     /**
      * Queries all discovery sources in the calling thread, for example after the cluster has changed. Blocks until
@@ -289,25 +195,14 @@ public final class GossipEngine implements AutoCloseable
      *
      * @throws RuntimeException if a custom {@link Discovery} fails.
      */
-    public void discover()
-    {
-        discovery.refreshNow();
-    }
-
-    boolean isCloseRequested()
-    {
-        return isClosing;
-    }
+    void discover();
 
     /**
      * Returns whether the engine has terminated, either through {@link #close()} or because of a failure.
      *
      * @return true once the engine has released its memory and files.
      */
-    public boolean isClosed()
-    {
-        return agent.released().getCount() == 0;
-    }
+    boolean isClosed();
 
     /**
      * Leaves the cluster gracefully. The engine stops accepting new messages from clients, and waits up to
@@ -321,39 +216,39 @@ public final class GossipEngine implements AutoCloseable
      * the agent's later duty cycles, or when the agent is closed.
      */
     @Override
-    public void close()
-    {
-        requestClose();
-        if (thread != null && thread.isCurrent())
-        {
-            final Thread closer = new Thread(thread::close, "hearsay-closer");
-            closer.setDaemon(true);
-            closer.start();
-            return;
-        }
+    void close();
 
-        CloseHelper.close(thread);
+    /**
+     * Opens an {@link EngineControl} for managing this engine's keys. The returned instance can add keys from byte
+     * arrays as well as from files. The thread that runs the engine must use {@link #control(AgentInvoker)} instead.
+     *
+     * @return a new EngineControl, which the caller must close.
+     * @throws IllegalStateException if the engine is closed.
+     */
+    default EngineControl control()
+    {
+        return control(null);
     }
 
-    void requestClose()
+    /**
+     * Opens an {@link EngineControl} for managing keys from the same thread that runs the engine.
+     *
+     * @param engineInvoker the invoker of {@link #agent()}, which runs the engine while a call waits.
+     * @return a new EngineControl, which the caller must close.
+     * @throws IllegalStateException if the engine is closed.
+     */
+    default EngineControl control(final AgentInvoker engineInvoker)
     {
-        isClosing = true;
-        discovery.close();
-        agent.requestClose();
+        return EngineControl.connect(directory(), engineInvoker, factory().offeredKeys(this), factory().host(this));
     }
 
     /**
      * Options for one engine. Each setter overrides the corresponding <code>hearsay.*</code> system property. This
      * class is not thread-safe.
      */
-    public static final class Context
+    final class Context
     {
-        static
-        {
-            NodeConnection.install();
-        }
-
-        private final EngineInputs inputs;
+        private final EngineOptions inputs;
 
         /**
          * Creates a context from the <code>hearsay.*</code> system properties and the default values.
@@ -363,14 +258,13 @@ public final class GossipEngine implements AutoCloseable
          */
         public Context()
         {
-            this(Host.CURRENT.get()::property);
+            this(factory().newOptions(Host.CURRENT.get()::property));
             EngineProperty.requireKnown(System.getProperties().stringPropertyNames());
         }
 
-        Context(final Function<String, String> properties)
+        Context(final EngineOptions inputs)
         {
-            JvmFlags.require();
-            inputs = new EngineInputs(properties);
+            this.inputs = inputs;
         }
 
         /**
@@ -463,7 +357,7 @@ public final class GossipEngine implements AutoCloseable
          */
         public Context discovery(final Discovery discovery)
         {
-            inputs.customDiscovery = Objects.requireNonNull(discovery, "discovery");
+            inputs.discovery(discovery);
             return this;
         }
 
@@ -487,7 +381,7 @@ public final class GossipEngine implements AutoCloseable
          */
         public Context passphrase(final char[] passphrase)
         {
-            inputs.secret.passphrase = passphrase.clone();
+            inputs.passphrase(passphrase);
             return this;
         }
 
@@ -499,7 +393,7 @@ public final class GossipEngine implements AutoCloseable
          */
         public Context passphraseFile(final Path file)
         {
-            inputs.secret.passphraseFile = file;
+            inputs.passphraseFile(file);
             return this;
         }
 
@@ -513,7 +407,7 @@ public final class GossipEngine implements AutoCloseable
          */
         public Context key(final byte[] key)
         {
-            inputs.secret.key = ClusterKey.take(key.clone());
+            inputs.key(key);
             return this;
         }
 
@@ -527,7 +421,7 @@ public final class GossipEngine implements AutoCloseable
          */
         public Context keyFile(final Path... files)
         {
-            inputs.secret.keyFiles = List.of(files);
+            inputs.keyFile(files);
             return this;
         }
 
@@ -551,8 +445,7 @@ public final class GossipEngine implements AutoCloseable
          */
         public Context insecure(final boolean isInsecure)
         {
-            inputs.secret.isInsecure = isInsecure;
-            inputs.set(EngineProperty.INSECURE.key(), String.valueOf(isInsecure));
+            inputs.insecure(isInsecure);
             return this;
         }
 
@@ -653,7 +546,7 @@ public final class GossipEngine implements AutoCloseable
          */
         public Context idleStrategy(final IdleStrategy strategy)
         {
-            inputs.idleStrategy = Objects.requireNonNull(strategy, "idleStrategy");
+            inputs.idleStrategy(strategy);
             return this;
         }
 
@@ -665,7 +558,7 @@ public final class GossipEngine implements AutoCloseable
          */
         public Context threadFactory(final ThreadFactory factory)
         {
-            inputs.threadFactory = Objects.requireNonNull(factory, "threadFactory");
+            inputs.threadFactory(factory);
             return this;
         }
 
@@ -679,21 +572,7 @@ public final class GossipEngine implements AutoCloseable
          */
         public Context errorHandler(final ErrorHandler handler)
         {
-            inputs.errorHandler = Objects.requireNonNull(handler, "errorHandler");
-            return this;
-        }
-
-        /** Wraps the engine's transport, so that tests can intercept socket operations. */
-        Context transportDecorator(final UnaryOperator<PacketTransport> decorator)
-        {
-            inputs.transportDecorator = decorator;
-            return this;
-        }
-
-        /** Seeds the protocol's random choices for tests. Keys and node IDs do not depend on this seed. */
-        Context seed(final long value)
-        {
-            inputs.seed = value;
+            inputs.errorHandler(handler);
             return this;
         }
 
@@ -706,7 +585,7 @@ public final class GossipEngine implements AutoCloseable
          */
         public Context externalAgent(final boolean isExternal)
         {
-            inputs.isExternalAgent = isExternal;
+            inputs.externalAgent(isExternal);
             return this;
         }
 
@@ -723,7 +602,7 @@ public final class GossipEngine implements AutoCloseable
             return this;
         }
 
-        EngineInputs inputs()
+        EngineOptions inputs()
         {
             return inputs;
         }

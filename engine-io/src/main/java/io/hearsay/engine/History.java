@@ -1,9 +1,5 @@
 package io.hearsay.engine;
 
-import java.io.IOException;
-
-import io.hearsay.internal.journal.JournalReader;
-
 /**
  * Selects the earlier messages that a newly attached client receives before live messages. Instances are immutable.
  *
@@ -11,21 +7,28 @@ import io.hearsay.internal.journal.JournalReader;
  */
 public final class History
 {
-    private static final History IN_MEMORY = new History(null);
-
-    /**
-     * The function that moves a journal reader to the first message to replay. Null if messages are replayed from
-     * memory instead of the journal.
-     */
-    private final Start start;
-
-    private interface Start
+    /** The source of the messages, and the meaning of {@link History#start()}. */
+    public enum Kind
     {
-        void seek(JournalReader reader) throws IOException;
+        /** The messages that the engine still has in memory. */
+        IN_MEMORY,
+
+        /** All messages in the journal. */
+        IN_JOURNAL,
+
+        /** The messages in the journal from a position. */
+        FROM_POSITION,
+
+        /** The messages in the journal since a time. */
+        SINCE_TIME
     }
 
-    private History(final Start start)
+    private final Kind kind;
+    private final long start;
+
+    private History(final Kind kind, final long start)
     {
+        this.kind = kind;
         this.start = start;
     }
 
@@ -36,7 +39,7 @@ public final class History
      */
     public static History inMemory()
     {
-        return IN_MEMORY;
+        return new History(Kind.IN_MEMORY, 0);
     }
 
     /**
@@ -46,7 +49,7 @@ public final class History
      */
     public static History inJournal()
     {
-        return new History(reader -> reader.seekToBeginning());
+        return new History(Kind.IN_JOURNAL, 0);
     }
 
     /**
@@ -65,7 +68,7 @@ public final class History
             throw new IllegalArgumentException("The journal position must not be negative: " + position + ".");
         }
 
-        return new History(reader -> reader.seekWithin(position));
+        return new History(Kind.FROM_POSITION, position);
     }
 
     /**
@@ -77,16 +80,26 @@ public final class History
      */
     public static History inJournalSince(final long timeMs)
     {
-        return new History(reader -> reader.seekToTime(timeMs));
+        return new History(Kind.SINCE_TIME, timeMs);
     }
 
-    boolean isInJournal()
+    /**
+     * Returns the kind of this selection.
+     *
+     * @return the kind.
+     */
+    public Kind kind()
     {
-        return start != null;
+        return kind;
     }
 
-    void seek(final JournalReader reader) throws IOException
+    /**
+     * Returns where the selection starts.
+     *
+     * @return the journal position or the time in milliseconds since the epoch, or 0 if the kind has neither.
+     */
+    public long start()
     {
-        start.seek(reader);
+        return start;
     }
 }

@@ -15,38 +15,38 @@ public enum OfferResult
      * The message was rejected because the client is not connected to an engine. If {@link ClientContext#reattach} is
      * enabled, retry the call. If it is disabled, close the client and connect again.
      */
-    NOT_CONNECTED(ResultCodes.NOT_CONNECTED, "the client is not connected to a running engine"),
+    NOT_CONNECTED(GossipClient.NOT_CONNECTED, "the client is not connected to a running engine"),
 
     /**
      * The offer failed because of back pressure. Retry after polling the client or pausing briefly, or use an offer
      * method that takes a timeout.
      */
     BACK_PRESSURED(
-        ResultCodes.BACK_PRESSURED, "the publication ring is full because the engine or its peers cannot keep up"),
+        GossipClient.BACK_PRESSURED, "the publication ring is full because the engine or its peers cannot keep up"),
 
     /**
      * Offer result: the offer failed because the client is closed. If the engine closed the client,
      * {@link GossipClient#closeReason()} returns the reason.
      */
-    CLOSED(ResultCodes.CLOSED, "the client is closed"),
+    CLOSED(GossipClient.CLOSED, "the client is closed"),
 
     /**
      * The result of offering a best-effort message while the client's outgoing ring buffer is full. The message is
      * dropped.
      */
-    DROPPED(ResultCodes.DROPPED, "the best-effort message was dropped because the publication ring is full"),
+    DROPPED(GossipClient.DROPPED, "the best-effort message was dropped because the publication ring is full"),
 
     /**
      * The result of trying to send a message that exceeds a length limit, such as
      * {@link GossipClient#maxMessageLength()}. The message is not sent.
      */
-    TOO_LONG(ResultCodes.TOO_LONG, "the message, table key or table value exceeds its length limit"),
+    TOO_LONG(GossipClient.TOO_LONG, "the message, table key or table value exceeds its length limit"),
 
     /**
      * The result of a write that was rejected because the replicated table is full. A full table still accepts
      * removals, and updates that keep or reduce the length of a value.
      */
-    TABLE_FULL(ResultCodes.TABLE_FULL,
+    TABLE_FULL(GossipClient.TABLE_FULL,
         "the table is full: remove keys, or set a larger hearsay.tableLength on all nodes");
 
     private static final OfferResult[] VALUES = values();

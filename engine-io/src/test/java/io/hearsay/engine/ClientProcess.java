@@ -144,7 +144,7 @@ public final class ClientProcess
             idle.idle();
         }
 
-        final MessageClaim claim = new MessageClaim();
+        final MessageClaim claim = client.newClaim();
         while (client.tryClaim(MESSAGE_LENGTH, claim) < 0)
         {
             idle.idle();

@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.launch.TestInputs;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -139,7 +140,8 @@ class CloseTest
     private GossipEngine launch(final String name)
     {
         return GossipEngine.launch(
-            TestEngines.context(parent.resolve(name)).nodeName(name).seed(1).errorHandler(failures::add));
+            TestInputs.seed(TestEngines.context(parent.resolve(name)), 1)
+                .nodeName(name).errorHandler(failures::add));
     }
 
     /** Runs the tasks concurrently on separate threads, and waits for all of them to finish. */

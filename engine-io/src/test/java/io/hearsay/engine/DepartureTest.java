@@ -7,6 +7,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.launch.TestInputs;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -121,7 +122,7 @@ class DepartureTest
 
     private GossipEngine.Context context(final String name)
     {
-        return TestEngines.context(parent.resolve(name)).nodeName(name).seed(1)
+        return TestInputs.seed(TestEngines.context(parent.resolve(name)), 1).nodeName(name)
             .option(EngineOption.CLOSE_TIMEOUT.key(), HOUR_NS)
             .option(EngineOption.PEER_TIMEOUT.key(), HOUR_NS)
             .discovery(() -> engines.stream().map(GossipEngine::localAddress).toList())

@@ -77,7 +77,7 @@ class EngineControlTest
 
     private GossipEngine.Context context(final String name)
     {
-        return new GossipEngine.Context(property -> null)
+        return TestEngines.contextOf(property -> null)
             .bind("127.0.0.1:0").directory(parent.resolve(name)).errorHandler(errors::add)
             .discovery();
     }

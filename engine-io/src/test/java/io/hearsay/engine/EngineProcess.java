@@ -36,7 +36,7 @@ public final class EngineProcess
     {
         final String[] peers = new String[args.length - 2];
         System.arraycopy(args, 2, peers, 0, peers.length);
-        final GossipEngine engine = GossipEngine.launch(new GossipEngine.Context(key -> null)
+        final GossipEngine engine = GossipEngine.launch(TestEngines.emptyContext()
             .bind("127.0.0.1:0")
             .directory(Path.of(args[0]))
             .option(EngineOption.CLIENT_LIVENESS_TIMEOUT.key(), Long.parseLong(args[1]))

@@ -14,6 +14,7 @@ import io.hearsay.Discovery;
 import io.hearsay.GapCause;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.crypto.keys.KeyFile;
+import io.hearsay.internal.launch.TestInputs;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.CompositeAgent;
@@ -50,8 +51,8 @@ class GossipEngineTest
 
     private GossipEngine.Context context(final String name)
     {
-        return TestEngines.context(parent.resolve(name))
-            .nodeName(name).seed(1).errorHandler(errors::add).discovery(() -> List.of(addresses()));
+        return TestInputs.seed(TestEngines.context(parent.resolve(name)), 1)
+            .nodeName(name).errorHandler(errors::add).discovery(() -> List.of(addresses()));
     }
 
     private String[] addresses()
@@ -100,7 +101,7 @@ class GossipEngineTest
         final List<GossipClient> clients = new ArrayList<>();
         for (final String name : List.of("a", "b", "c"))
         {
-            final GossipEngine.Context context = new GossipEngine.Context(property -> null)
+            final GossipEngine.Context context = TestEngines.contextOf(property -> null)
                 .bind("127.0.0.1:0").directory(parent.resolve(name)).keyFile(key)
                 .discovery(() -> List.of(addresses())).errorHandler(errors::add);
             clients.add(GossipClient.connect(launch(context).directory()));
@@ -155,7 +156,7 @@ class GossipEngineTest
         final List<GossipClient> clients = new ArrayList<>();
         for (final String cluster : List.of("prod", "staging"))
         {
-            final GossipEngine.Context context = new GossipEngine.Context(property -> null)
+            final GossipEngine.Context context = TestEngines.contextOf(property -> null)
                 .bind("127.0.0.1:0").directory(parent.resolve(cluster)).keyFile(key)
                 .cluster(cluster).discovery(() -> List.of(addresses())).errorHandler(error -> {});
             clients.add(GossipClient.connect(launch(context).directory()));
@@ -430,7 +431,7 @@ class GossipEngineTest
     {
         final GossipEngine[] self = new GossipEngine[1];
         final boolean[] isCloseRequested = new boolean[1];
-        self[0] = launch(context("a").transportDecorator(transport -> new ForwardingTransport(transport)
+        self[0] = launch(TestInputs.decorateTransport(context("a"), transport -> new ForwardingTransport(transport)
         {
             @Override
             void onPoll()

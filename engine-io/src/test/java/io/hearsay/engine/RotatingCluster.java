@@ -59,7 +59,7 @@ final class RotatingCluster implements Agent, AutoCloseable
 
         Node(final UnaryOperator<GossipEngine.Context> options)
         {
-            engine = GossipEngine.launch(options.apply(new GossipEngine.Context(key -> null)
+            engine = GossipEngine.launch(options.apply(TestEngines.emptyContext()
                 .bind("127.0.0.1:0")
                 .directory(parent.resolve("node-" + launched++))
                 .discovery(() -> List.of(addresses()))

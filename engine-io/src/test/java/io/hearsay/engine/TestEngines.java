@@ -6,11 +6,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Function;
 
 import io.hearsay.Hearsay;
 import io.hearsay.HearsayBuilder;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.crypto.keys.KeyFile;
+import io.hearsay.internal.launch.EmbeddedEngine;
+import io.hearsay.internal.launch.EngineInputs;
+import io.hearsay.internal.launch.TestInputs;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -33,8 +37,26 @@ public final class TestEngines
     /** Returns options for an engine on the loopback interface, without encryption or seed addresses. */
     public static GossipEngine.Context context(final Path directory)
     {
-        return new GossipEngine.Context(key -> null)
+        return emptyContext()
             .bind("127.0.0.1:0").directory(directory).insecure(true).discovery();
+    }
+
+    /** Returns options that ignore the system properties. */
+    public static GossipEngine.Context emptyContext()
+    {
+        return contextOf(key -> null);
+    }
+
+    /** Returns options that use the given function in place of the system properties. */
+    public static GossipEngine.Context contextOf(final Function<String, String> properties)
+    {
+        return new GossipEngine.Context(new EngineInputs(properties));
+    }
+
+    /** Returns the options that a context has stored. */
+    public static EngineInputs inputs(final GossipEngine.Context context)
+    {
+        return (EngineInputs)context.inputs();
     }
 
     /** Returns a builder for a node on the loopback interface, without encryption or seed addresses. */
@@ -46,7 +68,7 @@ public final class TestEngines
     /** Makes an engine run an action in each duty cycle. */
     public static GossipEngine.Context onEngineCycle(final GossipEngine.Context context, final Runnable action)
     {
-        return context.transportDecorator(transport -> new ForwardingTransport(transport)
+        return TestInputs.decorateTransport(context, transport -> new ForwardingTransport(transport)
         {
             @Override
             void onPoll()
@@ -59,7 +81,7 @@ public final class TestEngines
     /** Returns the lock that a node's conductor takes in each health update. */
     public static Object counterLock(final GossipEngine engine)
     {
-        return engine.counters;
+        return ((EmbeddedEngine)engine).counterReader();
     }
 
     /** Returns a buffer that contains a text in UTF-8. */

@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
+import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.metrics.StatusPage;
 import org.junit.jupiter.api.Test;
 
@@ -39,7 +40,7 @@ class BlockedCallbackTest extends SimulatedFixture
     {
         final Hearsay a = join("a");
         final Hearsay b = join("b", context -> smallQueue(context).option("hearsay.logLength", "1m"));
-        final StatusPage page = new StatusPage(b.engine().directory(), host("b"));
+        final StatusPage page = new StatusPage(GossipEngine.of(b).directory(), host("b"));
         b.topic("slow").subscribe(message -> events.add(block() + " " + message.value()));
         b.topic("later").subscribe(message -> events.add("later"));
         b.onGap(gap -> events.add(gap.toString()));

@@ -2,6 +2,7 @@ package io.hearsay;
 
 import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.GossipClient;
+import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.TestEngines;
 import org.junit.jupiter.api.Test;
 
@@ -21,7 +22,7 @@ class MemberCountTest extends SimulatedFixture
     @Test
     void shouldPassMinMembersToClients()
     {
-        try (GossipClient client = join("a", context -> context.minMembers(3)).engine().newClient())
+        try (GossipClient client = GossipEngine.of(join("a", context -> context.minMembers(3))).newClient())
         {
             assertEquals(3, client.minMembers());
         }
@@ -56,7 +57,7 @@ class MemberCountTest extends SimulatedFixture
         final Hearsay a = join("a", context -> context.minMembers(3));
         final Hearsay b = join("b", context -> context.minMembers(2));
         join("c", this::freezable);
-        try (GossipClient client = a.engine().newClient(new ClientContext().publishOnly(true)))
+        try (GossipClient client = GossipEngine.of(a).newClient(new ClientContext().publishOnly(true)))
         {
             final long before = client.offer(TestEngines.bytes("x"), 0, 1);
             assertTrue(client.awaitConfirmed(before, LONG.toNanos()));

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 import io.hearsay.engine.ClientContext;
+import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.History;
 import io.hearsay.internal.core.clients.MemberChange;
 import io.hearsay.internal.simnet.SimulatedLink;
@@ -51,7 +52,7 @@ class MemberEventTest extends PollingFixture
     {
         final List<Client> clients = IntStream.range(0, 4).mapToObj(i -> attach(join("node-" + i))).toList();
         final Hearsay victim = join("victim");
-        final long victimId = victim.engine().nodeId();
+        final long victimId = GossipEngine.of(victim).nodeId();
         simulation.network().defaultLink(SimulatedLink.LAN.withLoss(0.1));
         simulation.run(ofSeconds(3));
 
@@ -85,7 +86,7 @@ class MemberEventTest extends PollingFixture
         join("seed");
         final Client client = attach(join("b"));
         final Hearsay c = startPublisher(isRelayed);
-        final long publisherId = c.engine().nodeId();
+        final long publisherId = GossipEngine.of(c).nodeId();
 
         attach(c).publish(TOPIC, 50);
         close(c);
@@ -102,7 +103,7 @@ class MemberEventTest extends PollingFixture
         join("seed");
         final Client client = attach(join("b"));
         final Hearsay c = startPublisher(isRelayed);
-        final long publisherId = c.engine().nodeId();
+        final long publisherId = GossipEngine.of(c).nodeId();
         attach(c).publish(TOPIC, 1);
         client.awaitReceived(1);
 
@@ -126,7 +127,7 @@ class MemberEventTest extends PollingFixture
     {
         final Hearsay a = join("a");
         final Hearsay b = join("b");
-        final long publisherId = b.engine().nodeId();
+        final long publisherId = GossipEngine.of(b).nodeId();
         attach(b).publish(TOPIC, 1).awaitConfirmed();
         kill(b);
         simulation.run(ofSeconds(10));
@@ -154,6 +155,6 @@ class MemberEventTest extends PollingFixture
         }
         simulation.run(ofSeconds(1));
 
-        clients.forEach(client -> assertEquals(List.of(JOINED_FIRST), client.changesOf(b.engine().nodeId())));
+        clients.forEach(client -> assertEquals(List.of(JOINED_FIRST), client.changesOf(GossipEngine.of(b).nodeId())));
     }
 }

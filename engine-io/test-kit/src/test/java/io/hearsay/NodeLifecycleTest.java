@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 
+import io.hearsay.engine.GossipEngine;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -24,7 +25,8 @@ class NodeLifecycleTest extends SimulatedFixture
     /** Starts a node that uses the engine of another node, on the host of that node. */
     private Hearsay attach(final Hearsay owner)
     {
-        return create(owner.self().name(), builder -> builder.attach(owner.engine().directory()).onError(errors::add))
+        return create(owner.self().name(), builder ->
+            builder.attach(GossipEngine.of(owner).directory()).onError(errors::add))
             .start();
     }
 
@@ -100,7 +102,7 @@ class NodeLifecycleTest extends SimulatedFixture
         assertEquals("2", get(a.endpoint("echo").requestAny("2", NEVER)));
         assertEquals("b", attached.self().name());
         assertEquals(Hearsay.State.RUNNING, attached.state());
-        assertThrows(IllegalStateException.class, attached::engine);
+        assertThrows(IllegalStateException.class, () -> GossipEngine.of(attached));
 
         final CompletableFuture<Receipt> last = attached.table("t").put("key", "3");
         attached.close();

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 
+import io.hearsay.engine.GossipEngine;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -34,7 +35,7 @@ class NodeOutageTest extends SimulatedFixture
         b.topic("invalidate").subscribe(message -> events.add(message.value()));
         b.onGap(gap ->
         {
-            if (gap.nodeId() == a.engine().nodeId() && gap.count() > 0)
+            if (gap.nodeId() == GossipEngine.of(a).nodeId() && gap.count() > 0)
             {
                 events.add("gap");
             }
@@ -77,7 +78,7 @@ class NodeOutageTest extends SimulatedFixture
         restarted.endpoint("price").serveSync(request -> "1.08");
         await(
             () -> a.members().stream().anyMatch(member ->
-            member.nodeId() == restarted.engine().nodeId() && member.state() == Member.State.ALIVE),
+            member.nodeId() == GossipEngine.of(restarted).nodeId() && member.state() == Member.State.ALIVE),
             "the new member");
 
         assertEquals("1.08", get(request(a, "pricing", "price", "EURUSD", LONG)));

@@ -98,7 +98,7 @@ abstract class PollingFixture extends SimulatedFixture
                     changedIds.add(member.nodeId());
                     changes.add(new MemberChange(event, received.size()));
                 });
-            api = node.engine().newClient(context);
+            api = GossipEngine.of(node).newClient(context);
             host(node.self().name()).tryRun(this::poll, api::close);
         }
 

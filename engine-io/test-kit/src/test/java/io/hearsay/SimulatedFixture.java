@@ -84,7 +84,8 @@ abstract class SimulatedFixture
     /** Creates a node without starting it. */
     final Hearsay build(final String name, final UnaryOperator<GossipEngine.Context> options)
     {
-        return create(name, builder -> builder.engine(context -> options.apply(context.errorHandler(errors::add))));
+        return create(name, builder ->
+            GossipEngine.configure(builder, context -> options.apply(context.errorHandler(errors::add))));
     }
 
     /** Creates a node on the host with this name. The node is closed after the test. */

@@ -7,6 +7,7 @@ import java.util.stream.IntStream;
 import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.CloseReason;
 import io.hearsay.engine.GossipClient;
+import io.hearsay.engine.GossipEngine;
 import org.junit.jupiter.api.Test;
 
 import static java.time.Duration.ofMillis;
@@ -101,7 +102,7 @@ class SlowClientTest extends PollingFixture
             attach(a, new ClientContext().topics(OTHER_TOPIC).deliverLocal(true)).stall(),
             attach(b, new ClientContext().topics(OTHER_TOPIC)).stall(),
             attach(b, new ClientContext().topics(OTHER_TOPIC).observer(true)).stall());
-        final GossipClient publishOnly = b.engine().newClient(new ClientContext().publishOnly(true));
+        final GossipClient publishOnly = GossipEngine.of(b).newClient(new ClientContext().publishOnly(true));
 
         assertEquals(0, deliver(BACKLOG).toSeconds());
 

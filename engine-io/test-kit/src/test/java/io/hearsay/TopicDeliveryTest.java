@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 import io.hearsay.engine.GossipClient;
+import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.TopicName;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -144,7 +145,8 @@ class TopicDeliveryTest extends SimulatedFixture
     void shouldRejectMessagesDuringBackPressure()
     {
         final Hearsay a = create("a", builder ->
-            builder.maxBlockTime(Duration.ofMillis(10)).onError(errors::add).engine(this::freezable)).start();
+            GossipEngine.configure(builder.maxBlockTime(Duration.ofMillis(10)).onError(errors::add), this::freezable))
+            .start();
         final Topic<byte[]> topic = a.topic("x", Codec.bytes());
         freeze();
 
@@ -192,7 +194,7 @@ class TopicDeliveryTest extends SimulatedFixture
         final Hearsay a = join("a");
         final TopicName name = TopicName.of("prices");
         a.topic("prices").subscribe(message -> events.add(message.value()));
-        try (GossipClient client = a.engine().newClient())
+        try (GossipClient client = GossipEngine.of(a).newClient())
         {
             final UnsafeBuffer buffer = new UnsafeBuffer(new byte[name.prefixLength() + 1]);
             buffer.putByte(name.putPrefix(buffer, 0), (byte)'7');

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.launch.TestInputs;
 import io.hearsay.internal.shm.ClientFileDescriptor;
 import org.agrona.DirectBuffer;
 import org.agrona.IoUtil;
@@ -47,8 +48,8 @@ public final class CloseEngineStress
 
         Launched()
         {
-            engine = GossipEngine.launch(new GossipEngine.Context(key -> null)
-                .bind("127.0.0.1:0").directory(parent.resolve("node")).nodeName("node").insecure(true).seed(1)
+            engine = GossipEngine.launch(TestInputs.seed(TestEngines.emptyContext(), 1)
+                .bind("127.0.0.1:0").directory(parent.resolve("node")).nodeName("node").insecure(true)
                 .option(EngineOption.LOG_LENGTH.key(), SMALLEST)
                 .option(EngineOption.PUBLICATION_RING_LENGTH.key(), SMALLEST)
                 .option(EngineOption.DELIVERY_RING_LENGTH.key(), SMALLEST)

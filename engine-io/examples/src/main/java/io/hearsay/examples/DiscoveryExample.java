@@ -5,6 +5,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.hearsay.Hearsay;
+import io.hearsay.engine.GossipEngine;
 
 /**
  * Combines static addresses, a file, DNS and a custom discovery source. Shown in DISCOVERY.md.
@@ -25,7 +26,7 @@ final class DiscoveryExample
             .build().start())
         {
             registry.add("127.0.0.1:7404");
-            node.engine().discover(); // Refreshes discovery immediately.
+            GossipEngine.of(node).discover(); // Refreshes discovery immediately.
             final boolean result = registry.remove("127.0.0.1:7404");
             return result;
         }

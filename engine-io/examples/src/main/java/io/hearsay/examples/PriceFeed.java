@@ -73,7 +73,7 @@ public final class PriceFeed
 
     private static void publish(final Path directory)
     {
-        final MessageClaim claim = new MessageClaim();
+        final MessageClaim claim = client.newClaim();
         final IdleStrategy idleStrategy = new YieldingIdleStrategy();
         final int length = PRICES.prefixLength() + Long.BYTES;
         try (GossipClient client = GossipClient.connect(directory, new ClientContext().publishOnly(true)))

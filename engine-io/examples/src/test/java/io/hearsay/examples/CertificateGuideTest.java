@@ -1,15 +1,5 @@
 package io.hearsay.examples;
 
-import io.hearsay.Hearsay;
-import io.hearsay.Member;
-import io.hearsay.internal.core.testing.Await;
-import org.agrona.CloseHelper;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,6 +9,17 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+
+import io.hearsay.Hearsay;
+import io.hearsay.Member;
+import io.hearsay.engine.GossipEngine;
+import io.hearsay.internal.core.testing.Await;
+import org.agrona.CloseHelper;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -55,7 +56,7 @@ class CertificateGuideTest
         for (final String name : List.of("a", "b", "c"))
         {
             nodes.add(Hearsay.builder().bind("127.0.0.1:0").directory(directory.resolve("engine-" + name))
-                .seeds(nodes.stream().limit(1).map(node -> node.engine().localAddress()).toArray(String[]::new))
+                .seeds(nodes.stream().limit(1).map(node -> GossipEngine.of(node).localAddress()).toArray(String[]::new))
                 .certificates(directory.resolve(name)).allowedIdentities(pattern).build());
             nodes.get(nodes.size() - 1).start();
         }

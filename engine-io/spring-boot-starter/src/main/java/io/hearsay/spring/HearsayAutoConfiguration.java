@@ -2,6 +2,7 @@ package io.hearsay.spring;
 
 import io.hearsay.Hearsay;
 import io.hearsay.HearsayBuilder;
+import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.metrics.StatusPage;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import org.springframework.beans.factory.ObjectProvider;
@@ -157,7 +158,8 @@ public final class HearsayAutoConfiguration
         HearsayEndpoint hearsayEndpoint(final Hearsay node)
         {
             return new HearsayEndpoint(
-                SingletonSupplier.of(() -> new StatusPage(node.engine().directory(), System::currentTimeMillis)));
+                SingletonSupplier.of(() ->
+                    new StatusPage(GossipEngine.of(node).directory(), System::currentTimeMillis)));
         }
     }
 }

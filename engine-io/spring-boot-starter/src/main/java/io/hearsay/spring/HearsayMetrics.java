@@ -8,6 +8,7 @@ import java.util.function.ToDoubleFunction;
 
 import io.hearsay.Hearsay;
 import io.hearsay.NodeClosedException;
+import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterKind;
 import io.hearsay.internal.core.counters.CounterScope;
@@ -60,7 +61,7 @@ public final class HearsayMetrics implements MeterBinder
             final MetricName name = MetricName.of(counter);
             final String text = name.text().replace('_', '.');
             final ToDoubleFunction<Hearsay> value =
-                source -> hasEngine() ? source.engine().counter(counter.label()) / name.divisor() : 0;
+                source -> hasEngine() ? GossipEngine.of(source).counter(counter.label()) / name.divisor() : 0;
             if (counter.kind() == CounterKind.GAUGE)
             {
                 Gauge.builder(text, node, value).baseUnit(name.unit()).description(name.help()).register(registry);
@@ -94,7 +95,7 @@ public final class HearsayMetrics implements MeterBinder
     {
         try
         {
-            return node.engine() != null;
+            return GossipEngine.of(node) != null;
         }
         catch (final IllegalStateException | NodeClosedException ignore)
         {
@@ -107,7 +108,7 @@ public final class HearsayMetrics implements MeterBinder
         final long nowNs = System.nanoTime();
         if (latencies.isEmpty() || nowNs - readNs > SNAPSHOT_NS)
         {
-            try (EngineStatus status = EngineStatus.open(node.engine().directory()))
+            try (EngineStatus status = EngineStatus.open(GossipEngine.of(node).directory()))
             {
                 for (final LatencyDescriptor each : LatencyDescriptor.values())
                 {

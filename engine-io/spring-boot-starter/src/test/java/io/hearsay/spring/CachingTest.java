@@ -17,6 +17,7 @@ import io.hearsay.Hearsay;
 import io.hearsay.Message;
 import io.hearsay.Subscription;
 import io.hearsay.engine.EngineControl;
+import io.hearsay.engine.GossipEngine;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -76,7 +77,7 @@ class CachingTest
 
     private ConfigurableApplicationContext start(final String... properties)
     {
-        final String seed = applications.isEmpty() ? "" : node(0).engine().localAddress();
+        final String seed = applications.isEmpty() ? "" : GossipEngine.of(node(0)).localAddress();
         final ConfigurableApplicationContext application = new SpringApplicationBuilder(Shop.class)
             .web(WebApplicationType.NONE).properties(
                 "spring.main.banner-mode=off", "logging.level.root=off", "hearsay.bind=127.0.0.1:0",
@@ -292,7 +293,7 @@ class CachingTest
     {
         start("hearsay.insecure=false", "hearsay.passphrase=a long secret of many words");
 
-        try (EngineControl control = node(0).engine().control())
+        try (EngineControl control = GossipEngine.of(node(0)).control())
         {
             assertEquals("AES-256-OCB", control.keys().get(0).algorithm());
         }

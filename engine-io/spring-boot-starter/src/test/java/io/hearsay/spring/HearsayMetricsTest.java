@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 import io.hearsay.Hearsay;
+import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.testing.Await;
@@ -46,9 +47,10 @@ class HearsayMetricsTest
     {
         try (Hearsay node = TestEngines.builder(directory.resolve("node")).build().start();
             MetricsServer server = MetricsServer.start(
-                new InetSocketAddress("127.0.0.1", 0), node.engine().directory(), SystemEpochClock.INSTANCE, ex -> {}))
+                new InetSocketAddress("127.0.0.1", 0), GossipEngine.of(node).directory(), SystemEpochClock.INSTANCE,
+                    ex -> {}))
         {
-            Await.until(() -> node.engine().counter("clients") > 0, "the counters of the node's client");
+            Await.until(() -> GossipEngine.of(node).counter("clients") > 0, "the counters of the node's client");
             final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
             new HearsayMetrics(node).bindTo(registry);
             final URI uri = URI.create("http://127.0.0.1:" + server.port() + MetricsServer.PATH);
@@ -80,7 +82,7 @@ class HearsayMetricsTest
     void shouldNotReportTheCountersOfAnEngineThatTheNodeDoesNotOwn()
     {
         try (Hearsay owner = TestEngines.builder(directory.resolve("node")).build().start();
-            Hearsay attached = Hearsay.builder().attach(owner.engine().directory()).build().start())
+            Hearsay attached = Hearsay.builder().attach(GossipEngine.of(owner).directory()).build().start())
         {
             final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
             new HearsayMetrics(attached).bindTo(registry);

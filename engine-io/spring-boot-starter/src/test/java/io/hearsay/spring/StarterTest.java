@@ -20,6 +20,7 @@ import io.hearsay.Hearsay;
 import io.hearsay.Member;
 import io.hearsay.Message;
 import io.hearsay.Receipt;
+import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.member.MemberSnapshot;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.junit.jupiter.api.AfterEach;
@@ -103,7 +104,7 @@ class StarterTest
         final ConfigurableApplicationContext one = start("one");
         final ConfigurableApplicationContext other =
             // A YAML list produces an indexed property like this.
-            start("other", "--hearsay.discovery[0]=" + node(one).engine().localAddress());
+            start("other", "--hearsay.discovery[0]=" + GossipEngine.of(node(one)).localAddress());
         assertTrue(node(one).awaitMembers(2, TIMEOUT) && node(other).awaitMembers(2, TIMEOUT));
         assertTrue(node(other).awaitInitialSync(TIMEOUT));
 
@@ -127,7 +128,7 @@ class StarterTest
     void shouldJoinThroughOneSeedAndStayConnectedWithoutIt() throws InterruptedException
     {
         final ConfigurableApplicationContext seed = start("seed");
-        final String discovery = "--hearsay.discovery=" + node(seed).engine().localAddress();
+        final String discovery = "--hearsay.discovery=" + GossipEngine.of(node(seed)).localAddress();
         final ConfigurableApplicationContext one = start("one", discovery);
         final ConfigurableApplicationContext other = start("other", discovery);
         assertTrue(node(one).awaitMembers(3, TIMEOUT) && node(other).awaitMembers(3, TIMEOUT));
@@ -196,8 +197,8 @@ class StarterTest
         final String page = "http://127.0.0.1:" + one.getEnvironment().getProperty("local.server.port") +
             "/actuator/hearsay";
         assertTrue(get(page).startsWith("text/html;charset=utf-8\n<!DOCTYPE html>"), get(page));
-        assertTrue(get(page + "/status").contains("node %016x".formatted(node(one).engine().nodeId())));
-        assertTrue(get(page + "/inventory").contains("member\t%016x".formatted(node(one).engine().nodeId())));
+        assertTrue(get(page + "/status").contains("node %016x".formatted(GossipEngine.of(node(one)).nodeId())));
+        assertTrue(get(page + "/inventory").contains("member\t%016x".formatted(GossipEngine.of(node(one)).nodeId())));
         assertTrue(get(page + "/metrics").contains("\nhearsay_up 1.0\n"));
     }
 

@@ -35,7 +35,7 @@ class ReleaseTest
             .journal(directory.resolve("journal")).build().start();
             ConfigurableApplicationContext context = SpringApplication.run(
                 Application.class, "--hearsay.bind=127.0.0.1:0", "--hearsay.passphrase=" + PASSPHRASE,
-                "--hearsay.discovery=" + node.engine().localAddress()))
+                "--hearsay.discovery=" + GossipEngine.of(node).localAddress()))
         {
             final Hearsay bean = context.getBean(Hearsay.class);
             assertTrue(bean.awaitMembers(2, Duration.ofSeconds(60)));

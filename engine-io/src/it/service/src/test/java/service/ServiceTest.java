@@ -71,7 +71,7 @@ class ServiceTest
     {
         final BlockingQueue<String> received = new LinkedBlockingQueue<>();
         try (Hearsay a = join("a");
-            Hearsay b = join("b", a.engine().localAddress()))
+            Hearsay b = join("b", GossipEngine.of(a).localAddress()))
         {
             a.topic("limits").subscribe((message) -> received.add(message.value()));
             assertTrue(b.awaitMembers(2, Duration.ofSeconds(30)));

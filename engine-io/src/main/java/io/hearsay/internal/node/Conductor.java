@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 
@@ -16,11 +17,15 @@ import io.hearsay.Member;
 import io.hearsay.NodeClosedException;
 import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.GossipEngine;
+import io.hearsay.internal.client.Attachment;
+import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.host.HeapExhaustion;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Signal;
+import io.hearsay.internal.launch.EmbeddedEngine;
+import io.hearsay.internal.launch.EngineLauncher;
 import io.hearsay.internal.status.Amounts;
 import org.agrona.CloseHelper;
 
@@ -46,7 +51,7 @@ final class Conductor
     /** The maximum time that each shutdown step waits for application callbacks. */
     private static final long CALLBACK_GRACE_NS = TimeUnit.SECONDS.toNanos(1);
 
-    final ConnectionReference connection = new ConnectionReference();
+    final EngineClient client = new EngineClient();
     final Operations operations;
     final Registrations registrations;
     final Subscriptions subscriptions;
@@ -74,6 +79,9 @@ final class Conductor
     private final CallbackQueueLimit queueLimit;
     private final long closeTimeoutNs;
     private volatile Thread thread;
+
+    /** The engine that the node owns, or null if the node has not started or is attached to another engine. */
+    private volatile EmbeddedEngine engine;
 
     /** Is set by the first call to {@link #start()} or {@link #close()}. */
     private final AtomicBoolean isClaimed = new AtomicBoolean();
@@ -111,25 +119,25 @@ final class Conductor
         timerDeadlineNs = nowNs;
         workers = new Workers(host);
         engineTask = options.usesEngineThread() ?
-            new EngineThreadTask(connection, workers, this::pollUnlessClosing, this::idleNs) : null;
+            new EngineThreadTask(client, workers, this::pollUnlessClosing, this::idleNs) : null;
         final WorkerHost callbackHost = engineTask == null ? workers : engineTask;
         errors = new ErrorQueue(options.errorHandler(), host, workers);
         dispatcher = new Dispatcher("hearsay-callbacks", callbackHost, backlogCapacity, errors::onCallbackError);
         executors = new ExecutorMailboxes(dispatcher, backlogCapacity, TIMER_INTERVAL_NS);
         completer = new FutureCompleter(callbackHost, nowNs);
-        registrations = new Registrations(host, dispatcher, executors, completer, connection::wakeConductor);
+        registrations = new Registrations(host, dispatcher, executors, completer, client::wakePoller);
         members = new MemberListeners(registrations);
         gaps = new GapListeners(registrations, errors, nowNs);
         states = new StateListeners(registrations);
         subscriptions = new Subscriptions(registrations, gaps);
-        final FutureLimit futureLimit = new FutureLimit(connection, completer, workers);
-        operations = new Operations(options, connection, completer, futureLimit, errors);
+        final FutureLimit futureLimit = new FutureLimit(client, completer, workers);
+        operations = new Operations(options, client, client::outcome, completer, futureLimit, errors);
         queueLimit = new CallbackQueueLimit(
             queueCapacity, () -> dispatcher.queuedLength() + executors.queuedLength(), operations::hasPending);
-        directory = new EndpointDirectory(host, connection, operations, completer);
-        responders = new Responders(host, connection, operations, registrations, directory, errors::onCallbackError);
-        requester = new Requester(host, connection, operations, completer, futureLimit, directory, members);
-        monitor = new HealthMonitor(connection, dispatcher, executors, completer, errors, nowNs);
+        directory = new EndpointDirectory(host, client, operations, completer);
+        responders = new Responders(host, client, operations, registrations, directory, errors::onCallbackError);
+        requester = new Requester(host, client, operations, completer, futureLimit, directory, members);
+        monitor = new HealthMonitor(client, () -> engine, dispatcher, executors, completer, errors, nowNs);
     }
 
     /** Connects to the engine, starts the work loop, and waits until the local node appears in its member list. */
@@ -143,9 +151,9 @@ final class Conductor
 
         try
         {
-            connection.set(options.connector().apply(clientOptions(), errors));
+            connect();
             final ConductorLoop loop = new ConductorLoop(
-                connection.get(), this::doWork, this::idleNs, () -> subscriptions.hasWatchers() || !isSynced);
+                client, this::doWork, this::idleNs, () -> subscriptions.hasWatchers() || !isSynced);
             if (!host.tryRun(loop::cycle, loop::sleepNs, this::abort))
             {
                 thread = new Thread(() -> run(loop), "hearsay-conductor");
@@ -153,7 +161,7 @@ final class Conductor
                 thread.start();
                 if (engineTask != null)
                 {
-                    connection.get().runOnEngineThread(engineTask);
+                    client.pollOn(engine.engineAgent(), engineTask);
                 }
             }
         }
@@ -164,23 +172,57 @@ final class Conductor
             throw ex;
         }
 
-        final GossipEngine engine = connection.get().engine();
         if (engine == null)
         {
-            errors.log("Attached to the engine of node " + Amounts.nodeId(connection.client().nodeId()) + ".");
+            errors.log("Attached to the engine of node " + Amounts.nodeId(client.nodeId()) + ".");
         }
         else if (engine.awaitMembers(1, ENGINE_GRACE_NS))
         {
             errors.log("Started node " + Amounts.nodeId(engine.nodeId()) + " at " + engine.localAddress() +
                 " with directory " + engine.directory() + ".");
-            connection.client().awaitMembers(1, ENGINE_GRACE_NS);
+            client.awaitMembers(1, ENGINE_GRACE_NS);
         }
         if (options.warmUp() != null)
         {
             options.warmUp().startOnce(errors::log);
         }
         isStarted = true;
-        connection.wakeConductor();
+        client.wakePoller();
+    }
+
+    /** Starts the client. An embedded engine is launched first, and attaches the client before it receives a packet. */
+    private void connect()
+    {
+        if (options.engine() == null)
+        {
+            client.start(new Attachment(options.attachedDirectory(), clientOptions(), host, true), null);
+            return;
+        }
+
+        final Attachment[] attachment = new Attachment[1];
+        final AtomicLong[] generation = new AtomicLong[1];
+        try
+        {
+            engine = new EngineLauncher(options.engine(), errors, resources ->
+            {
+                attachment[0] =
+                    new Attachment(resources.directory().path(), clientOptions().connectTimeoutNs(0), host, false);
+                generation[0] = resources.table().generation();
+            }).launch();
+        }
+        catch (final RuntimeException | Error ex)
+        {
+            CloseHelper.quietClose(attachment[0]);
+            throw ex;
+        }
+        client.start(attachment[0], generation[0]);
+    }
+
+    /** Returns the engine that the started node owns, or null if the node is attached to another engine. */
+    GossipEngine engine()
+    {
+        client.requireStarted();
+        return engine;
     }
 
     private void run(final ConductorLoop loop)
@@ -209,7 +251,7 @@ final class Conductor
         {
             return hasFailed || !isShutdownIntended() ? Hearsay.State.FAILED : Hearsay.State.CLOSED;
         }
-        if (!connection.isSet())
+        if (!client.isStarted())
         {
             return Hearsay.State.CREATED;
         }
@@ -229,14 +271,14 @@ final class Conductor
         if (isClosing())
         {
             return new HealthReport(List.of(isCloseRequested ? "the node is closed" :
-                connection.isSet() ? "the engine has stopped" : "the node has failed to start"));
+                client.isStarted() ? "the engine has stopped" : "the node has failed to start"));
         }
-        return connection.isSet() ? monitor.health() : new HealthReport(List.of("the node has not been started"));
+        return client.isStarted() ? monitor.health() : new HealthReport(List.of("the node has not been started"));
     }
 
     boolean isClosing()
     {
-        return isCloseRequested || hasFailed || fatalError != null || connection.isSet() && hasEngineStopped();
+        return isCloseRequested || hasFailed || fatalError != null || engine != null && engine.isClosed();
     }
 
     /** Requests the node's shutdown and waits for it to finish. Any thread may call this method. */
@@ -244,13 +286,13 @@ final class Conductor
     {
         operations.stopAccepting();
         isCloseRequested = true;
-        connection.wakeConductor();
+        client.wakePoller();
         if (isClaimed.compareAndSet(false, true))
         {
             abandon();
             return;
         }
-        if (connection.isSet() && connection.get().isEngineThread())
+        if (client.isStarted() && client.isEngineThread())
         {
             return; // The shutdown needs this thread.
         }
@@ -262,15 +304,9 @@ final class Conductor
         await(isDone, 2 * closeTimeoutNs);
     }
 
-    private boolean hasEngineStopped()
-    {
-        final GossipEngine engine = connection.get().engine();
-        return engine != null && engine.isClosed();
-    }
-
     private boolean isShutdownIntended()
     {
-        return isCloseRequested || connection.isSet() && connection.get().isEngineCloseRequested();
+        return isCloseRequested || engine != null && engine.isCloseRequested();
     }
 
     private ClientContext clientOptions()
@@ -302,11 +338,7 @@ final class Conductor
             engineTask.handOver();
         }
         operations.stopAccepting();
-        connection.onClosed();
-        if (connection.isSet())
-        {
-            CloseHelper.closeAll(connection.client(), connection.get().engine());
-        }
+        CloseHelper.closeAll(client, engine);
         stopWorkers();
         areFuturesDone = true;
         isTerminated = true;
@@ -319,12 +351,12 @@ final class Conductor
         final boolean isBlocked = isQueueFull || responders.hasUnsentFailures() || directory.isChanged();
         final long retryNs = isBlocked ? Signal.POLL_INTERVAL_NS :
             completer.hasQueued() ? FutureCompleter.CHECK_INTERVAL_NS : Long.MAX_VALUE;
-        final long slackNs = isQuiet && signalCount == connection.get().signal().prepare() ?
+        final long slackNs = isQuiet && signalCount == client.signal().prepare() ?
             QUIET_TIMER_INTERVAL_NS - TIMER_INTERVAL_NS : 0;
         final long nowNs = host.nanoTime();
         return Math.min(
             Math.min(polledNs + Math.min(retryNs, QUIET_TIMER_INTERVAL_NS), timerDeadlineNs + slackNs) - nowNs,
-            Math.min(operations.idleNs(nowNs), connection.get().idleNs()));
+            Math.min(operations.idleNs(nowNs), client.idleNs()));
     }
 
     private int doWork()
@@ -377,12 +409,12 @@ final class Conductor
             // If the callback queue is full, poll the client with a message limit of 0. The poll is still needed,
             // because it also detects requests that have timed out.
             final int limit = fatalError == null && queueLimit.beforePoll() ? POLL_LIMIT : 0;
-            work += connection.client().poll(subscriptions, limit);
+            work += client.poll(subscriptions, limit);
             isCaughtUp = work < limit;
             isQueueFull = limit == 0;
             queueLimit.afterPoll();
             // A response needs an open receive window.
-            connection.get().readAheadLength(connection.get().hasPendingRequests() ? 0 : queueLimit.excessLength());
+            client.readAheadLength(client.hasPendingRequests() ? 0 : queueLimit.excessLength());
             work += responders.sendFailures();
             work += subscriptions.pollTables(limit);
         }
@@ -417,15 +449,15 @@ final class Conductor
 
     private void runTimers(final long nowNs)
     {
-        connection.get().keepAlive();
+        client.maintain();
         directory.doWork(nowNs, isCaughtUp);
         if (nowNs - timerDeadlineNs >= 0)
         {
             timerDeadlineNs = nowNs + TIMER_INTERVAL_NS;
-            signalCount = connection.get().signal().prepare();
+            signalCount = client.signal().prepare();
             dispatcher.checkProgress(nowNs);
             executors.checkProgress();
-            if (queueLimit.isMostlyUsedBy(executors.queuedLength()) && connection.get().isAboutToBeEvicted())
+            if (queueLimit.isMostlyUsedBy(executors.queuedLength()) && client.isAboutToBeEvicted())
             {
                 executors.isolateSlowest(); // An eviction would cost every listener its messages.
             }
@@ -443,7 +475,7 @@ final class Conductor
             lastFailure = hasFailedSinceTimer ? lastFailure : null;
             hasFailedSinceTimer = false;
             dispatcher.flush();
-            isSynced = connection.client().isConnected() && directory.isSynced();
+            isSynced = client.isConnected() && directory.isSynced();
             isQuiet = isSynced && !monitor.hasDeliveryProblems() && dispatcher.isIdle() && executors.isIdle() &&
                 errors.isIdle();
         }
@@ -488,8 +520,7 @@ final class Conductor
         }
         states.update(this::state);
 
-        final GossipEngine engine = connection.get().engine();
-        hasJournal |= engine != null && connection.get().counter(CounterDescriptor.JOURNAL_APPENDED) > 0;
+        hasJournal |= engine != null && engine.counterReader().get(CounterDescriptor.JOURNAL_APPENDED) > 0;
         if (engine == null)
         {
             CloseHelper.close(errors, directory::removeAll);
@@ -498,11 +529,11 @@ final class Conductor
         }
         else
         {
-            connection.get().requestEngineClose();
+            engine.requestClose();
             pollUntil(engine::isClosed, closeTimeoutNs);
-            pollUntil(connection.get()::isDrained, CALLBACK_GRACE_NS);
+            pollUntil(client::isDrained, CALLBACK_GRACE_NS);
         }
-        final boolean isDrained = connection.get().isDrained();
+        final boolean isDrained = client.isDrained();
         directory.close();
         CloseHelper.close(errors, operations::close);
         registrations.close(completer::fail);
@@ -516,7 +547,7 @@ final class Conductor
         }
 
         CloseHelper.close(options.warmUp());
-        errors.log("Closed node " + Amounts.nodeId(connection.client().nodeId()) + ".");
+        errors.log("Closed node " + Amounts.nodeId(client.nodeId()) + ".");
         stopWorkers();
         CloseHelper.close(engine);
         isTerminated = true;
@@ -546,8 +577,7 @@ final class Conductor
         dispatcher.close();
         executors.close();
         errors.close();
-        connection.onClosed();
-        connection.client().close();
+        client.close();
     }
 
     private void pollUntil(final BooleanSupplier condition, final long timeoutNs)

@@ -4,6 +4,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
+import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.host.EventSource;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Signal;
@@ -34,7 +35,7 @@ final class ConductorLoop
      * @param idleNs returns the nanoseconds until the next cycle must run, even if there are no events.
      */
     ConductorLoop(
-        final EngineConnection connection,
+        final EngineClient client,
         final IntSupplier work,
         final LongSupplier idleNs,
         final BooleanSupplier needsTableEvents)
@@ -42,9 +43,9 @@ final class ConductorLoop
         this.work = work;
         this.idleNs = idleNs;
         this.needsTableEvents = needsTableEvents;
-        signal = connection.signal();
-        events = connection.events(EVENTS);
-        eventsWithTables = connection.events(EVENTS | ClientEvents.TABLE);
+        signal = client.signal();
+        events = client.events(EVENTS);
+        eventsWithTables = client.events(EVENTS | ClientEvents.TABLE);
     }
 
     /** Runs cycles on the calling thread until the conductor has terminated. */

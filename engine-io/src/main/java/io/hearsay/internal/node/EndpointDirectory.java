@@ -19,6 +19,7 @@ import io.hearsay.Member;
 import io.hearsay.TableFullException;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.SharedTable;
+import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.core.table.TableLimits;
 import io.hearsay.internal.host.Host;
 import org.agrona.DirectBuffer;
@@ -44,7 +45,7 @@ final class EndpointDirectory
         bytes -> bytes.length == Long.BYTES ? ByteBuffer.wrap(bytes).getLong() : 0);
 
     private final Host host;
-    private final ConnectionReference connection;
+    private final EngineClient client;
     private final Operations operations;
     private final FutureCompleter completer;
     private final TableReads<Long> reads;
@@ -70,15 +71,15 @@ final class EndpointDirectory
 
     EndpointDirectory(
         final Host host,
-        final ConnectionReference connection,
+        final EngineClient client,
         final Operations operations,
         final FutureCompleter completer)
     {
         this.host = host;
-        this.connection = connection;
+        this.client = client;
         this.operations = operations;
         this.completer = completer;
-        reads = new TableReads<>(TABLE_NAME, new Encoding<>(CLIENT_ID, () -> "an advertisement"), connection);
+        reads = new TableReads<>(TABLE_NAME, new Encoding<>(CLIENT_ID, () -> "an advertisement"), client);
         checkDeadlineNs = host.nanoTime();
     }
 
@@ -121,13 +122,13 @@ final class EndpointDirectory
 
     private boolean isServedByOther(final Long clientId)
     {
-        return clientId != null && clientId != connection.client().id() && connection.get().isAttached(clientId);
+        return clientId != null && clientId != client.id() && client.isAttached(clientId);
     }
 
     /** Returns true if a member advertises an endpoint. The local member does so as soon as it has a handler. */
     boolean isServedBy(final String name, final Member member)
     {
-        return member.nodeId() == connection.client().nodeId() && isServedLocally(name) ||
+        return member.nodeId() == client.nodeId() && isServedLocally(name) ||
             reads.contains(key(member.nodeId(), name));
     }
 
@@ -153,7 +154,7 @@ final class EndpointDirectory
         {
             waiters.add(new Waiter(deadlineNs, future));
             isChanged = true;
-            connection.wakeConductor();
+            client.wakePoller();
         }
         return future;
     }
@@ -200,16 +201,16 @@ final class EndpointDirectory
 
     private void update(final boolean mayTakeOver)
     {
-        if (isClosed || !connection.client().isConnected())
+        if (isClosed || !client.isConnected())
         {
             return;
         }
 
         if (obsoleteKeys.removeIf(key -> isServedByOther(reads.get(key)) || table().remove(key) > 0))
         {
-            connection.onTableWrite();
+            client.onTableWrite();
         }
-        final long nodeId = connection.client().nodeId();
+        final long nodeId = client.nodeId();
         served.forEach((name, advertisement) ->
         {
             final String key = key(nodeId, name);
@@ -227,7 +228,7 @@ final class EndpointDirectory
                 advertisement.onSettled = null;
             }
             else if (!advertisement.isStandby &&
-                (advertisement.onSettled != null || clientId == null || clientId != connection.client().id()))
+                (advertisement.onSettled != null || clientId == null || clientId != client.id()))
             {
                 advertise(advertisement);
             }
@@ -238,9 +239,9 @@ final class EndpointDirectory
     {
         final DirectBuffer key = new UnsafeBuffer(advertisement.key.getBytes(StandardCharsets.UTF_8));
         final UnsafeBuffer value = new UnsafeBuffer(new byte[Long.BYTES]);
-        value.putLong(0, connection.client().id(), ByteOrder.BIG_ENDIAN);
+        value.putLong(0, client.id(), ByteOrder.BIG_ENDIAN);
         final long result = table().putEphemeral(key, 0, key.capacity(), value, 0, Long.BYTES);
-        connection.onTableWrite();
+        client.onTableWrite();
         final Consumer<Throwable> onSettled = advertisement.onSettled;
         if (onSettled != null && result > 0)
         {
@@ -259,7 +260,7 @@ final class EndpointDirectory
 
     private SharedTable table()
     {
-        table = table == null ? connection.get().table(TABLE_NAME) : table;
+        table = table == null ? client.reservedTable(TABLE_NAME) : table;
         return table;
     }
 

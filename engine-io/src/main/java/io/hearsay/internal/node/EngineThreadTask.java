@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
+import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.engine.EngineTask;
 import io.hearsay.internal.host.Host;
 
@@ -25,7 +26,7 @@ final class EngineThreadTask implements EngineTask, WorkerHost
     /** A worker is blocked once this many checks have found it in the same call. A process pause counts only once. */
     private static final int BLOCKED_CHECKS = 3;
 
-    private final ConnectionReference connection;
+    private final EngineClient client;
     private final Workers workers;
     private final IntSupplier work;
     private final LongSupplier idleNs;
@@ -62,9 +63,9 @@ final class EngineThreadTask implements EngineTask, WorkerHost
      * @param idleNs returns the nanoseconds until the next cycle must run, even if there are no events.
      */
     EngineThreadTask(
-        final ConnectionReference connection, final Workers workers, final IntSupplier work, final LongSupplier idleNs)
+        final EngineClient client, final Workers workers, final IntSupplier work, final LongSupplier idleNs)
     {
-        this.connection = connection;
+        this.client = client;
         this.workers = workers;
         this.work = work;
         this.idleNs = idleNs;
@@ -79,9 +80,9 @@ final class EngineThreadTask implements EngineTask, WorkerHost
         }
         else
         {
-            worker.sharedWaker = connection::wakeConductor;
+            worker.sharedWaker = client::wakePoller;
             guests.add(new Guest(name, worker));
-            connection.wakeConductor();
+            client.wakePoller();
         }
     }
 
@@ -116,7 +117,7 @@ final class EngineThreadTask implements EngineTask, WorkerHost
 
     private int poll()
     {
-        token = connection.get().signal().prepare();
+        token = client.signal().prepare();
         isPolling = true;
         try
         {
@@ -182,7 +183,7 @@ final class EngineThreadTask implements EngineTask, WorkerHost
     @Override
     public long idleNs()
     {
-        return !isRemoved && connection.get().signal().prepare() == token ? Math.max(0, idleNs.getAsLong()) : 0;
+        return !isRemoved && client.signal().prepare() == token ? Math.max(0, idleNs.getAsLong()) : 0;
     }
 
     @Override

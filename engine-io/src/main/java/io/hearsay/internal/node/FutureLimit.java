@@ -2,6 +2,8 @@ package io.hearsay.internal.node;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
+import io.hearsay.internal.client.EngineClient;
+
 /**
  * Limits the heap that a node's incomplete futures occupy. The engine's buffers cannot limit it, because a receipt or a
  * request stays pending after its message has left them. Concurrent callers can exceed the limit by one future each.
@@ -15,14 +17,14 @@ final class FutureLimit
     /** A pending request occupies as much heap as this many receipts. */
     static final int REQUEST_WEIGHT = 4;
 
-    private final ConnectionReference connection;
+    private final EngineClient client;
     private final FutureCompleter completer;
     private final Workers workers;
     private final AtomicInteger pendingWeight = new AtomicInteger();
 
-    FutureLimit(final ConnectionReference connection, final FutureCompleter completer, final Workers workers)
+    FutureLimit(final EngineClient client, final FutureCompleter completer, final Workers workers)
     {
-        this.connection = connection;
+        this.client = client;
         this.completer = completer;
         this.workers = workers;
     }
@@ -48,6 +50,6 @@ final class FutureLimit
     {
         final int count = pendingWeight.get() + completer.queuedCount();
         return count >= MAX_INCOMPLETE && (count >= 2 * MAX_INCOMPLETE || !workers.isCurrentThread()) &&
-            !connection.get().isEngineThread();
+            !client.isEngineThread();
     }
 }

@@ -5,10 +5,13 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 import io.hearsay.Health;
 import io.hearsay.engine.CloseReason;
+import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.launch.EmbeddedEngine;
 import io.hearsay.internal.shm.HeartbeatMonitor;
 import io.hearsay.internal.status.HealthLine;
 import org.agrona.ErrorHandler;
@@ -22,7 +25,10 @@ final class HealthMonitor
 {
     private static final long ENGINE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(3);
 
-    private final ConnectionReference connection;
+    private final EngineClient client;
+
+    /** Supplies the engine that the node owns, or null if the node is attached to another engine. */
+    private final Supplier<EmbeddedEngine> ownedEngine;
     private final Dispatcher dispatcher;
     private final ExecutorMailboxes executors;
     private final FutureCompleter completer;
@@ -34,14 +40,16 @@ final class HealthMonitor
     private volatile boolean isReceiving = true;
 
     HealthMonitor(
-        final ConnectionReference connection,
+        final EngineClient client,
+        final Supplier<EmbeddedEngine> ownedEngine,
         final Dispatcher dispatcher,
         final ExecutorMailboxes executors,
         final FutureCompleter completer,
         final ErrorHandler errors,
         final long nowNs)
     {
-        this.connection = connection;
+        this.client = client;
+        this.ownedEngine = ownedEngine;
         this.executors = executors;
         this.dispatcher = dispatcher;
         this.completer = completer;
@@ -52,12 +60,16 @@ final class HealthMonitor
     void update(final long nowNs, final long gapCount, final boolean hasPollFailed)
     {
         isPollFailing = hasPollFailed;
-        isEngineStuck = !engineProgress.isAlive(connection.get().counter(CounterDescriptor.DUTY_CYCLES), nowNs);
+        isEngineStuck = !engineProgress.isAlive(counter(CounterDescriptor.DUTY_CYCLES), nowNs);
         isReceiving = !isPollFailing && !isEngineStuck && !isLagging();
 
         final List<String> problems = deliveryProblems();
-        connection.get().setCounter(CounterDescriptor.DELIVERY_PROBLEMS, problems.size());
-        connection.get().setCounter(CounterDescriptor.DELIVERY_GAPS, gapCount);
+        final EmbeddedEngine engine = ownedEngine.get();
+        if (engine != null)
+        {
+            engine.counterReader().set(CounterDescriptor.DELIVERY_PROBLEMS, problems.size());
+            engine.counterReader().set(CounterDescriptor.DELIVERY_GAPS, gapCount);
+        }
         for (final String problem : new LinkedHashSet<>(problems))
         {
             // Two listeners of the same topic have the same description.
@@ -72,7 +84,7 @@ final class HealthMonitor
     /** Returns true if messages currently reach the listeners that are not blocked. */
     boolean isReceiving()
     {
-        return isReceiving && connection.client().isConnected();
+        return isReceiving && client.isConnected();
     }
 
     /** Returns true if the latest update has found a problem with delivery. */
@@ -84,13 +96,20 @@ final class HealthMonitor
     Health health()
     {
         final List<String> problems = deliveryProblems();
-        problems.addAll(HealthLine.engineProblems(connection.get()::counter));
-        if (problems.isEmpty() && !connection.client().isConnected())
+        problems.addAll(HealthLine.engineProblems(this::counter));
+        if (problems.isEmpty() && !client.isConnected())
         {
             problems.add("the client is not attached to the engine");
         }
 
         return new HealthReport(problems);
+    }
+
+    /** Reads an owned engine directly, so that its counters are available while the client is disconnected. */
+    private long counter(final CounterDescriptor descriptor)
+    {
+        final EmbeddedEngine engine = ownedEngine.get();
+        return engine == null ? client.counter(descriptor) : engine.counterReader().get(descriptor);
     }
 
     private boolean isLagging()
@@ -120,7 +139,7 @@ final class HealthMonitor
         {
             problems.add("polling the engine is failing");
         }
-        final CloseReason reason = connection.get().evictionReason();
+        final CloseReason reason = client.evictionReason();
         if (reason != null)
         {
             problems.add("the client is reattaching after a disconnection: " + reason);

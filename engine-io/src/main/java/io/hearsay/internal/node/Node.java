@@ -1,5 +1,16 @@
 package io.hearsay.internal.node;
 
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+import java.util.stream.Stream;
+
 import io.hearsay.BackPressureException;
 import io.hearsay.Codec;
 import io.hearsay.Endpoint;
@@ -14,33 +25,23 @@ import io.hearsay.Table;
 import io.hearsay.Topic;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.TopicName;
+import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.core.table.TableLimits;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.member.MemberSnapshot;
-
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
-import java.util.function.LongPredicate;
-import java.util.stream.Stream;
 
 /** Implements {@link Hearsay}. */
 public final class Node implements Hearsay
 {
     private final Host host;
     private final Conductor conductor;
-    private final ConnectionReference connection;
+    private final EngineClient client;
 
     Node(final NodeOptions options)
     {
         host = options.host();
         conductor = new Conductor(options);
-        connection = conductor.connection;
+        client = conductor.client;
     }
 
     @Override
@@ -72,13 +73,13 @@ public final class Node implements Hearsay
     public <T> Topic<T> topic(final String name, final Codec<T> codec)
     {
         return new NodeTopic<>(
-            TopicName.of(name), codec, connection, conductor.operations, conductor.subscriptions, conductor.gaps);
+            TopicName.of(name), codec, client, conductor.operations, conductor.subscriptions, conductor.gaps);
     }
 
     @Override
     public <V> Table<V> table(final String name, final Codec<V> codec)
     {
-        return new NodeTable<>(name, codec, connection, conductor.operations, conductor.subscriptions);
+        return new NodeTable<>(name, codec, client, conductor.operations, conductor.subscriptions);
     }
 
     @Override
@@ -97,8 +98,8 @@ public final class Node implements Hearsay
     @Override
     public Member self()
     {
-        final GossipEngine engine = connection.get().engine();
-        final long nodeId = engine == null ? connection.client().nodeId() : engine.nodeId();
+        final GossipEngine engine = conductor.engine();
+        final long nodeId = engine == null ? client.nodeId() : engine.nodeId();
         return Stream.concat(allMembers().stream(), conductor.members.present().stream())
             .filter(member -> member.nodeId() == nodeId).findFirst()
             .orElseGet(() -> MemberSnapshot.unknown(nodeId, Member.State.ALIVE));
@@ -143,23 +144,22 @@ public final class Node implements Hearsay
     @Override
     public boolean awaitMembers(final int count, final Duration timeout)
     {
-        final GossipEngine engine = connection.get().engine();
+        final GossipEngine engine = conductor.engine();
         final long timeoutNs = TimeUnit.NANOSECONDS.convert(timeout);
         return engine == null ?
-            connection.client().awaitMembers(count, timeoutNs) : engine.awaitMembers(count, timeoutNs);
+            client.awaitMembers(count, timeoutNs) : engine.awaitMembers(count, timeoutNs);
     }
 
     @Override
     public boolean awaitInitialSync(final Duration timeout)
     {
-        return connection.get().table(TableLimits.RESERVED_PREFIX)
+        return client.reservedTable(TableLimits.RESERVED_PREFIX)
             .awaitInitialSync(TimeUnit.NANOSECONDS.convert(timeout));
     }
 
-    @Override
-    public GossipEngine engine()
+    GossipEngine engine()
     {
-        final GossipEngine engine = connection.get().engine();
+        final GossipEngine engine = conductor.engine();
         if (engine == null)
         {
             throw new IllegalStateException(
@@ -183,7 +183,7 @@ public final class Node implements Hearsay
     /** Returns true if the node is running and messages reach its listeners without much delay. Does not block. */
     public boolean isReceiving()
     {
-        return connection.isSet() && conductor.monitor.isReceiving() && conductor.operations.isAccepting();
+        return client.isStarted() && conductor.monitor.isReceiving() && conductor.operations.isAccepting();
     }
 
     /**
@@ -194,7 +194,7 @@ public final class Node implements Hearsay
     public <T> CompletableFuture<Void> publishWithoutBlocking(
         final Topic<T> topic, final T value, final Consumer<Throwable> onFailure)
     {
-        final NodeFuture<Receipt> receipt = connection.isSet() ? ((NodeTopic<T>)topic).publishWithoutBlocking(value) :
+        final NodeFuture<Receipt> receipt = client.isStarted() ? ((NodeTopic<T>)topic).publishWithoutBlocking(value) :
             conductor.operations.failed(new BackPressureException("The node has not been started."));
         return conductor.operations.onFailure(receipt, onFailure);
     }
@@ -211,8 +211,8 @@ public final class Node implements Hearsay
      */
     private List<Member> allMembers()
     {
-        final GossipEngine engine = connection.get().engine();
-        final List<Member> listed = engine == null ? connection.client().members() : engine.members();
+        final GossipEngine engine = conductor.engine();
+        final List<Member> listed = engine == null ? client.members() : engine.members();
         return listed.isEmpty() ?
             listed : Stream.concat(listed.stream(), conductor.members.present().stream()).distinct().toList();
     }

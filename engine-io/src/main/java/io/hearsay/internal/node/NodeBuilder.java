@@ -6,20 +6,22 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
+import io.hearsay.Discovery;
 import io.hearsay.Hearsay;
 import io.hearsay.HearsayBuilder;
-import io.hearsay.engine.GossipEngine;
+import io.hearsay.internal.core.config.EngineProperty;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.launch.EngineInputs;
 import org.agrona.ErrorHandler;
 
-/** Implements {@link HearsayBuilder}. The engine's context validates and stores all options of the engine. */
+/** Implements {@link HearsayBuilder}. {@link EngineInputs} validates and stores all options of the engine. */
 public final class NodeBuilder implements HearsayBuilder
 {
     static final long DEFAULT_MAX_BLOCK_NS = TimeUnit.SECONDS.toNanos(10);
 
     private final Host host = Host.CURRENT.get();
-    private final GossipEngine.Context context = new GossipEngine.Context();
+    private final EngineInputs inputs = new EngineInputs(host::property);
     private long maxBlockNs = DEFAULT_MAX_BLOCK_NS;
     private ErrorHandler errorHandler;
     private Path attachedDirectory;
@@ -27,12 +29,72 @@ public final class NodeBuilder implements HearsayBuilder
     private boolean usesEngineThread;
     private boolean isUsed;
 
-    @Override
-    public HearsayBuilder engine(final Consumer<GossipEngine.Context> customizer)
+    NodeBuilder()
+    {
+        EngineProperty.requireKnown(System.getProperties().stringPropertyNames());
+    }
+
+    /** Returns the options of the engine to a caller that is about to change them. */
+    EngineInputs engineOptions()
     {
         requireUnused();
-        customizer.accept(context);
         hasEngineOptions = true;
+        return inputs;
+    }
+
+    @Override
+    public HearsayBuilder discovery(final Discovery discovery)
+    {
+        engineOptions().discovery(discovery);
+        return this;
+    }
+
+    @Override
+    public HearsayBuilder keyFile(final Path... files)
+    {
+        engineOptions().keyFile(files);
+        return this;
+    }
+
+    @Override
+    public HearsayBuilder key(final byte[] key)
+    {
+        engineOptions().key(key);
+        return this;
+    }
+
+    @Override
+    public HearsayBuilder passphrase(final String passphrase)
+    {
+        engineOptions().passphrase(passphrase.toCharArray());
+        return this;
+    }
+
+    @Override
+    public HearsayBuilder passphraseFile(final Path file)
+    {
+        engineOptions().passphraseFile(file);
+        return this;
+    }
+
+    @Override
+    public HearsayBuilder insecure(final boolean isInsecure)
+    {
+        engineOptions().insecure(isInsecure);
+        return this;
+    }
+
+    @Override
+    public HearsayBuilder option(final String key, final String text)
+    {
+        engineOptions().set(key, text);
+        return this;
+    }
+
+    @Override
+    public HearsayBuilder option(final String key, final long value)
+    {
+        engineOptions().set(key, value);
         return this;
     }
 
@@ -79,16 +141,21 @@ public final class NodeBuilder implements HearsayBuilder
 
     private NodeOptions embeddedOptions()
     {
+        if (inputs.isExternalAgent())
+        {
+            throw new IllegalArgumentException("A Hearsay node does not support externalAgent(true). Run the " +
+                "engine with GossipEngine.launch, and use HearsayBuilder.attach to connect the node to it.");
+        }
         if (errorHandler != null)
         {
-            context.errorHandler(errorHandler);
+            inputs.errorHandler(errorHandler);
         }
-        final GossipEngine.Context engineContext = context;
-        final EngineAccess.Options options = EngineAccess.get().conclude(engineContext);
-        return new NodeOptions(host, options.settings(), options.errorHandler(), maxBlockNs,
+        inputs.conclude();
+        return new NodeOptions(host, inputs.settings(), inputs.errorHandler(), maxBlockNs,
             usesEngineThread && host == Host.REAL,
-            options.hasWarmUp() && host == Host.REAL ? new WarmUp(NodeBuilder::new, options.algorithm()) : null,
-            (client, errors) -> EngineAccess.get().launch(engineContext, client, errors));
+            inputs.hasWarmUp() && host == Host.REAL ? new WarmUp(NodeBuilder::new, inputs.algorithm()) : null,
+            inputs,
+            null);
     }
 
     private NodeOptions attachedOptions()
@@ -98,9 +165,7 @@ public final class NodeBuilder implements HearsayBuilder
             throw new IllegalArgumentException("Engine options have no effect on a node that attaches to the engine " +
                 "in " + attachedDirectory + ". Set them in the process that runs the engine.");
         }
-        final Path directory = attachedDirectory;
-        return new NodeOptions(host, new Settings(), errorHandler, maxBlockNs, false, null,
-            (client, errors) -> EngineAccess.get().attach(directory, client, host));
+        return new NodeOptions(host, new Settings(), errorHandler, maxBlockNs, false, null, null, attachedDirectory);
     }
 
     private void requireUnused()

@@ -1,10 +1,10 @@
 package io.hearsay.internal.node;
 
-import java.util.function.BiFunction;
+import java.nio.file.Path;
 
-import io.hearsay.engine.ClientContext;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.launch.EngineInputs;
 import org.agrona.ErrorHandler;
 
 /**
@@ -12,7 +12,7 @@ import org.agrona.ErrorHandler;
  *
  * @param settings     the options of the node's engine, or the defaults if the node attaches to another engine.
  * @param errorHandler the application's error handler, or null to log errors.
- * @param connector    launches or attaches to the engine, given the client options and the handler for its errors.
+ * @param engine       the options of the engine to launch, or null if the node attaches to another engine.
  */
 record NodeOptions(
     Host host,
@@ -21,6 +21,7 @@ record NodeOptions(
     long maxBlockNs,
     boolean usesEngineThread,
     WarmUp warmUp,
-    BiFunction<ClientContext, ErrorHandler, EngineConnection> connector)
+    EngineInputs engine,
+    Path attachedDirectory)
 {
 }

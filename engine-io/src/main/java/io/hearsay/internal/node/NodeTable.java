@@ -16,6 +16,7 @@ import io.hearsay.Receipt;
 import io.hearsay.Subscription;
 import io.hearsay.Table;
 import io.hearsay.engine.SharedTable;
+import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.core.table.TableLimits;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -27,7 +28,7 @@ final class NodeTable<V> implements Table<V>
 
     private final String name;
     private final Encoding<V> encoding;
-    private final ConnectionReference connection;
+    private final EngineClient client;
     private final Operations operations;
     private final Subscriptions subscriptions;
     private final TableReads<V> reads;
@@ -45,17 +46,17 @@ final class NodeTable<V> implements Table<V>
     NodeTable(
         final String name,
         final Codec<V> codec,
-        final ConnectionReference connection,
+        final EngineClient client,
         final Operations operations,
         final Subscriptions subscriptions)
     {
         TableLimits.requireValidName(name);
         this.name = name;
-        this.connection = connection;
+        this.client = client;
         this.operations = operations;
         this.subscriptions = subscriptions;
         encoding = new Encoding<>(codec, () -> "a value of table \"" + name + "\"");
-        reads = new TableReads<>(name, encoding, connection);
+        reads = new TableReads<>(name, encoding, client);
         view = new TableMap<>(
             reads,
             (key, value) -> writeOrThrow(key, encoding.encode(value), NodeTable::offerPut),
@@ -128,7 +129,7 @@ final class NodeTable<V> implements Table<V>
     private Subscription add(final Consumer<? super Change<V>> listener, final Executor executor)
     {
         Objects.requireNonNull(listener, "listener");
-        return subscriptions.watch(name, () -> connection.get().table(name), encoding, executor, listener);
+        return subscriptions.watch(name, () -> client.reservedTable(name), encoding, executor, listener);
     }
 
     private static long offerPut(final SharedTable table, final DirectBuffer key, final DirectBuffer value)
@@ -176,9 +177,9 @@ final class NodeTable<V> implements Table<V>
         {
             synchronized (reads)
             {
-                writer = writer == null ? connection.get().table(name) : writer;
+                writer = writer == null ? client.reservedTable(name) : writer;
                 final long result = write.offer(writer, keyBuffer, valueBuffer);
-                connection.onTableWrite();
+                client.onTableWrite();
                 return result;
             }
         };

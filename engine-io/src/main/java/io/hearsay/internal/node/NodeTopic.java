@@ -13,6 +13,7 @@ import io.hearsay.Subscription;
 import io.hearsay.Topic;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.TopicName;
+import io.hearsay.internal.client.EngineClient;
 import org.agrona.DirectBuffer;
 
 /** Implements {@link Topic}. */
@@ -20,7 +21,7 @@ final class NodeTopic<T> implements Topic<T>
 {
     private final TopicName name;
     private final Encoding<T> encoding;
-    private final ConnectionReference connection;
+    private final EngineClient client;
     private final Operations operations;
     private final Subscriptions subscriptions;
     private final GapListeners gaps;
@@ -28,13 +29,13 @@ final class NodeTopic<T> implements Topic<T>
     NodeTopic(
         final TopicName name,
         final Codec<T> codec,
-        final ConnectionReference connection,
+        final EngineClient client,
         final Operations operations,
         final Subscriptions subscriptions,
         final GapListeners gaps)
     {
         this.name = name;
-        this.connection = connection;
+        this.client = client;
         this.operations = operations;
         this.subscriptions = subscriptions;
         this.gaps = gaps;
@@ -81,7 +82,7 @@ final class NodeTopic<T> implements Topic<T>
         final DirectBuffer payload = encoding.encode(name, value);
         gaps.onSending(member);
         final long result = operations.offer(
-            () -> connection.client().offerTo(member.nodeId(), payload, 0, payload.capacity(), name.number()),
+            () -> client.offerTo(member.nodeId(), payload, 0, payload.capacity(), name.number()),
             Long.MAX_VALUE);
         if (result < 0)
         {
@@ -110,7 +111,7 @@ final class NodeTopic<T> implements Topic<T>
 
     private long offer(final DirectBuffer payload)
     {
-        return connection.client().offer(payload, 0, payload.capacity(), name.number());
+        return client.offer(payload, 0, payload.capacity(), name.number());
     }
 
     private String explainTooLong(final DirectBuffer payload)

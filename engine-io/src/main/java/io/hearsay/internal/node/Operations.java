@@ -1,19 +1,5 @@
 package io.hearsay.internal.node;
 
-import io.hearsay.BackPressureException;
-import io.hearsay.HearsayException;
-import io.hearsay.NodeClosedException;
-import io.hearsay.NotConfirmedException;
-import io.hearsay.Receipt;
-import io.hearsay.TableFullException;
-import io.hearsay.engine.GossipClient;
-import io.hearsay.engine.OfferResult;
-import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.host.Host;
-import io.hearsay.internal.host.Wait;
-import io.hearsay.internal.shm.ReceiptOutcome;
-import org.agrona.ErrorHandler;
-
 import java.util.Iterator;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -25,7 +11,23 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.LongToIntFunction;
 import java.util.function.Supplier;
+
+import io.hearsay.BackPressureException;
+import io.hearsay.HearsayException;
+import io.hearsay.NodeClosedException;
+import io.hearsay.NotConfirmedException;
+import io.hearsay.Receipt;
+import io.hearsay.TableFullException;
+import io.hearsay.engine.GossipClient;
+import io.hearsay.engine.OfferResult;
+import io.hearsay.internal.client.EngineClient;
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.host.Host;
+import io.hearsay.internal.host.Wait;
+import io.hearsay.internal.shm.ReceiptOutcome;
+import org.agrona.ErrorHandler;
 
 /**
  * Offers a node's messages and table writes to the engine, and tracks their receipts. Any thread may start an
@@ -46,7 +48,10 @@ final class Operations
         ", too many receipts and requests are pending, or the node is not attached to its engine.";
 
     private final Host host;
-    private final ConnectionReference connection;
+    private final EngineClient client;
+
+    /** Returns the {@link ReceiptOutcome} of the message that ends at a position. */
+    private final LongToIntFunction outcomes;
     private final FutureCompleter completer;
     private final FutureLimit futureLimit;
     private final ErrorHandler errors;
@@ -79,12 +84,14 @@ final class Operations
 
     Operations(
         final NodeOptions options,
-        final ConnectionReference connection,
+        final EngineClient client,
+        final LongToIntFunction outcomes,
         final FutureCompleter completer,
         final FutureLimit futureLimit,
         final ErrorHandler errors)
     {
-        this.connection = connection;
+        this.client = client;
+        this.outcomes = outcomes;
         this.completer = completer;
         this.futureLimit = futureLimit;
         this.errors = errors;
@@ -136,9 +143,9 @@ final class Operations
             new PendingReceipt(position, startNs + excessNs + receiptTimeoutNs, new NodeFuture<>(host));
         futureLimit.onPending(1);
         added.add(receipt);
-        if (connection.get().outcome(position) != ReceiptOutcome.PENDING)
+        if (outcomes.applyAsInt(position) != ReceiptOutcome.PENDING)
         {
-            connection.wakeConductor(); // The engine's wake-up may have come before the receipt was added.
+            client.wakePoller(); // The engine's wake-up may have come before the receipt was added.
         }
         // Fail the future here, because a concurrent close() may have missed it when failing all pending futures.
         if (isClosed)
@@ -212,7 +219,7 @@ final class Operations
     String explainTooLong(final int length, final int overhead)
     {
         return "The encoded value is too long: it has " + length + " bytes, but the limit is " +
-            (connection.client().maxMessageLength() - overhead) + ". Increase hearsay.publicationRingLength.";
+            (client.maxMessageLength() - overhead) + ". Increase hearsay.publicationRingLength.";
     }
 
     /**
@@ -241,10 +248,10 @@ final class Operations
         {
             final boolean isLimited = hasFuture && futureLimit.isReached();
             final long result =
-                connection.client().isConnected() && !isLimited ? action.getAsLong() : GossipClient.BACK_PRESSURED;
+                client.isConnected() && !isLimited ? action.getAsLong() : GossipClient.BACK_PRESSURED;
             if (result == GossipClient.BACK_PRESSURED)
             {
-                final Wait wait = connection.get().spaceWait();
+                final Wait wait = client.spaceWait();
                 token = (isLimited ? wait.polling() : wait).pause(token, startNs, Math.min(timeoutNs, maxBlockNs));
             }
             if (result != GossipClient.BACK_PRESSURED || token == Wait.EXPIRED)
@@ -280,7 +287,7 @@ final class Operations
 
     boolean hasPending()
     {
-        return hasPendingReceipts() || connection.get().hasPendingRequests();
+        return hasPendingReceipts() || client.hasPendingRequests();
     }
 
     boolean hasPendingReceipts()
@@ -310,7 +317,7 @@ final class Operations
         NotConfirmedException failure = null;
         for (PendingReceipt receipt = receipts.peek(); receipt != null; receipt = receipts.peek())
         {
-            final int outcome = connection.get().outcome(receipt.position);
+            final int outcome = outcomes.applyAsInt(receipt.position);
             if (ReceiptOutcome.isConfirmed(outcome))
             {
                 completer.submit(receipt.future, () -> new Confirmation(ReceiptOutcome.memberCount(outcome)), null);
@@ -347,7 +354,7 @@ final class Operations
         }
 
         final int memberCount = ReceiptOutcome.memberCount(outcome);
-        final int minMembers = connection.client().minMembers();
+        final int minMembers = client.minMembers();
         if (memberCount > 0 && memberCount < minMembers)
         {
             return "Delivery was not confirmed: too few members acknowledged the message (" + memberCount +
@@ -363,7 +370,7 @@ final class Operations
     void stopAccepting()
     {
         isAccepting = false;
-        connection.wakeConductor();
+        client.wakePoller();
     }
 
     boolean isAccepting()
@@ -379,12 +386,11 @@ final class Operations
         {
             pollReceipts(host.nanoTime());
             // Close the client before failing the pending requests, so that no request can be accepted afterwards.
-            connection.onClosed();
-            connection.client().close();
+            client.close();
         }
         finally
         {
-            connection.get().failPendingRequests();
+            client.failPendingRequests();
             final NotConfirmedException failure = new NotConfirmedException(CLOSED);
             while (!receipts.isEmpty())
             {

@@ -19,7 +19,7 @@ final class Registrations
     private final Dispatcher dispatcher;
     private final ExecutorMailboxes executors;
     private final FutureCompleter completer;
-    private final Runnable wakeConductor;
+    private final Runnable wakePoller;
     private final Set<NodeFuture<Void>> unready = new LinkedHashSet<>();
     private volatile boolean isClosed;
 
@@ -50,7 +50,7 @@ final class Registrations
         Registration onClose(final Runnable action)
         {
             remover = action;
-            wakeConductor();
+            wakePoller();
             return this;
         }
 
@@ -76,12 +76,12 @@ final class Registrations
                     completer.submit(ready, null, failure == null ? null : () -> failure);
                 }
             }
-            wakeConductor();
+            wakePoller();
         }
 
-        void wakeConductor()
+        void wakePoller()
         {
-            wakeConductor.run();
+            wakePoller.run();
         }
 
         /** Queues a call that is skipped if the subscription ends first. */
@@ -114,7 +114,7 @@ final class Registrations
                 {
                     unready.remove(ready);
                 }
-                wakeConductor();
+                wakePoller();
                 ready().cancel(false);
             }
         }
@@ -125,9 +125,9 @@ final class Registrations
         final Dispatcher dispatcher,
         final ExecutorMailboxes executors,
         final FutureCompleter completer,
-        final Runnable wakeConductor)
+        final Runnable wakePoller)
     {
-        this.wakeConductor = wakeConductor;
+        this.wakePoller = wakePoller;
         this.host = host;
         this.dispatcher = dispatcher;
         this.executors = executors;

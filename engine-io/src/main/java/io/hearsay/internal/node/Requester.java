@@ -21,6 +21,7 @@ import io.hearsay.RemoteFailureException;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.ResponseHandler;
 import io.hearsay.engine.TopicName;
+import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.member.MemberSnapshot;
 import org.agrona.DirectBuffer;
@@ -32,7 +33,7 @@ final class Requester
     private static final int HEADER_LENGTH = 16;
 
     private final Host host;
-    private final ConnectionReference connection;
+    private final EngineClient client;
     private final Operations operations;
     private final FutureCompleter completer;
     private final FutureLimit futureLimit;
@@ -49,7 +50,7 @@ final class Requester
 
     Requester(
         final Host host,
-        final ConnectionReference connection,
+        final EngineClient client,
         final Operations operations,
         final FutureCompleter completer,
         final FutureLimit futureLimit,
@@ -57,7 +58,7 @@ final class Requester
         final MemberListeners members)
     {
         this.host = host;
-        this.connection = connection;
+        this.client = client;
         this.operations = operations;
         this.completer = completer;
         this.futureLimit = futureLimit;
@@ -71,7 +72,7 @@ final class Requester
     {
         final int overhead = HEADER_LENGTH + name.prefixLength();
         final int length = payload.capacity() - name.prefixLength();
-        if (length > connection.client().maxMessageLength() - overhead)
+        if (length > client.maxMessageLength() - overhead)
         {
             throw new IllegalArgumentException(operations.explainTooLong(length, overhead));
         }
@@ -82,7 +83,7 @@ final class Requester
 
     List<Member> servers(final TopicName name)
     {
-        return connection.client().members().stream()
+        return client.members().stream()
             .filter(member -> member.isPresent() && directory.isServedBy(name.toString(), member))
             .sorted(MemberSnapshot.OLDEST_FIRST).toList();
     }
@@ -108,7 +109,7 @@ final class Requester
 
         final DirectBuffer payload = request.payload;
         final long result = operations.offerWithFuture(
-            () -> connection.client().request(
+            () -> client.request(
                 member.nodeId(), payload, 0, payload.capacity(), request.name.number(), remainingNs(request), handler),
             completer.mayBlock() ? remainingNs(request) : 0);
         if (result >= 0)

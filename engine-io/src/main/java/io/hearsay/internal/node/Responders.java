@@ -16,6 +16,7 @@ import io.hearsay.engine.MessageHandler;
 import io.hearsay.engine.MessageHeader;
 import io.hearsay.engine.OfferResult;
 import io.hearsay.engine.TopicName;
+import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.node.Registrations.Registration;
@@ -33,7 +34,7 @@ final class Responders implements MessageHandler
     private static final int MAX_UNSENT_FAILURES = 4096;
 
     private final Host host;
-    private final ConnectionReference connection;
+    private final EngineClient client;
     private final Operations operations;
     private final Registrations registrations;
     private final EndpointDirectory directory;
@@ -51,14 +52,14 @@ final class Responders implements MessageHandler
 
     Responders(
         final Host host,
-        final ConnectionReference connection,
+        final EngineClient client,
         final Operations operations,
         final Registrations registrations,
         final EndpointDirectory directory,
         final ErrorHandler callbackErrors)
     {
         this.host = host;
-        this.connection = connection;
+        this.client = client;
         this.operations = operations;
         this.registrations = registrations;
         this.directory = directory;
@@ -204,7 +205,7 @@ final class Responders implements MessageHandler
         // An interrupted thread would not retry during back pressure.
         final boolean isInterrupted = Thread.interrupted();
         final long result = operations.offer(
-            () -> connection.client().respond(request, bytes, 0, bytes.capacity()), deadlineNs - host.nanoTime());
+            () -> client.respond(request, bytes, 0, bytes.capacity()), deadlineNs - host.nanoTime());
         if (result < 0)
         {
             fail(request, "the response of " + bytes.capacity() + " bytes could not be sent: " +
@@ -224,13 +225,13 @@ final class Responders implements MessageHandler
 
     private void decline(final MessageHeader request)
     {
-        unsentFailures.offer(() -> connection.client().declineRequest(request));
-        connection.wakeConductor();
+        unsentFailures.offer(() -> client.declineRequest(request));
+        client.wakePoller();
     }
 
     private void fail(final MessageHeader request, final String reason)
     {
-        unsentFailures.offer(() -> connection.client().failRequest(request, reason));
-        connection.wakeConductor();
+        unsentFailures.offer(() -> client.failRequest(request, reason));
+        client.wakePoller();
     }
 }

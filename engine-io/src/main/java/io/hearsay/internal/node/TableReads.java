@@ -11,6 +11,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
 import io.hearsay.engine.SharedTable;
+import io.hearsay.internal.client.ClientTable;
+import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.shm.ReadStamp;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -29,7 +31,7 @@ final class TableReads<V>
 
     private final String name;
     private final Encoding<V> encoding;
-    private final ConnectionReference connection;
+    private final EngineClient client;
     private final ConcurrentHashMap<String, Cached<V>> cache = new ConcurrentHashMap<>();
     private final Queue<Reader> idleReaders = new ConcurrentLinkedQueue<>();
     private final AtomicInteger sweepSize = new AtomicInteger(MIN_SWEEP_SIZE);
@@ -41,7 +43,7 @@ final class TableReads<V>
         private final V value;
 
         /** A table generation that was read before the stamp was found to be current. */
-        private volatile long generation = ConnectionReference.NO_GENERATION;
+        private volatile long generation = EngineClient.NO_GENERATION;
 
         Cached(final ReadStamp stamp, final byte[] bytes, final V value)
         {
@@ -54,7 +56,7 @@ final class TableReads<V>
         {
             if (generation == currentGeneration)
             {
-                return currentGeneration != ConnectionReference.NO_GENERATION || stamp.isCurrent();
+                return currentGeneration != EngineClient.NO_GENERATION || stamp.isCurrent();
             }
             if (!stamp.isCurrent())
             {
@@ -69,15 +71,15 @@ final class TableReads<V>
     {
     }
 
-    private record Reader(SharedTable table, ExpandableArrayBuffer buffer)
+    private record Reader(ClientTable table, ExpandableArrayBuffer buffer)
     {
     }
 
-    TableReads(final String name, final Encoding<V> encoding, final ConnectionReference connection)
+    TableReads(final String name, final Encoding<V> encoding, final EngineClient client)
     {
         this.name = name;
         this.encoding = encoding;
-        this.connection = connection;
+        this.client = client;
     }
 
     /** Returns false if a key has an unpaired surrogate, which UTF-8 would turn into a different key. */
@@ -96,7 +98,7 @@ final class TableReads<V>
     V get(final String key)
     {
         final Cached<V> cached = cache.get(key);
-        return cached != null && cached.isCurrent(connection.tableGeneration()) ?
+        return cached != null && cached.isCurrent(client.tableGeneration()) ?
             cached.value : refresh(key, cached);
     }
 
@@ -177,7 +179,7 @@ final class TableReads<V>
         {
             final int length = reader.table.get(keyBytes, 0, keyBytes.capacity(), reader.buffer, 0);
             return length == SharedTable.NO_VALUE ? null :
-                new Copy(connection.get().lastRead(reader.table), Encoding.copy(reader.buffer, 0, length));
+                new Copy(reader.table.lastRead(), Encoding.copy(reader.buffer, 0, length));
         });
     }
 
@@ -185,11 +187,11 @@ final class TableReads<V>
     {
         final Reader idle = idleReaders.poll();
         final Reader reader =
-            idle == null ? new Reader(connection.get().table(name), new ExpandableArrayBuffer()) : idle;
+            idle == null ? new Reader(client.reservedTable(name), new ExpandableArrayBuffer()) : idle;
         final T result = query.apply(reader);
         idleReaders.add(reader);
         // A closed client reads an empty table, which must not be mistaken for the actual contents.
-        connection.requireNotClosed();
+        client.requireNotClosed();
         return result;
     }
 }

@@ -199,7 +199,7 @@ final class TableSubscription<V> implements ChangeHandler
             {
                 if (queuedCount.decrementAndGet() == 0)
                 {
-                    registration.wakeConductor();
+                    registration.wakePoller();
                 }
             }
         });

@@ -24,6 +24,7 @@ import io.hearsay.Member;
 import io.hearsay.Message;
 import io.hearsay.Table;
 import io.hearsay.Topic;
+import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.host.Host;
 import org.agrona.IoUtil;
@@ -151,7 +152,8 @@ final class WarmUp implements AutoCloseable
 
     private HearsayBuilder builder(final Path directory, final byte[] key)
     {
-        return builders.get().bind("127.0.0.1:0").directory(directory).onError(ignore -> {}).engine(context ->
+        final HearsayBuilder builder = builders.get().bind("127.0.0.1:0").directory(directory).onError(ignore -> {});
+        return GossipEngine.configure(builder, context ->
         {
             context.option("hearsay.logLength", "256k").option("hearsay.tableLength", "256k")
                 .option("hearsay.publicationRingLength", "64k").option("hearsay.deliveryRingLength", "64k")

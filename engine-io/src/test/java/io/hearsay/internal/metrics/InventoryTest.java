@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 import io.hearsay.Hearsay;
+import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.core.testing.Await;
@@ -50,11 +51,11 @@ class InventoryTest
         try (Hearsay node = TestEngines.builder(directory.resolve("a")).option("hearsay.tableLength", "1m").build())
         {
             node.start().table("t0").put("k", "v").get();
-            final Inventory inventory = new Inventory(node.engine().directory());
+            final Inventory inventory = new Inventory(GossipEngine.of(node).directory());
             final List<String> tables = lines(inventory, 0, "table");
             assertEquals(1, tables.size());
             assertTrue(tables.get(0).startsWith("t0\t1\t"), tables::toString);
-            Await.until(() -> node.engine().counter("table-capacity") == 512 * 1024, "the capacity");
+            Await.until(() -> GossipEngine.of(node).counter("table-capacity") == 512 * 1024, "the capacity");
 
             for (int i = 1; i < Inventory.MAX_TABLES + 3; i++)
             {

@@ -1,14 +1,13 @@
 package io.hearsay.internal.node;
 
-import java.lang.reflect.Proxy;
 import java.util.concurrent.CompletableFuture;
 
 import io.hearsay.HearsayFixture;
 import io.hearsay.Receipt;
-import io.hearsay.engine.GossipClient;
+import io.hearsay.engine.GossipEngine;
+import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.host.Host;
-import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.shm.ReceiptOutcome;
 import org.junit.jupiter.api.Test;
 
@@ -20,23 +19,20 @@ class OperationsTest extends HearsayFixture
     @Test
     void shouldCompleteEachFutureWithItsOutcomeEvenIfAddedOutOfOrder()
     {
-        final GossipClient client = join("a", context -> context.minMembers(3)).engine().newClient();
+        final EngineClient client =
+            (EngineClient)GossipEngine.of(join("a", context -> context.minMembers(3))).newClient();
         final int[] outcomes = {
             0, ReceiptOutcome.of(true, 5), ReceiptOutcome.of(false, 2), ReceiptOutcome.of(false, 4),
             ReceiptOutcome.PENDING};
-        final ConnectionReference connection = new ConnectionReference();
-        connection.set((EngineConnection)Proxy.newProxyInstance(
-            getClass().getClassLoader(),
-            new Class<?>[]{EngineConnection.class},
-            (proxy, method, arguments) ->
-                method.getName().equals("outcome") ? (Object)outcomes[(int)(long)arguments[0]] :
-                method.getName().equals("client") ? client :
-                method.getName().equals("signal") ? new Signal(Host.REAL) : null));
         final Workers workers = new Workers(Host.REAL);
         final FutureCompleter completer = new FutureCompleter(workers, 0);
         final Operations operations = new Operations(
-            new NodeOptions(Host.REAL, new Settings(), null, 0, false, null, null),
-            connection, completer, new FutureLimit(connection, completer, workers), errors::add);
+            new NodeOptions(Host.REAL, new Settings(), null, 0, false, null, null, null),
+            client,
+            position -> outcomes[(int)position],
+            completer,
+            new FutureLimit(client, completer, workers),
+            errors::add);
 
         final CompletableFuture<Receipt> pending = operations.track(4);
         final CompletableFuture<Receipt> tooFew = operations.track(2);

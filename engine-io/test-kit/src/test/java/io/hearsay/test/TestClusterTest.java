@@ -69,7 +69,8 @@ class TestClusterTest
         {
             cluster.loss(0.2);
             final List<Hearsay> nodes = List.of(cluster.join("a"), cluster.join("b"), cluster.join("c"));
-            nodes.forEach(node -> subscribe(node, node.engine().localAddress() + " " + cluster.clock().instant()));
+            nodes.forEach(node ->
+                subscribe(node, GossipEngine.of(node).localAddress() + " " + cluster.clock().instant()));
             for (int i = 0; i < 20; i++)
             {
                 nodes.get(i % 3).topic("x").publish("" + i);
@@ -180,7 +181,7 @@ class TestClusterTest
             b.close();
             cluster.run(Duration.ofMillis(100));
 
-            assertTrue(b.engine().isClosed());
+            assertTrue(GossipEngine.of(b).isClosed());
             assertTrue(received.containsAll(List.of("a last", "LEFT b")), received.toString());
         });
     }
@@ -212,8 +213,8 @@ class TestClusterTest
     {
         TestCluster.testSeed(SEED, cluster ->
         {
-            final GossipClient a = cluster.join("a").engine().newClient();
-            final GossipClient b = cluster.join("b").engine().newClient(new ClientContext().unordered(true));
+            final GossipClient a = GossipEngine.of(cluster.join("a")).newClient();
+            final GossipClient b = GossipEngine.of(cluster.join("b")).newClient(new ClientContext().unordered(true));
             assertTrue(a.awaitMembers(2, SECOND.toNanos()));
 
             final long position = a.offer(new UnsafeBuffer(new byte[3]), 0, 3);
@@ -318,7 +319,7 @@ class TestClusterTest
     void shouldCleanUpAfterTest() throws ExecutionException
     {
         final List<Path> directories = new ArrayList<>();
-        TestCluster.testSeed(SEED, cluster -> directories.add(cluster.join("a").engine().directory()));
+        TestCluster.testSeed(SEED, cluster -> directories.add(GossipEngine.of(cluster.join("a")).directory()));
 
         assertFalse(directories.get(0).getParent().toFile().exists());
         assertThrows(

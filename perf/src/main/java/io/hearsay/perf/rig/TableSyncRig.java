@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import io.hearsay.Hearsay;
 import io.hearsay.HearsayBuilder;
 import io.hearsay.Table;
+import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.shm.TableFile;
 import io.hearsay.perf.baselines.MemoryDirectory;
 import org.agrona.IoUtil;
@@ -59,7 +60,8 @@ public final class TableSyncRig implements Rig
                             .metric("startup ms", first[0])
                             .metric("sync ms", first[1])
                             .metric("repair kB", repair[2] / 1_000)
-                            .metric("allocated B per entry", seed.engine().counter("table-allocated") / (double)count));
+                            .metric("allocated B per entry",
+                                GossipEngine.of(seed).counter("table-allocated") / (double)count));
                     }
                     out.println("round " + round);
                 }
@@ -97,7 +99,8 @@ public final class TableSyncRig implements Rig
     private static double[] join(final Hearsay seed, final Path directory, final int count) throws IOException
     {
         try (ChildJvm child = ChildJvm.start(
-            List.of(), TableSyncRig.class, seed.engine().localAddress(), directory.toString(), Integer.toString(count)))
+            List.of(), TableSyncRig.class, GossipEngine.of(seed).localAddress(), directory.toString(),
+                Integer.toString(count)))
         {
             return List.of(child.call("join").split(" ")).stream().mapToDouble(Double::parseDouble).toArray();
         }
@@ -118,7 +121,8 @@ public final class TableSyncRig implements Rig
             final long joinedNs = System.nanoTime();
             final boolean isSynced = node.awaitInitialSync(TIMEOUT);
             final long syncedNs = System.nanoTime();
-            final long length = node.engine().counter("bytes-received") + node.engine().counter("bytes-sent");
+            final long length = GossipEngine.of(node).counter("bytes-received") +
+                GossipEngine.of(node).counter("bytes-sent");
             if (!isSynced || node.table(TABLE).asMap().size() != count)
             {
                 throw new IllegalStateException("The node has not received all " + count + " entries.");

@@ -24,6 +24,7 @@ import io.hearsay.Hearsay;
 import io.hearsay.Member;
 import io.hearsay.Table;
 import io.hearsay.Topic;
+import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.sim.check.Operation;
@@ -147,7 +148,7 @@ final class Workload
             case "unfinished" -> unfinished.get();
             case "queued" -> tasks.size();
             case "entries" -> watched.size();
-            case "counter" -> hearsay.engine().counter(words[1]);
+            case "counter" -> GossipEngine.of(hearsay).counter(words[1]);
             case "state" -> hearsay.state() + " " + hearsay.health().problems() + ", " + hearsay.members().size() +
                 " members, " + unfinished + " unfinished operations, " + missingCount() + " missing messages, table " +
                 replica().hashCode() + ", watched " + watched.hashCode();
@@ -163,7 +164,7 @@ final class Workload
     /** Returns the number of messages that the node is still fetching. No receipt covers them if they are old. */
     private long missingCount()
     {
-        try (EngineStatus status = EngineStatus.open(hearsay.engine().directory()))
+        try (EngineStatus status = EngineStatus.open(GossipEngine.of(hearsay).directory()))
         {
             return status.rows(CounterScope.ORIGIN).stream()
                 .mapToLong(row -> row.get(CounterDescriptor.ORIGIN_MISSING)).sum();

@@ -8,14 +8,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 import com.tngtech.archunit.ArchConfiguration;
-import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 
-import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -30,10 +28,6 @@ public final class ArchitectureRules
     private static final String PERF = "io.hearsay.perf";
     private static final String AERON_API = "io.hearsay.aeron";
     private static final Set<String> API = Set.of("io.hearsay", "io.hearsay.engine", "io.hearsay.cache", AERON_API);
-
-    /** These types wire the API to its implementation, and are therefore exempt from the rules against cycles. */
-    private static final Set<String> WIRING =
-        Set.of("io.hearsay.Hearsay", "io.hearsay.HearsayBuilder", "io.hearsay.engine.NodeConnection");
     private static final String CORE = "io.hearsay.internal.core..";
     private static final String CRYPTO = "io.hearsay.internal.crypto..";
     private static final String IO = "io.hearsay..";
@@ -123,9 +117,7 @@ public final class ArchitectureRules
     /** Checks that there are no dependency cycles between packages. */
     public static void checkCycles(final JavaClasses classes)
     {
-        slices().matching("io.hearsay.(**)").should().beFreeOfCycles()
-            .ignoreDependency(DescribedPredicate.describe("wiring", ArchitectureRules::isWiring), alwaysTrue())
-            .allowEmptyShould(true).check(classes);
+        slices().matching("io.hearsay.(**)").should().beFreeOfCycles().allowEmptyShould(true).check(classes);
     }
 
     /**
@@ -138,7 +130,7 @@ public final class ArchitectureRules
         {
             type.getDirectDependenciesFromSelf().stream()
                 .map((dependency) -> dependency.getTargetClass().getBaseComponentType())
-                .filter((used) -> classes.contain(used.getName()) && !isWiring(type))
+                .filter((used) -> classes.contain(used.getName()))
                 .forEach((used) ->
                     uses.computeIfAbsent(outermost(type), (name) -> new TreeSet<>()).add(outermost(used)));
         }
@@ -151,11 +143,6 @@ public final class ArchitectureRules
                 .filter((other) -> reached.getOrDefault(other, Set.of()).contains(type)).toList();
             assertTrue(cycle.size() <= MAX_CYCLE, "These classes form a dependency cycle: " + cycle);
         }
-    }
-
-    private static boolean isWiring(final JavaClass type)
-    {
-        return WIRING.contains(outermost(type));
     }
 
     private static Set<String> reachableFrom(final String type, final Map<String, Set<String>> uses)

@@ -30,7 +30,7 @@ class MessagePrinterTest
     {
         final PrintStream stream = new PrintStream(out, false, UTF_8);
         new MessagePrinter(stream, new PrintWriter(stream), isJson, isTerminal)
-            .onMessage(new UnsafeBuffer(payload), 0, payload.length, new MessageHeader(0xAB, 7, -1));
+            .onMessage(new UnsafeBuffer(payload), 0, payload.length, MessageHeader.of(0xAB, 7, -1));
         stream.flush();
         return out.toByteArray();
     }
@@ -66,8 +66,8 @@ class MessagePrinterTest
     {
         final PrintStream stream = new PrintStream(out, true, UTF_8);
         final MessagePrinter printer = MessagePrinter.raw(stream, new PrintWriter(stream));
-        printer.onMessage(new UnsafeBuffer(new byte[]{0, 27, '\r'}), 0, 3, new MessageHeader(0xAB, 7, 0));
-        printer.onMessage(new UnsafeBuffer(new byte[]{'x'}), 0, 1, new MessageHeader(0xAB, 8, 0));
+        printer.onMessage(new UnsafeBuffer(new byte[]{0, 27, '\r'}), 0, 3, MessageHeader.of(0xAB, 7, 0));
+        printer.onMessage(new UnsafeBuffer(new byte[]{'x'}), 0, 1, MessageHeader.of(0xAB, 8, 0));
 
         assertArrayEquals(new byte[]{0, 27, '\r', 'x'}, out.toByteArray());
     }

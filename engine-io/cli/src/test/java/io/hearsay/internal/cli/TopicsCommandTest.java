@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 
 import io.hearsay.Hearsay;
+import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.counters.TopicTable;
 import io.hearsay.internal.core.testing.Await;
@@ -26,10 +27,11 @@ class TopicsCommandTest
     void shouldListTopicsOnPublisherAndOnNodeWithoutSubscription() throws Exception
     {
         try (Hearsay a = TestEngines.builder(directory.resolve("a")).build().start();
-            Hearsay b = TestEngines.builder(directory.resolve("b")).seeds(a.engine().localAddress()).build().start())
+            Hearsay b = TestEngines.builder(directory.resolve("b")).seeds(GossipEngine.of(a).localAddress()).build()
+                .start())
         {
             assertTrue(a.awaitMembers(2, Duration.ofSeconds(30)) && b.awaitMembers(2, Duration.ofSeconds(30)));
-            assertTrue(call(0, "topics", "--dir", a.engine().directory().toString()).contains("No topic has"));
+            assertTrue(call(0, "topics", "--dir", GossipEngine.of(a).directory().toString()).contains("No topic has"));
             a.table("limits").put("k", "v").get();
             a.topic("orders").publish("1").get();
             a.topic("orders").publish("2").get();
@@ -37,7 +39,7 @@ class TopicsCommandTest
 
             for (final Hearsay node : List.of(a, b))
             {
-                final String path = node.engine().directory().toString();
+                final String path = GossipEngine.of(node).directory().toString();
                 Await.until(() -> call(0, "topics", "--dir", path).contains("fragmented"), "the last topic");
                 final List<String> lines = call(0, "topics", "--json", "--dir", path).lines().toList();
                 assertEquals(2, lines.size(), lines::toString);

@@ -100,7 +100,7 @@ public final class Demo
 
     private String seedAddress()
     {
-        return nodes.get(0).hearsay.engine().localAddress();
+        return GossipEngine.of(nodes.get(0).hearsay).localAddress();
     }
 
     private void awaitMembers()
@@ -155,7 +155,7 @@ public final class Demo
         out.println("node        lines  SHA-256           datagrams received  dropped on purpose");
         for (final Node node : nodes)
         {
-            final GossipEngine engine = node.hearsay.engine();
+            final GossipEngine engine = GossipEngine.of(node.hearsay);
             out.printf(Locale.ROOT, "%-7s  %8d  %.16s  %18d  %18d%n",
                 node.name, node.file.lineCount(), node.file.verify(node.name, sha256),
                 engine.counter("packets-received"), engine.counter("transport-loss-injected"));

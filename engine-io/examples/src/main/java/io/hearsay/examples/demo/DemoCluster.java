@@ -48,7 +48,7 @@ final class DemoCluster implements AutoCloseable
     HearsayBuilder newBuilder(final int number) throws IOException
     {
         final Path keyFile = key();
-        return Hearsay.builder().engine(context -> configure(context, number, keyFile));
+        return GossipEngine.configure(Hearsay.builder(), context -> configure(context, number, keyFile));
     }
 
     private Path key() throws IOException

@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 import io.hearsay.Hearsay;
 import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.GossipClient;
+import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.History;
 import io.hearsay.engine.TopicName;
 import org.junit.jupiter.api.AfterEach;
@@ -121,13 +122,13 @@ class SimulatedDiskTest
         IntStream.range(0, 30).forEach(i -> publish("x".repeat(100_000)));
         IntStream.range(0, 30).forEach(i -> node.table("t").put("key-" + i, "x".repeat(30_000)));
         simulation.run(ofSeconds(2));
-        assertEquals(1, node.engine().counter("journal-disk-full"));
+        assertEquals(1, GossipEngine.of(node).counter("journal-disk-full"));
         assertTrue(node.table("t").asMap().size() < 30);
         assertTrue(errors.toString().contains("No space left on device"), errors.toString());
 
         simulation.run(ofSeconds(3));
 
-        assertEquals(0, node.engine().counter("journal-disk-full"));
+        assertEquals(0, GossipEngine.of(node).counter("journal-disk-full"));
         assertEquals(30, replay().size());
     }
 
@@ -165,11 +166,11 @@ class SimulatedDiskTest
     {
         final long position = blockJournalThread();
         assertFalse(host.isSuspended());
-        assertEquals(position, node.engine().counter("journal-synced-position"));
+        assertEquals(position, GossipEngine.of(node).counter("journal-synced-position"));
 
         simulation.run(ofSeconds(3));
 
-        assertTrue(node.engine().counter("journal-synced-position") > position);
+        assertTrue(GossipEngine.of(node).counter("journal-synced-position") > position);
     }
 
     @Test
@@ -202,7 +203,7 @@ class SimulatedDiskTest
     {
         simulation.run(SimulatedDisk.WRITEBACK_INTERVAL.plusMillis(500));
         publish("unsynced");
-        final long position = node.engine().counter("journal-synced-position");
+        final long position = GossipEngine.of(node).counter("journal-synced-position");
         disk.hang(ofSeconds(4));
         simulation.run(AFTER_SYNC);
         return position;
@@ -225,7 +226,7 @@ class SimulatedDiskTest
     {
         final List<String> messages = new ArrayList<>();
         final int prefix = TOPIC.prefixLength();
-        try (GossipClient client = node.engine().newClient(
+        try (GossipClient client = GossipEngine.of(node).newClient(
             new ClientContext().topics(TOPIC.number()).deliverLocal(true).history(History.inJournal())))
         {
             for (int i = 0; i < 100; i++)

@@ -23,6 +23,7 @@ import io.hearsay.Member;
 import io.hearsay.Message;
 import io.hearsay.Table;
 import io.hearsay.cache.NearCache;
+import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.core.config.EngineProperty;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.sim.SimulatedHost;
@@ -99,7 +100,7 @@ final class Application
         registerListeners(node.listener());
         registerResponders();
         hearsay.start();
-        node.addNodeId(hearsay.engine().nodeId());
+        node.addNodeId(GossipEngine.of(hearsay).nodeId());
         host.tryRun(this::doWork, () -> tasks.isEmpty() && !isClosed ? sampleNs - nowNs() : 0, tasks::clear);
         host.tryRun(
             () -> run(bulkTasks), () -> bulkTasks.isEmpty() && !isClosed ? Long.MAX_VALUE : 0, bulkTasks::clear);
@@ -213,7 +214,7 @@ final class Application
     boolean hasAddressOf(final Application other)
     {
         return addressedIds.stream().anyMatch(other.node::hasNodeId) || node.isRunning() &&
-            hearsay.engine().members().stream().filter(Application::isAddressKnown).map(Member::nodeId)
+            GossipEngine.of(hearsay).members().stream().filter(Application::isAddressKnown).map(Member::nodeId)
             .anyMatch(other.node::hasNodeId);
     }
 
@@ -305,7 +306,7 @@ final class Application
 
     boolean isDegraded()
     {
-        return hearsay.engine().counter("table-degraded") != 0;
+        return GossipEngine.of(hearsay).counter("table-degraded") != 0;
     }
 
     private void write(
@@ -423,7 +424,7 @@ final class Application
 
     void kill()
     {
-        node.addNodeId(hearsay.engine().nodeId());
+        node.addNodeId(GossipEngine.of(hearsay).nodeId());
         node.onKilled(nowNs());
         cancelPending();
         host.kill();
@@ -454,7 +455,7 @@ final class Application
     /** Sends a request, unless this node does not list the target as a member. */
     private CompletableFuture<String> sendRequest(final Application target, final Responder responder, final int length)
     {
-        return hearsay.member(HexFormat.of().toHexDigits(target.hearsay.engine().nodeId())).map(member ->
+        return hearsay.member(HexFormat.of().toHexDigits(GossipEngine.of(target.hearsay).nodeId())).map(member ->
         {
             final Operation operation = begin(Operation.Type.REQUEST, responder.name(), length);
             operation.onAddressed(target.node);
@@ -515,7 +516,7 @@ final class Application
 
     private void sample()
     {
-        node.addNodeId(hearsay.engine().nodeId());
+        node.addNodeId(GossipEngine.of(hearsay).nodeId());
         if (nowNs() < blockedUntilNs)
         {
             node.health.add(new NodeHistory.HealthSample(nowNs(), hearsay.health().problems()));

@@ -5,6 +5,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.IntStream;
 
+import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.sim.check.History;
 import io.hearsay.internal.sim.check.Operation;
 import io.hearsay.internal.sim.check.Responder;
@@ -166,7 +167,7 @@ final class CallbackScripts
         other.put("key", 100);
         other.request(node, Responder.ECHO, 100);
         other.request(node, Responder.THROWING, 100);
-        other.hearsay().engine().metadata(Long.toString(cluster.nowNs()));
+        GossipEngine.of(other.hearsay()).metadata(Long.toString(cluster.nowNs()));
         node.publish(2, 100);
         node.request(other, Responder.ECHO, 100);
         cluster.run(ofSeconds(10));

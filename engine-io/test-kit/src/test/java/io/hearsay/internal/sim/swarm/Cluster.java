@@ -19,6 +19,7 @@ import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
+import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.EngineProperty;
 import io.hearsay.internal.host.Host;
@@ -182,7 +183,8 @@ final class Cluster implements AutoCloseable
     /** Returns the sum of a counter over all processes, including those that have ended. */
     long counter(final String name)
     {
-        return seedByProcess.keySet().stream().mapToLong(process -> process.hearsay().engine().counter(name)).sum();
+        return seedByProcess.keySet().stream().mapToLong(process -> GossipEngine.of(process.hearsay()).counter(name))
+            .sum();
     }
 
     /** Runs an action after a delay in virtual time, regardless of the state of any node. */

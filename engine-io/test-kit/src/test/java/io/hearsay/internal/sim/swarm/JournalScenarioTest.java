@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
+import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.sim.Simulation;
 import io.hearsay.internal.sim.check.Operation;
 import io.hearsay.internal.sim.check.Subscriber;
@@ -127,10 +128,11 @@ class JournalScenarioTest
         {
             cluster.option("logLength", 16 << 20).useJournals(3).start(3);
             cluster.network().link(SimulatedLink.LAN.withDelay(20_000_000, 20_000_000));
-            final long appended = cluster.node(2).hearsay().engine().counter("journal-appended");
+            final long appended = GossipEngine.of(cluster.node(2).hearsay()).counter("journal-appended");
             cluster.node(0).publishBulk(2, 500_000);
             Traffic.small(cluster, ofMillis(50));
-            cluster.runUntil(() -> cluster.node(2).hearsay().engine().counter("journal-appended") > appended + 50);
+            cluster.runUntil(() -> GossipEngine.of(cluster.node(2).hearsay()).counter("journal-appended") > appended +
+                50);
             assertEquals(0, received(cluster.node(2)), "The first message is already complete");
 
             cluster.kill(2);

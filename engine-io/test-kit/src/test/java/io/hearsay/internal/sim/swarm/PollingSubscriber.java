@@ -7,6 +7,7 @@ import io.hearsay.GapCause;
 import io.hearsay.Member;
 import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.GossipClient;
+import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.MessageHeader;
 import io.hearsay.engine.TopicName;
 import io.hearsay.internal.host.Host;
@@ -42,7 +43,8 @@ final class PollingSubscriber
             .errorHandler(error -> node.errors.add(new NodeHistory.ErrorReport(cluster.nowNs(), error)))
             .gapHandler(this::onGap)
             .memberHandler(this::onMember);
-        client = application.hearsay().engine().newClient(mode == Mode.UNORDERED ? context.unordered(true) : context);
+        client = GossipEngine.of(application.hearsay())
+            .newClient(mode == Mode.UNORDERED ? context.unordered(true) : context);
         subscriber = node.subscribe("the " + mode + " client", mode, cluster.nowNs());
         application.host().tryRun(this::doWork, client::close);
     }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 
+import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.sim.check.History;
 import io.hearsay.internal.sim.check.Operation;
 import io.hearsay.internal.sim.check.Responder;
@@ -112,7 +113,7 @@ final class ReliabilityScripts
     {
         cluster.start(4).network().partition(partition, 3);
         final long healedNs = cluster.nowNs() + partition.toNanos();
-        final long publisherId = cluster.node(2).hearsay().engine().nodeId();
+        final long publisherId = GossipEngine.of(cluster.node(2).hearsay()).nodeId();
         cluster.run(FAILURE_DETECTION);
         cluster.node(2).publish(100, 100);
         cluster.run(ofSeconds(1));
@@ -160,7 +161,7 @@ final class ReliabilityScripts
         {
             return new LinkCounts(
                 cluster.network().count(NetworkEvent.QUEUE_FULL),
-                receiver.hearsay().engine().counter("packets-received"));
+                GossipEngine.of(receiver.hearsay()).counter("packets-received"));
         }
 
         void assertDropRatioSince(final LinkCounts earlier, final double maxRatio)

@@ -1,0 +1,2 @@
+/** The implementation of the near cache. */
+package io.hearsay.internal.cache;

@@ -1,0 +1,97 @@
+package io.hearsay.internal.client;
+
+import java.util.Arrays;
+import java.util.stream.IntStream;
+
+import io.hearsay.engine.ClientContext;
+import io.hearsay.engine.History;
+import io.hearsay.internal.shm.ClientFileDescriptor;
+
+/** Validates a {@link ClientContext}, and derives the options that the client's file passes to the engine. */
+final class AttachOptions
+{
+    private static final int[] NO_TOPICS = {};
+
+    private AttachOptions()
+    {
+    }
+
+    /** Returns the topic filter including the reserved request and response topics, or null to deliver all topics. */
+    static int[] topicsToDeliver(final ClientContext context)
+    {
+        if (context.topicFilter() == null || context.isPublishOnly())
+        {
+            return context.isPublishOnly() ? NO_TOPICS : null;
+        }
+
+        final IntStream reserved = context.requestHandler() == null ?
+            IntStream.of(Requests.RESPONSE_TOPIC) : IntStream.of(Requests.REQUEST_TOPIC, Requests.RESPONSE_TOPIC);
+        return IntStream.concat(reserved, Arrays.stream(context.topicFilter())).toArray();
+    }
+
+    static int flags(final ClientContext context)
+    {
+        return (context.isUnordered() || replays(context) || context.isPublishOnly() ?
+            0 : ClientFileDescriptor.FLAG_ORDERED) |
+            (context.deliversLocal() ? ClientFileDescriptor.FLAG_LOCAL : 0) |
+            (context.history() != null && !replays(context) ? ClientFileDescriptor.FLAG_RETAINED : 0) |
+            (replays(context) ? ClientFileDescriptor.FLAG_REPLAYS : 0) |
+            (tailsJournal(context) ? ClientFileDescriptor.FLAG_FOLLOWS : 0) |
+            (context.requestHandler() != null && !tailsJournal(context) ? ClientFileDescriptor.FLAG_RESPONDS : 0) |
+            (context.isObserver() ? ClientFileDescriptor.FLAG_OBSERVES : 0);
+    }
+
+    static void validate(final ClientContext context)
+    {
+        final String ignored =
+            context.isUnordered() ? "unordered" :
+            context.deliversLocal() ? "deliverLocal" :
+            context.history() != null ? "history" :
+            context.isObserver() ? "observer" :
+            context.gapHandler() != null ? "gapHandler" :
+            context.memberHandler() != null ? "memberHandler" :
+            context.deliveryRingLength() != 0 ? "deliveryRingLength" :
+            context.requestHandler() != null ? "requestHandler" : null;
+        if (context.memberHandler() != null && tailsJournal(context))
+        {
+            throw new IllegalArgumentException(
+                "Option memberHandler cannot be combined with both journal history and reattach. Use a separate " +
+                "client for membership events.");
+        }
+        if (context.isPublishOnly() && ignored != null)
+        {
+            throw new IllegalArgumentException(
+                "Option " + ignored + " cannot be combined with publishOnly, which disables delivery.");
+        }
+    }
+
+    /**
+     * Returns true if the client always reads messages from the on-disk journal and never switches to live delivery.
+     * Such a client keeps its read position across engine restarts.
+     */
+    static boolean tailsJournal(final ClientContext context)
+    {
+        return replays(context) && context.reattaches();
+    }
+
+    /** Returns true if the client starts by replaying the engine's journal. */
+    static boolean replays(final ClientContext context)
+    {
+        return context.history() != null && context.history().kind() != History.Kind.IN_MEMORY;
+    }
+
+    static int publicationRingLengthOr(final ClientContext context, final int defaultLength)
+    {
+        return context.publicationRingLength() == 0 ? defaultLength : context.publicationRingLength();
+    }
+
+    static int deliveryRingLengthOr(final ClientContext context, final int defaultLength)
+    {
+        if (context.isPublishOnly())
+        {
+            return ClientFileDescriptor.MIN_RING_LENGTH;
+        }
+
+        return context.deliveryRingLength() == 0 ? defaultLength : context.deliveryRingLength();
+    }
+}

@@ -1,0 +1,403 @@
+package io.hearsay.internal.client;
+
+import java.nio.file.Path;
+
+import io.hearsay.GapCause;
+import io.hearsay.engine.ClientContext;
+import io.hearsay.engine.ControlledMessageHandler;
+import io.hearsay.engine.GossipClient;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.engine.EngineAgent;
+import io.hearsay.internal.host.Host;
+import io.hearsay.internal.host.Signal;
+import io.hearsay.internal.host.Wait;
+import io.hearsay.internal.shm.ClientEvents;
+import org.agrona.DirectBuffer;
+
+/**
+ * Manages a client's connection to its engine, and replaces a lost connection if reattachment is enabled. The previous
+ * connection stays open until its messages have been polled.
+ * <p>
+ * Any thread may offer or close. One thread at a time may poll, and one thread at a time may send heartbeats.
+ */
+public final class Attachment implements AutoCloseable
+{
+    /** The helper that reconnects to the engine after the connection is lost, or null if reconnecting is disabled. */
+    private final Reconnector reconnector;
+    private final Connector connector;
+    private final boolean isPublishOnly;
+    /**
+     * The connection through which messages are published. Writing this field or {@link #polled} requires this object's
+     * lock.
+     */
+    private volatile ClientConnection current;
+    /**
+     * The connection from which messages are polled. After the client reattaches to an engine, this field keeps the old
+     * connection until all of its messages have been read.
+     */
+    private volatile ClientConnection polled;
+    private volatile boolean isClosed;
+
+    /** The engine whose thread polls this client and runs its callbacks, or null. */
+    volatile EngineAgent pollingEngine;
+
+    /**
+     * True if the application sends heartbeats by calling {@link #keepAlive()} instead of using a background thread.
+     */
+    final boolean isManualKeepAlive;
+    private final Host host;
+    private long heartbeatDeadlineNs;
+    /**
+     * The highest request ID issued before the client last reattached. Pending requests up to this ID must fail,
+     * because their responses may have been lost with the old connection.
+     */
+    private volatile long lastStaleRequestId;
+    /**
+     * The connection for which the application was last warned that reattaching may have lost messages. This field
+     * prevents a second warning for the same connection.
+     */
+    private ClientConnection gapReportedFor;
+
+    /**
+     * Attaches to the running engine, and throws an {@link IllegalStateException} if that fails.
+     *
+     * @param followsEngineRestarts false to reattach only to the engine that is running now.
+     */
+    public Attachment(
+        final Path directory, final ClientContext context, final Host host, final boolean followsEngineRestarts)
+    {
+        connector = new Connector(directory, context, host, followsEngineRestarts);
+        reconnector = context.reattaches() ? new Reconnector(connector) : null;
+        isPublishOnly = context.isPublishOnly();
+        isManualKeepAlive = context.isManualKeepAlive();
+        this.host = host;
+        heartbeatDeadlineNs = host.nanoTime();
+        current = connector.connect();
+        polled = current;
+        connector.requests.bind(this::offerTo, () -> current.view.counter(CounterDescriptor.REQUEST_HANDLERS));
+    }
+
+    Requests requests()
+    {
+        return connector.requests;
+    }
+
+    ClientConnection current()
+    {
+        return current;
+    }
+
+    ClientConnection polled()
+    {
+        return polled;
+    }
+
+    Signal signal()
+    {
+        return connector.signal;
+    }
+
+    /** Creates a way to wait for any of the given {@link ClientEvents}. */
+    Wait newWait(final int events)
+    {
+        return new Wait(host, connector.context.engineInvoker(), new ClientEventSource(this, connector.signal, events));
+    }
+
+    /** Returns true if a poll may find messages or events. */
+    boolean hasDeliveries()
+    {
+        return polled != current || current.hasDeliveries();
+    }
+
+    /**
+     * Acquires the current connection so that its memory stays mapped. The caller must call
+     * {@link ClientConnection#exit()} afterwards. Returns null if the client is closed.
+     */
+    ClientConnection enter()
+    {
+        ClientConnection connection = current;
+        while (!connection.enter())
+        {
+            final ClientConnection next = current;
+            if (next == connection)
+            {
+                return null;
+            }
+            // Another thread has just replaced the closed connection, so retry with the new connection.
+            connection = next;
+        }
+
+        return connection;
+    }
+
+    long offer(final DirectBuffer buffer, final int offset, final int length, final int topic, final int flags)
+    {
+        buffer.boundsCheck(offset, length);
+        final ClientConnection connection = enter();
+        if (connection == null)
+        {
+            return GossipClient.CLOSED;
+        }
+
+        try
+        {
+            return connection.offer(buffer, offset, length, topic, flags);
+        }
+        finally
+        {
+            connection.exit();
+        }
+    }
+
+    /**
+     * Tries to queue a point-to-point message for the engine to send. The message consists of {@code header} followed
+     * by the payload in {@code buffer}.
+     */
+    long offerTo(
+        final long nodeId,
+        final DirectBuffer header,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length,
+        final int topic)
+    {
+        if (isPublishOnly)
+        {
+            throw new IllegalStateException(
+                "A publishOnly(true) client cannot send point-to-point messages, because it cannot receive delivery " +
+                "failures. Connect with topics(...) instead, and poll the client.");
+        }
+
+        buffer.boundsCheck(offset, length);
+        final ClientConnection connection = enter();
+        if (connection == null)
+        {
+            return GossipClient.CLOSED;
+        }
+
+        try
+        {
+            return connection.offerTo(nodeId, header, buffer, offset, length, topic);
+        }
+        finally
+        {
+            connection.exit();
+        }
+    }
+
+    /** Claims space in the publication ring. The ring stays mapped until the claim is committed or aborted. */
+    long tryClaim(final int length, final int topic, final int flags, final RingClaim claim)
+    {
+        final ClientConnection connection = enter();
+        if (connection == null)
+        {
+            return GossipClient.CLOSED;
+        }
+
+        final long index = connection.claim(length, topic, flags);
+        if (index < 0)
+        {
+            connection.exit();
+            return index;
+        }
+
+        final long position = connection.positionAfter((int)index, length);
+        connection.wrap(claim, (int)index, length);
+        return position;
+    }
+
+    int poll(final ControlledMessageHandler handler, final int limit)
+    {
+        final ClientConnection connection = polled;
+        if (connection == current)
+        {
+            return connection.poll(handler, limit);
+        }
+
+        final long position = connection.deliveryPosition();
+        final int count = connection.reader.isCorrupt() ? 0 : connection.poll(handler, limit);
+        final boolean isDrained = count == 0 && limit > 0 && !connection.reader.isAbortedByHandler() &&
+            // A message count of 0 does not prove that the connection is drained, because the poll may have read only
+            // notifications of lost messages. Also check that the read position did not move.
+            connection.deliveryPosition() == position;
+        if (!isDrained || isClosed)
+        {
+            return count;
+        }
+
+        final ClientConnection next = current;
+        reconcile(connection, next);
+        if (startPolling(next))
+        {
+            connection.close();
+        }
+        return poll(handler, limit);
+    }
+
+    /**
+     * Notifies the application that messages may have been lost while the client was reattaching, and fails the
+     * requests sent before the reattachment. If a handler throws, the next poll delivers the remaining notifications.
+     */
+    private void reconcile(final ClientConnection previous, final ClientConnection next)
+    {
+        final ClientContext context = connector.context;
+        if (gapReportedFor != next && !AttachOptions.tailsJournal(context))
+        {
+            gapReportedFor = next;
+            if (context.gapHandler() != null)
+            {
+                context.gapHandler().onGap(0, 0, 0, GapCause.DISCONNECTED);
+            }
+            else if (previous.isEvicted())
+            {
+                context.errorHandler().onError(new IllegalStateException("The client may have missed messages: it " +
+                    "reattached after a disconnection (" + ClientConnection.toCloseReason(previous.reason()) +
+                    "). Set a gapHandler to handle lost messages."));
+            }
+        }
+        connector.requests.onDisconnected(lastStaleRequestId);
+    }
+
+    private synchronized boolean startPolling(final ClientConnection next)
+    {
+        polled = next == current ? next : polled;
+        return polled == next;
+    }
+
+    /** Sends a heartbeat if manual keep-alive is enabled and a heartbeat is due. Returns the number sent, 0 or 1. */
+    int keepAlive()
+    {
+        return isManualKeepAlive ? maintainIfDue() : 0;
+    }
+
+    /**
+     * Sends a client's heartbeat and performs its other periodic work once. Used for a client that is not served by the
+     * shared heartbeat thread.
+     */
+    int doWork()
+    {
+        return isClosed ? Host.TERMINATED : maintainIfDue();
+    }
+
+    /**
+     * Returns the nanoseconds until {@link #doWork()} must be called. A heartbeat can wait longer than its interval.
+     */
+    long idleNs()
+    {
+        final long slackNs = current.isConnected() ? current.heartbeatSlackNs : 0;
+        return heartbeatDelayNs() + slackNs;
+    }
+
+    /** Returns the nanoseconds until the next heartbeat is due. */
+    long heartbeatDelayNs()
+    {
+        return heartbeatDeadlineNs - host.nanoTime();
+    }
+
+    private int maintainIfDue()
+    {
+        final long nowNs = host.nanoTime();
+        if (heartbeatDeadlineNs - nowNs > 0)
+        {
+            return 0;
+        }
+
+        heartbeatDeadlineNs = nowNs + current.heartbeatIntervalNs;
+        maintain(nowNs);
+        return 1;
+    }
+
+    /** Exchanges heartbeats with the engine, and attempts to reattach if the connection has been lost. */
+    void maintain(final long nowNs)
+    {
+        final ClientConnection connection = current;
+        connection.heartbeat(nowNs);
+        if (reconnector == null)
+        {
+            return;
+        }
+
+        if (!connection.isLost())
+        {
+            reconnector.drop();
+        }
+        else if (isPublishOnly || polled == connection || connection.isDrained())
+        {
+            final ClientConnection next = reconnector.step(connection, nowNs);
+            if (next != null)
+            {
+                replace(connection, next);
+            }
+        }
+    }
+
+    /**
+     * Makes the client publish through a new connection. The old connection stays open if the application is still
+     * polling messages from it.
+     */
+    private void replace(final ClientConnection old, final ClientConnection next)
+    {
+        final ClientConnection unused;
+        synchronized (this)
+        {
+            if (isClosed)
+            {
+                unused = next;
+            }
+            else
+            {
+                next.continueFrom(old);
+                lastStaleRequestId = connector.requests.lastId();
+                current = next;
+                polled = isPublishOnly ? next : polled;
+                unused = polled == old ? null : old;
+            }
+        }
+
+        if (unused != null)
+        {
+            unused.close();
+        }
+        connector.signal.signal();
+    }
+
+    /** Returns true if the application or the engine has closed the client. */
+    boolean isClosed()
+    {
+        if (isClosed)
+        {
+            return true;
+        }
+
+        final ClientConnection connection = current;
+        return connection.closeReason() != 0 || connection.isRejected();
+    }
+
+    /** Returns true if the client is closed, or is disconnected and will not reattach. */
+    boolean isTerminated()
+    {
+        return isClosed() || reconnector == null && !current.isConnected();
+    }
+
+    /** Closes the current and the previous connection. Repeated calls have no effect. */
+    @Override
+    public void close()
+    {
+        synchronized (this)
+        {
+            if (isClosed)
+            {
+                return;
+            }
+            isClosed = true;
+        }
+
+        if (reconnector != null)
+        {
+            reconnector.close();
+        }
+        current.close();
+        polled.close();
+        connector.signal.signal();
+    }
+}

@@ -1,0 +1,348 @@
+package io.hearsay.internal.client;
+
+import java.nio.charset.StandardCharsets;
+import java.util.function.LongSupplier;
+
+import io.hearsay.engine.ChangeHandler;
+import io.hearsay.engine.GossipClient;
+import io.hearsay.engine.SharedTable;
+import io.hearsay.internal.core.rings.PublicationDescriptor;
+import io.hearsay.internal.core.table.EntryFlyweight;
+import io.hearsay.internal.core.table.TableIterator;
+import io.hearsay.internal.core.table.TableReader;
+import io.hearsay.internal.core.table.TableWatcher;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.host.Wait;
+import io.hearsay.internal.shm.ReadStamp;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** Implements {@link SharedTable}. */
+public final class ClientTable implements SharedTable
+{
+    private final Attachment attachment;
+    private final Wait wait;
+    private final byte[] name;
+    private final ExpandableArrayBuffer entry = new ExpandableArrayBuffer(1_024);
+    private final ExpandableArrayBuffer pendingValue = new ExpandableArrayBuffer();
+    private final TableChanges changes = new TableChanges();
+    private final TableWatcher watcher;
+    private final LongSupplier changeState = () -> state(true);
+
+    /**
+     * The engine connection whose shared memory the table reader uses. When the client reattaches with a new
+     * connection, the reader must be replaced.
+     */
+    private ClientConnection connection;
+    private TableReader reader;
+    private int pendingSlot;
+
+    /** The version of the latest read's slot of pending writes, or -1 if the read has returned a pending write. */
+    private long pendingVersion;
+
+    ClientTable(final Attachment attachment, final String name, final Wait wait)
+    {
+        this.attachment = attachment;
+        this.wait = wait;
+        this.name = name.getBytes(StandardCharsets.UTF_8);
+        watcher = new TableWatcher(this.name);
+    }
+
+    @Override
+    public long put(
+        final DirectBuffer key,
+        final int keyOffset,
+        final int keyLength,
+        final DirectBuffer value,
+        final int valueOffset,
+        final int valueLength)
+    {
+        return write(0, 0, key, keyOffset, keyLength, value, valueOffset, valueLength);
+    }
+
+    @Override
+    public long put(
+        final DirectBuffer key,
+        final int keyOffset,
+        final int keyLength,
+        final DirectBuffer value,
+        final int valueOffset,
+        final int valueLength,
+        final long ttlNs)
+    {
+        if (ttlNs <= 0)
+        {
+            throw new IllegalArgumentException("The time to live must be positive, but is " + ttlNs + " ns.");
+        }
+
+        final long ttlUs = (ttlNs - 1) / 1_000 + 1;
+        return write(EntryFlyweight.HAS_EXPIRY, ttlUs, key, keyOffset, keyLength, value, valueOffset, valueLength);
+    }
+
+    @Override
+    public long putEphemeral(
+        final DirectBuffer key,
+        final int keyOffset,
+        final int keyLength,
+        final DirectBuffer value,
+        final int valueOffset,
+        final int valueLength)
+    {
+        return write(EntryFlyweight.EPHEMERAL, 0, key, keyOffset, keyLength, value, valueOffset, valueLength);
+    }
+
+    private long write(
+        final int flags,
+        final long ttlUs,
+        final DirectBuffer key,
+        final int keyOffset,
+        final int keyLength,
+        final DirectBuffer value,
+        final int valueOffset,
+        final int valueLength)
+    {
+        if (keyLength > MAX_KEY_LENGTH || valueLength > MAX_VALUE_LENGTH)
+        {
+            return GossipClient.TOO_LONG;
+        }
+
+        final int valueAt = EntryFlyweight.put(entry, 0, flags, name, key, keyOffset, keyLength);
+        if (ttlUs > 0)
+        {
+            EntryFlyweight.expiry(entry, 0, ttlUs);
+        }
+        entry.putBytes(valueAt, value, valueOffset, valueLength);
+        return offer(valueAt + valueLength);
+    }
+
+    @Override
+    public long remove(final DirectBuffer key, final int keyOffset, final int keyLength)
+    {
+        return keyLength > MAX_KEY_LENGTH ? GossipClient.TOO_LONG :
+            offer(EntryFlyweight.put(entry, 0, EntryFlyweight.REMOVED, name, key, keyOffset, keyLength));
+    }
+
+    private long offer(final int length)
+    {
+        if (!enter())
+        {
+            return GossipClient.CLOSED;
+        }
+
+        try
+        {
+            if (!reader.isLengthAllowed(length))
+            {
+                return GossipClient.TOO_LONG;
+            }
+            synchronized (connection.pendingWrites)
+            {
+                return offer(connection.pendingWrites, length);
+            }
+        }
+        finally
+        {
+            connection.exit();
+        }
+    }
+
+    private long offer(final PendingWrites pendingWrites, final int length)
+    {
+        if (reader.mayOverflow(pendingWrites.update()) || !pendingWrites.hasCapacity(length))
+        {
+            return connection.isConnected() ? GossipClient.BACK_PRESSURED : connection.disconnectedResult();
+        }
+        if (!reader.hasCapacity(entry, 0, length))
+        {
+            return GossipClient.TABLE_FULL;
+        }
+
+        final long position =
+            connection.offer(entry, 0, length, BatchFlyweight.TABLE_TOPIC, PublicationDescriptor.RELIABLE);
+        if (position > 0)
+        {
+            pendingWrites.add(entry, length, position);
+        }
+        return position;
+    }
+
+    @Override
+    public int get(
+        final DirectBuffer key,
+        final int keyOffset,
+        final int keyLength,
+        final MutableDirectBuffer value,
+        final int valueOffset)
+    {
+        if (keyLength > MAX_KEY_LENGTH || !enter())
+        {
+            return NO_VALUE;
+        }
+
+        try
+        {
+            EntryFlyweight.put(entry, 0, 0, name, key, keyOffset, keyLength);
+            pendingSlot = PendingWrites.slot(entry);
+            final long version = connection.pendingWrites.version(pendingSlot);
+            final int length = connection.pendingWrites.get(entry, pendingValue);
+            pendingVersion = length == PendingWrites.NOT_PENDING ? version : -1;
+            if (length > 0)
+            {
+                value.putBytes(valueOffset, pendingValue, 0, length);
+            }
+            return length == PendingWrites.NOT_PENDING ? reader.get(entry, 0, value, valueOffset) : length;
+        }
+        finally
+        {
+            connection.exit();
+        }
+    }
+
+    /** Returns the stamp of the value that the latest call of <code>get</code> has found. */
+    public ReadStamp lastRead()
+    {
+        return new RecordStamp(
+            attachment, connection, reader, reader.lastRecord(), reader.lastEpoch(), pendingSlot, pendingVersion);
+    }
+
+    @Override
+    public int poll(final ChangeHandler changeHandler, final int limit)
+    {
+        if (!enter())
+        {
+            return 0;
+        }
+
+        final ClientConnection entered = connection;
+        try
+        {
+            return watcher.poll(changes.to(changeHandler), limit);
+        }
+        finally
+        {
+            entered.exit();
+        }
+    }
+
+    @Override
+    public boolean awaitChange(final long timeoutNs)
+    {
+        return wait.await(1, timeoutNs, changeState);
+    }
+
+    @Override
+    public int forEach(final ChangeHandler handler)
+    {
+        if (!enter())
+        {
+            return 0;
+        }
+
+        final ClientConnection entered = connection;
+        try
+        {
+            return TableChanges.forEach(new TableIterator(reader, name), entered.pendingWrites, name, handler);
+        }
+        finally
+        {
+            entered.exit();
+        }
+    }
+
+    @Override
+    public int size()
+    {
+        return forEach((buffer, keyOffset, keyLength, valueOffset, valueLength) -> {});
+    }
+
+    @Override
+    public boolean awaitInitialSync(final long timeoutNs)
+    {
+        return wait.await(1, timeoutNs, () -> state(false));
+    }
+
+    /** Returns 1 if the table has changes or has finished its initial sync, depending on the argument. */
+    private long state(final boolean isForChange)
+    {
+        attachment.keepAlive();
+        if (!enter())
+        {
+            return attachment.isTerminated() ? Wait.CLOSED : 0;
+        }
+
+        try
+        {
+            final boolean isReady = isForChange ? watcher.hasChanges() : reader.isComplete();
+            return isReady ? 1 : attachment.isTerminated() ? Wait.CLOSED : 0;
+        }
+        finally
+        {
+            connection.exit();
+        }
+    }
+
+    @Override
+    public long put(final String key, final String value)
+    {
+        final DirectBuffer keyBytes = bytes(key);
+        final DirectBuffer valueBytes = bytes(value);
+        return put(keyBytes, 0, keyBytes.capacity(), valueBytes, 0, valueBytes.capacity());
+    }
+
+    @Override
+    public long remove(final String key)
+    {
+        final DirectBuffer keyBytes = bytes(key);
+        return remove(keyBytes, 0, keyBytes.capacity());
+    }
+
+    @Override
+    public @Nullable String get(final String key)
+    {
+        final DirectBuffer keyBytes = bytes(key);
+        final ExpandableArrayBuffer value = new ExpandableArrayBuffer();
+        final int length = get(keyBytes, 0, keyBytes.capacity(), value, 0);
+        return length == NO_VALUE ? null : value.getStringWithoutLengthUtf8(0, length);
+    }
+
+    private static DirectBuffer bytes(final String text)
+    {
+        return new UnsafeBuffer(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /**
+     * Keeps the current connection's shared memory mapped, and creates a new table reader if the connection has
+     * changed. If this method returns true, the caller must call {@link ClientConnection#exit()} afterwards.
+     */
+    private boolean enter()
+    {
+        final ClientConnection current = attachment.enter();
+        if (current == null)
+        {
+            return false;
+        }
+
+        try
+        {
+            if (current != connection)
+            {
+                reader = current.view.newTableReader();
+                watcher.attach(
+                    reader, connection != null && connection.engineGeneration() == current.engineGeneration());
+                connection = current;
+            }
+        }
+        finally
+        {
+            if (current != connection)
+            {
+                current.exit();
+            }
+        }
+
+        return true;
+    }
+}

@@ -1,0 +1,122 @@
+package io.hearsay.internal.client;
+
+import java.util.concurrent.TimeUnit;
+
+import io.hearsay.Member;
+import io.hearsay.engine.MessageHeader;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+
+/** Implements {@link MessageHeader}. The client sets the fields before each call of a handler. */
+public final class DeliveredHeader implements MessageHeader
+{
+    static final long NO_REQUEST = 0;
+
+    long origin;
+    long sequence;
+    long publishedMs;
+    int topic;
+    int hops;
+    boolean isHistory;
+    boolean isLocal;
+    /** The request ID, which is unique per requesting client, or {@link #NO_REQUEST} for an ordinary message. */
+    long requestId;
+    /**
+     * The number of milliseconds that the requester was still willing to wait for a response when it sent the request.
+     */
+    long requestTimeoutMs;
+    /**
+     * The member list that is used to look up the message's publisher. The field is null if this message header was
+     * created by {@link #copy()}.
+     */
+    MemberDirectory members;
+    /** The member that published the message. This field is set only in a header created by {@link #copy()}. */
+    private Member member;
+
+    DeliveredHeader()
+    {
+    }
+
+    public DeliveredHeader(final long nodeId, final long sequence, final int topic)
+    {
+        origin = nodeId;
+        this.sequence = sequence;
+        this.topic = topic;
+    }
+
+    @Override
+    public long nodeId()
+    {
+        return origin;
+    }
+
+    @Override
+    public Member sender()
+    {
+        return members == null ? member : members.get(origin);
+    }
+
+    @Override
+    public long sequence()
+    {
+        return sequence;
+    }
+
+    @Override
+    public int topic()
+    {
+        return topic;
+    }
+
+    @Override
+    public long publishedMs()
+    {
+        return publishedMs;
+    }
+
+    @Override
+    public int hops()
+    {
+        return hops;
+    }
+
+    @Override
+    public boolean isHistory()
+    {
+        return isHistory;
+    }
+
+    @Override
+    public boolean isLocal()
+    {
+        return isLocal;
+    }
+
+    @Override
+    public boolean isPointToPoint()
+    {
+        return BatchFlyweight.isPointToPoint(sequence);
+    }
+
+    @Override
+    public long requestTimeoutNs()
+    {
+        return TimeUnit.MILLISECONDS.toNanos(requestTimeoutMs);
+    }
+
+    @Override
+    public MessageHeader copy()
+    {
+        final DeliveredHeader copy = new DeliveredHeader();
+        copy.origin = origin;
+        copy.sequence = sequence;
+        copy.publishedMs = publishedMs;
+        copy.topic = topic;
+        copy.hops = hops;
+        copy.isHistory = isHistory;
+        copy.isLocal = isLocal;
+        copy.requestId = requestId;
+        copy.requestTimeoutMs = requestTimeoutMs;
+        copy.member = sender();
+        return copy;
+    }
+}

@@ -1,0 +1,604 @@
+package io.hearsay.internal.client;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+
+import io.hearsay.Member;
+import io.hearsay.NodeClosedException;
+import io.hearsay.engine.ClientContext;
+import io.hearsay.engine.CloseReason;
+import io.hearsay.engine.ControlledMessageHandler;
+import io.hearsay.engine.GossipClient;
+import io.hearsay.engine.MessageClaim;
+import io.hearsay.engine.MessageHandler;
+import io.hearsay.engine.MessageHeader;
+import io.hearsay.engine.ResponseHandler;
+import io.hearsay.engine.SharedTable;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.table.TableLimits;
+import io.hearsay.internal.engine.EngineAgent;
+import io.hearsay.internal.engine.EngineTask;
+import io.hearsay.internal.host.EventSource;
+import io.hearsay.internal.host.Host;
+import io.hearsay.internal.host.Signal;
+import io.hearsay.internal.host.Wait;
+import io.hearsay.internal.shm.ClientEvents;
+import io.hearsay.internal.shm.JvmFlags;
+import io.hearsay.internal.shm.ReceiptOutcome;
+import org.agrona.DirectBuffer;
+
+/**
+ * Implements {@link GossipClient}, and adds the operations that the typed API needs. A node creates its client before
+ * its engine exists, so construction and {@link #start} are separate steps. Until the second step, every method that
+ * needs the engine throws an exception.
+ */
+public final class EngineClient implements GossipClient
+{
+    /** Result of {@link #tableGeneration()}: changes cannot be detected without accessing shared memory. */
+    public static final long NO_GENERATION = -1;
+
+    /** The rest of the timeout, 2.5 s by default, is enough for a client to read a quarter of the log. */
+    private static final double EVICTION_WARNING_FRACTION = 0.75;
+
+    /** Is null until the client has started. Writing this field publishes the three waits. */
+    private volatile Attachment attachment;
+    private Wait spaceWait;
+    private Wait receiptWait;
+    private Wait deliveryWait;
+
+    /** The counter that an engine in this process increments whenever it replaces a value, or null. */
+    private volatile AtomicLong tableGeneration;
+    private volatile boolean isCloseCalled;
+    private final LongSupplier settledPosition = this::settledPosition;
+    /**
+     * The handler most recently passed to {@link #poll}. Its {@link ControlledMessageHandler} wrapper is reused until a
+     * different handler is passed.
+     */
+    private MessageHandler uncontrolled;
+    private ControlledMessageHandler controlled;
+
+    /** Creates a started client, whose heartbeats are sent in the background unless the context disables that. */
+    public static EngineClient connect(final Path directory, final ClientContext context, final Host host)
+    {
+        JvmFlags.require();
+        AttachOptions.validate(context);
+        final Attachment attachment = new Attachment(directory, context, host, true);
+        final EngineClient client = new EngineClient();
+        client.start(attachment, null);
+        if (!context.isManualKeepAlive() &&
+            !host.tryRun(attachment::doWork, attachment::heartbeatDelayNs, attachment::close))
+        {
+            ClientHeartbeat.add(attachment);
+        }
+
+        return client;
+    }
+
+    /**
+     * Makes this client usable. The caller must ensure that a thread sends the client's heartbeats.
+     *
+     * @param generation the generation counter of the engine's table, or null if the engine may be in another process.
+     */
+    public void start(final Attachment newAttachment, final AtomicLong generation)
+    {
+        spaceWait = newAttachment.newWait(ClientEvents.SPACE);
+        receiptWait = newAttachment.newWait(ClientEvents.RECEIPT);
+        deliveryWait = newAttachment.newWait(ClientEvents.DELIVERY);
+        tableGeneration = generation;
+        attachment = newAttachment;
+    }
+
+    public boolean isStarted()
+    {
+        return attachment != null;
+    }
+
+    /** Throws an exception unless the client has started. It may have been closed since. */
+    public void requireStarted()
+    {
+        attachment();
+    }
+
+    /** Throws a {@link NodeClosedException} if {@link #close()} has been called. */
+    public void requireNotClosed()
+    {
+        if (isCloseCalled)
+        {
+            throw new NodeClosedException("The node is closed.");
+        }
+    }
+
+    Attachment attachment()
+    {
+        final Attachment started = attachment;
+        if (started == null)
+        {
+            requireNotClosed();
+            throw new IllegalStateException("The node has not been started. Call start() first.");
+        }
+        return started;
+    }
+
+    @Override
+    public MessageClaim newClaim()
+    {
+        return new RingClaim();
+    }
+
+    @Override
+    public long offer(final DirectBuffer buffer, final int offset, final int length)
+    {
+        return offer(buffer, offset, length, 0, RELIABLE);
+    }
+
+    @Override
+    public long offer(final DirectBuffer buffer, final int offset, final int length, final int topic)
+    {
+        return offer(buffer, offset, length, topic, RELIABLE);
+    }
+
+    @Override
+    public long offer(final DirectBuffer buffer, final int offset, final int length, final int topic, final int flags)
+    {
+        return attachment().offer(buffer, offset, length, topic, flags);
+    }
+
+    @Override
+    public long offer(
+        final DirectBuffer buffer,
+        final int offset,
+        final int length,
+        final int topic,
+        final int flags,
+        final long timeoutNs)
+    {
+        final long startNs = spaceWait.host().nanoTime();
+        long token = Wait.FIRST;
+        long result = offer(buffer, offset, length, topic, flags);
+        while ((result == BACK_PRESSURED || result == NOT_CONNECTED) && token != Wait.EXPIRED)
+        {
+            token = spaceWait.pause(token, startNs, timeoutNs);
+            attachment().keepAlive();
+            result = offer(buffer, offset, length, topic, flags);
+        }
+
+        return result;
+    }
+
+    @Override
+    public int maxMessageLength()
+    {
+        return attachment().current().maxMessageLength();
+    }
+
+    @Override
+    public long tryClaim(final int length, final MessageClaim claim)
+    {
+        return tryClaim(length, 0, RELIABLE, claim);
+    }
+
+    @Override
+    public long tryClaim(final int length, final int topic, final int flags, final MessageClaim claim)
+    {
+        if (length < 0)
+        {
+            throw new IllegalArgumentException("The claim length must not be negative: " + length + ".");
+        }
+
+        return attachment().tryClaim(length, topic, flags, (RingClaim)claim);
+    }
+
+    @Override
+    public boolean awaitConfirmed(final long position, final long timeoutNs)
+    {
+        receiptWait.await(position, timeoutNs, settledPosition);
+        return isConfirmed(position);
+    }
+
+    @Override
+    public boolean isConfirmed(final long position)
+    {
+        return ReceiptOutcome.isConfirmed(outcome(position));
+    }
+
+    @Override
+    public int memberCount(final long position)
+    {
+        return ReceiptOutcome.memberCount(outcome(position));
+    }
+
+    @Override
+    public int memberCount(final long firstPosition, final long lastPosition)
+    {
+        if (firstPosition > lastPosition)
+        {
+            throw new IllegalArgumentException(
+                "The first position " + firstPosition + " must not be above the last position " + lastPosition + ".");
+        }
+
+        return ReceiptOutcome.memberCount(attachment().current().outcome(firstPosition, lastPosition));
+    }
+
+    @Override
+    public int minMembers()
+    {
+        return attachment().current().minMembers();
+    }
+
+    /** Returns the {@link ReceiptOutcome} of a message. */
+    public int outcome(final long position)
+    {
+        return attachment().current().outcome(position, position);
+    }
+
+    private long settledPosition()
+    {
+        attachment().keepAlive();
+        return attachment().isTerminated() ? Wait.CLOSED : Math.max(confirmedPosition(), unconfirmedPosition());
+    }
+
+    @Override
+    public long confirmedPosition()
+    {
+        return attachment().current().confirmedPosition();
+    }
+
+    @Override
+    public long unconfirmedPosition()
+    {
+        return attachment().current().unconfirmedPosition();
+    }
+
+    @Override
+    public SharedTable table(final String name)
+    {
+        TableLimits.requireValidName(name);
+        return reservedTable(name);
+    }
+
+    /** Opens a table, even if its name is reserved. */
+    public ClientTable reservedTable(final String name)
+    {
+        return new ClientTable(attachment(), name, attachment().newWait(ClientEvents.TABLE));
+    }
+
+    @Override
+    public long offerTo(final long nodeId, final DirectBuffer buffer, final int offset, final int length)
+    {
+        return offerTo(nodeId, buffer, offset, length, 0);
+    }
+
+    @Override
+    public long offerTo(
+        final long nodeId, final DirectBuffer buffer, final int offset, final int length, final int topic)
+    {
+        return attachment().offerTo(nodeId, Requests.EMPTY, buffer, offset, length, topic);
+    }
+
+    @Override
+    public boolean awaitSpace(final long timeoutNs)
+    {
+        final long startNs = spaceWait.host().nanoTime();
+        final long position = attachment().current().publishedPosition();
+        for (long token = Wait.FIRST; token != Wait.EXPIRED && !attachment().isTerminated();)
+        {
+            if (attachment().current().hasFreedSpaceSince(position))
+            {
+                return true;
+            }
+            token = spaceWait.pause(token, startNs, timeoutNs);
+            attachment().keepAlive();
+        }
+
+        return false;
+    }
+
+    @Override
+    public long request(
+        final long nodeId,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length,
+        final int topic,
+        final long timeoutNs,
+        final ResponseHandler handler)
+    {
+        final long id = attachment().requests().register(nodeId, timeoutNs, handler);
+        long result = CLOSED;
+        try
+        {
+            result = attachment().offerTo(
+                nodeId, Requests.requestHeader(id, topic, timeoutNs), buffer, offset, length, Requests.REQUEST_TOPIC);
+            return result;
+        }
+        finally
+        {
+            if (result < 0)
+            {
+                attachment().requests().cancel(nodeId, id);
+            }
+        }
+    }
+
+    @Override
+    public long respond(final MessageHeader request, final DirectBuffer buffer, final int offset, final int length)
+    {
+        return attachment().requests().respond(request, Requests.STATUS_OK, buffer, offset, length);
+    }
+
+    @Override
+    public long failRequest(final MessageHeader request, final String reason)
+    {
+        return attachment().requests().fail(request, reason);
+    }
+
+    @Override
+    public long declineRequest(final MessageHeader request)
+    {
+        return attachment().requests().decline(request);
+    }
+
+    @Override
+    public int poll(final MessageHandler handler, final int limit)
+    {
+        if (handler != uncontrolled)
+        {
+            // Cache the handler's wrapper object, so that repeated polls with the same handler do not allocate.
+            uncontrolled = handler;
+            controlled = acceptAll(handler);
+        }
+
+        return controlledPoll(controlled, limit);
+    }
+
+    static ControlledMessageHandler acceptAll(final MessageHandler handler)
+    {
+        return (buffer, offset, length, header) ->
+        {
+            handler.onMessage(buffer, offset, length, header);
+            return ControlledMessageHandler.Action.CONTINUE;
+        };
+    }
+
+    @Override
+    public int controlledPoll(final ControlledMessageHandler handler, final int limit)
+    {
+        attachment().requests().onPoll();
+        return attachment().poll(handler, limit);
+    }
+
+    @Override
+    public boolean awaitDelivery(final long timeoutNs)
+    {
+        final long startNs = deliveryWait.host().nanoTime();
+        long token = Wait.FIRST;
+        while (!attachment().hasDeliveries() && attachment().requests().idleNs() > 0)
+        {
+            final long elapsedNs = deliveryWait.host().nanoTime() - startNs;
+            if (token == Wait.EXPIRED || attachment().isTerminated() && !attachment().current().isDraining())
+            {
+                return attachment().hasDeliveries(); // The engine may have delivered more just before it closed.
+            }
+            // A client that reads the journal looks for a new segment after each of its heartbeats.
+            final long idleNs = Math.min(attachment().requests().idleNs(),
+                isReplaying() ? attachment().current().heartbeatIntervalNs : HeartbeatTiming.MAX_SLEEP_NS);
+            final long result = deliveryWait.pause(token, startNs, Math.min(timeoutNs, elapsedNs + idleNs));
+            final boolean isOver = elapsedNs >= timeoutNs || Thread.currentThread().isInterrupted();
+            token = result == Wait.EXPIRED && !isOver ? Wait.FIRST : result;
+            attachment().keepAlive();
+        }
+        return true;
+    }
+
+    @Override
+    public long replayedPosition()
+    {
+        return attachment().polled().reader.replayedPosition();
+    }
+
+    @Override
+    public boolean isReplaying()
+    {
+        return attachment().polled().reader.isReplaying();
+    }
+
+    @Override
+    public int keepAlive()
+    {
+        if (!attachment().isManualKeepAlive)
+        {
+            throw new IllegalStateException(
+                "Cannot call keepAlive() while a background thread sends this client's heartbeats. Connect with " +
+                "manualKeepAlive(true) to send them yourself.");
+        }
+
+        return attachment().keepAlive();
+    }
+
+    @Override
+    public boolean isConnected()
+    {
+        return attachment().current().isConnected();
+    }
+
+    @Override
+    public boolean awaitMembers(final int count, final long timeoutNs)
+    {
+        return attachment().newWait(ClientEvents.MEMBERS).await(count, timeoutNs, this::memberCount);
+    }
+
+    private long memberCount()
+    {
+        attachment().keepAlive();
+        return isClosed() ? Wait.CLOSED : attachment().current().view.counter(CounterDescriptor.MEMBERS);
+    }
+
+    @Override
+    public List<Member> members()
+    {
+        return attachment().current().view.members(MemberDirectory.ALL);
+    }
+
+    @Override
+    public boolean isClosed()
+    {
+        return attachment().isClosed();
+    }
+
+    @Override
+    public CloseReason closeReason()
+    {
+        return ClientConnection.toCloseReason(attachment().current().closeReason());
+    }
+
+    @Override
+    public long id()
+    {
+        return attachment().current().id();
+    }
+
+    @Override
+    public long nodeId()
+    {
+        return attachment().current().nodeId();
+    }
+
+    @Override
+    public void close()
+    {
+        isCloseCalled = true;
+        tableGeneration = null;
+        if (isStarted())
+        {
+            ClientHeartbeat.remove(attachment);
+            attachment.close();
+        }
+    }
+
+    /** Returns a number that changes whenever a value that was read from a table may have become outdated. */
+    public long tableGeneration()
+    {
+        final AtomicLong generation = tableGeneration;
+        return generation == null ? NO_GENERATION : generation.get();
+    }
+
+    /** Records a submitted write, which reads must reflect before the engine has applied it. */
+    public void onTableWrite()
+    {
+        final AtomicLong generation = tableGeneration;
+        if (generation != null)
+        {
+            generation.incrementAndGet();
+        }
+    }
+
+    /** Sends a heartbeat if one is due, and reattaches if necessary. */
+    public void maintain()
+    {
+        attachment().doWork();
+    }
+
+    /** Returns the signal that wakes the client's waiting threads. */
+    public Signal signal()
+    {
+        return attachment().signal();
+    }
+
+    /** Returns a source of any of the given {@link ClientEvents}. */
+    public EventSource events(final int events)
+    {
+        return attachment().newWait(events).source();
+    }
+
+    /** Returns a way to wait for space in the publication ring. */
+    public Wait spaceWait()
+    {
+        requireStarted();
+        return spaceWait;
+    }
+
+    /** Returns the nanoseconds until the client must be polled or maintained, even if there are no events. */
+    public long idleNs()
+    {
+        return Math.min(attachment().requests().idleNs(), attachment().idleNs());
+    }
+
+    /** Returns true if all messages that the client has received have been polled. */
+    public boolean isDrained()
+    {
+        return attachment().polled().isDrained();
+    }
+
+    public boolean hasPendingRequests()
+    {
+        return attachment().requests().hasPending();
+    }
+
+    public void failPendingRequests()
+    {
+        final Requests requests = attachment().requests();
+        requests.onDisconnected(requests.lastId());
+    }
+
+    /** Makes the engine reduce its receive window by the bytes that are queued beyond the normal capacity. */
+    public void readAheadLength(final int length)
+    {
+        attachment().current().readAheadLength(length);
+    }
+
+    /** Returns true if a client is attached to the same engine. Accesses the file system. */
+    public boolean isAttached(final long clientId)
+    {
+        return attachment().current().view.isAttached(clientId);
+    }
+
+    /** Returns true if the engine will soon disconnect the client for reading too slowly. Allocates. */
+    public boolean isAboutToBeEvicted()
+    {
+        final ClientConnection connection = attachment().current();
+        return connection.view.stalledFraction(connection.id()) >= EVICTION_WARNING_FRACTION;
+    }
+
+    /** Returns the reason why the engine has disconnected the client, or null if it has not. */
+    public CloseReason evictionReason()
+    {
+        final ClientConnection connection = attachment().current();
+        return connection.isEvicted() ? ClientConnection.toCloseReason(connection.reason()) : null;
+    }
+
+    /** Returns a counter of the engine, or 0 if the client is not connected. */
+    public long counter(final CounterDescriptor descriptor)
+    {
+        return attachment().current().view.counter(descriptor);
+    }
+
+    /** Makes the thread of an engine in this process run a task that polls this client. */
+    public void pollOn(final EngineAgent engine, final EngineTask task)
+    {
+        attachment().pollingEngine = engine;
+        engine.run(task);
+    }
+
+    /** Returns true if the calling thread is an engine's thread that polls this client. */
+    public boolean isEngineThread()
+    {
+        final EngineAgent engine = attachment().pollingEngine;
+        return engine != null && engine.isCurrentThread();
+    }
+
+    /** Wakes the polling thread after another thread has given it work. Has no effect before the start. */
+    public void wakePoller()
+    {
+        if (isStarted())
+        {
+            signal().signal();
+            final EngineAgent engine = attachment.pollingEngine;
+            if (engine != null && !engine.isCurrentThread())
+            {
+                engine.wakeups().wakeEngine();
+            }
+        }
+    }
+}

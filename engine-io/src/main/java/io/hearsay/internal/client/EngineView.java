@@ -1,0 +1,116 @@
+package io.hearsay.internal.client;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+
+import io.hearsay.Member;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterScope;
+import io.hearsay.internal.core.table.TableReader;
+import io.hearsay.internal.member.MemberSnapshot;
+import io.hearsay.internal.shm.ClientFileDescriptor;
+import io.hearsay.internal.shm.EngineFile;
+import io.hearsay.internal.shm.FileFailure;
+import io.hearsay.internal.shm.TableFile;
+import io.hearsay.internal.status.EngineStatus;
+import io.hearsay.internal.status.StatusRow;
+import org.agrona.CloseHelper;
+
+/**
+ * Gives a client read access to the counters, members and replicated table in the engine's shared memory. Thread-safe.
+ */
+final class EngineView implements AutoCloseable
+{
+    private final Path directory;
+    private final EngineFile engine;
+    private final UseCount uses;
+    private final BooleanSupplier isConnected;
+    /** The reader of the engine's counters, which is created on first use and guarded by this object. */
+    private EngineStatus status;
+    /** The engine's table file, which is mapped on first use and guarded by this object. */
+    private TableFile table;
+
+    EngineView(final Path directory, final EngineFile engine, final UseCount uses, final BooleanSupplier isConnected)
+    {
+        this.directory = directory;
+        this.engine = engine;
+        this.uses = uses;
+        this.isConnected = isConnected;
+    }
+
+    /** Creates a reader for the engine's replicated table. The caller must keep the shared memory mapped. */
+    synchronized TableReader newTableReader()
+    {
+        try
+        {
+            if (table == null)
+            {
+                table = TableFile.ofEngine(directory);
+            }
+            return table.newReader();
+        }
+        catch (final IOException ex)
+        {
+            throw new IllegalStateException(
+                "Cannot read the table of the engine in " + directory + ": " + FileFailure.describe(ex), ex);
+        }
+    }
+
+    /** Returns an engine counter, or 0 if the engine is not connected. */
+    synchronized long counter(final CounterDescriptor descriptor)
+    {
+        return readStatus(EngineStatus::get, descriptor, 0L);
+    }
+
+    /**
+     * Returns the member with the given node ID, or all members for {@link MemberDirectory#ALL}. The list is empty if
+     * the engine is not connected.
+     */
+    synchronized List<Member> members(final long nodeId)
+    {
+        return readStatus((current, id) -> MemberSnapshot.listOf(current.members(id)), nodeId, List.of());
+    }
+
+    /** Returns true until the engine has released a client, which includes deleting the client's file. */
+    boolean isAttached(final long clientId)
+    {
+        return Files.exists(directory.resolve(ClientFileDescriptor.fileName(clientId)));
+    }
+
+    /** Returns for how long a client has been blocking the message log, as a fraction of the permitted time. */
+    synchronized double stalledFraction(final long clientId)
+    {
+        return readStatus(EngineStatus::rows, CounterScope.CLIENT, List.<StatusRow>of()).stream()
+            .filter(row -> row.key() == clientId).mapToLong(row -> row.get(CounterDescriptor.CLIENT_STALLED)).sum() /
+            (double)engine.info().livenessTimeoutNs();
+    }
+
+    private <A, T> T readStatus(final BiFunction<EngineStatus, A, T> query, final A argument, final T ifDisconnected)
+    {
+        if (!isConnected.getAsBoolean() || !uses.enter())
+        {
+            return ifDisconnected;
+        }
+
+        try
+        {
+            status = status == null ? EngineStatus.of(engine) : status;
+            return query.apply(status, argument);
+        }
+        finally
+        {
+            uses.exit();
+        }
+    }
+
+    /** Unmaps the table file. The connection calls this method once no thread is using its shared memory. */
+    @Override
+    public void close()
+    {
+        CloseHelper.close(table);
+    }
+}

@@ -1,0 +1,197 @@
+package io.hearsay.internal.client;
+
+import java.lang.invoke.VarHandle;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.LongSupplier;
+
+import io.hearsay.internal.core.table.EntryFlyweight;
+import io.hearsay.internal.core.table.EntryHandler;
+import io.hearsay.internal.core.table.TableReader;
+import org.agrona.BitUtil;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Keeps a copy of each table write that a client has submitted and the engine has not applied yet, so that the client
+ * reads its own writes.
+ * <p>
+ * The copies are stored in a circular buffer and chained by key hash, newest first. Writers hold this object's lock, so
+ * that the copies have the same order as the writes in the publication ring. Readers take no lock and never retry. A
+ * copy is overwritten only after the engine has applied its write, so a reader that loses a race reads the table.
+ * <pre>
+ *  +--------------------+----------------------+------------------+-------------+-------+
+ *  | ring position      | position of previous | entry length (4) | padding (4) | entry |
+ *  | after the write (8)| copy in the chain (8)|                  |             |       |
+ *  +--------------------+----------------------+------------------+-------------+-------+
+ * </pre>
+ * The caller must keep the connection's shared memory mapped.
+ */
+final class PendingWrites
+{
+    /** Result of {@link #get}: no write to the key is pending. */
+    static final int NOT_PENDING = -2;
+
+    static final int CAPACITY = 256 * 1024;
+    private static final int SLOT_COUNT = 1_024;
+    private static final int RING_POSITION_OFFSET = 0;
+    private static final int PREVIOUS_OFFSET = RING_POSITION_OFFSET + Long.BYTES;
+    private static final int LENGTH_OFFSET = PREVIOUS_OFFSET + Long.BYTES;
+    private static final int ENTRY_OFFSET = LENGTH_OFFSET + Long.BYTES;
+
+    private final LongSupplier appliedPosition;
+    private final AtomicLongArray newestBySlot = new AtomicLongArray(SLOT_COUNT);
+
+    /** Allocated by the first write. A copy that starts near the end extends past the capacity instead of wrapping. */
+    private UnsafeBuffer buffer;
+
+    /** The positions start above 0, so that 0 marks the end of a chain. */
+    private long head = CAPACITY;
+    private volatile long tail = CAPACITY;
+    private volatile long lastRingPosition;
+    private long storedLength;
+
+    /**
+     * Creates an empty buffer.
+     *
+     * @param appliedPosition returns the position in the publication ring up to which the engine has applied writes.
+     */
+    PendingWrites(final LongSupplier appliedPosition)
+    {
+        this.appliedPosition = appliedPosition;
+    }
+
+    /**
+     * Discards the writes that the engine has applied, and returns the table space in bytes that the remaining writes
+     * may need. The caller must hold this object's lock.
+     */
+    long update()
+    {
+        final long applied = appliedPosition.getAsLong();
+        long position = tail;
+        while (position < head && buffer.getLong(offset(position) + RING_POSITION_OFFSET) <= applied)
+        {
+            final int length = buffer.getInt(offset(position) + LENGTH_OFFSET);
+            storedLength -= TableReader.storedLength(length);
+            position += footprint(length);
+        }
+        tail = position;
+        return storedLength;
+    }
+
+    /** Returns a number that changes with every write to a key in the given {@linkplain #slot slot}. */
+    long version(final int slot)
+    {
+        return newestBySlot.get(slot);
+    }
+
+    /** Returns true if an entry can be added. The caller must hold this object's lock. */
+    boolean hasCapacity(final int length)
+    {
+        return head - tail + footprint(length) <= CAPACITY;
+    }
+
+    /** Adds a write after {@link #hasCapacity} has returned true. The caller must hold this object's lock. */
+    void add(final DirectBuffer entry, final int length, final long ringPosition)
+    {
+        if (buffer == null)
+        {
+            buffer = new UnsafeBuffer(new byte[CAPACITY + footprint(EntryFlyweight.MAX_LENGTH)]);
+        }
+
+        // A reader must see the new tail before it can see overwritten bytes.
+        VarHandle.storeStoreFence();
+        final int offset = offset(head);
+        final int slot = slot(entry);
+        buffer.putLong(offset + RING_POSITION_OFFSET, ringPosition);
+        buffer.putLong(offset + PREVIOUS_OFFSET, newestBySlot.get(slot));
+        buffer.putInt(offset + LENGTH_OFFSET, length);
+        buffer.putBytes(offset + ENTRY_OFFSET, entry, 0, length);
+        newestBySlot.set(slot, head);
+        head += footprint(length);
+        storedLength += TableReader.storedLength(length);
+        lastRingPosition = ringPosition;
+    }
+
+    /**
+     * Looks up the newest pending write to a key.
+     *
+     * @param key an entry that contains the table name and the key.
+     * @param value receives the value at offset 0. Its contents are undefined if the result is negative.
+     * @return the length of the value, {@link TableReader#NO_VALUE} for a removal, or {@link #NOT_PENDING}.
+     */
+    int get(final DirectBuffer key, final ExpandableArrayBuffer value)
+    {
+        final long applied = appliedPosition.getAsLong();
+        long position = lastRingPosition <= applied ? 0 : newestBySlot.get(slot(key));
+        while (position >= tail)
+        {
+            final int entry = offset(position) + ENTRY_OFFSET;
+            final long ringPosition = buffer.getLong(offset(position) + RING_POSITION_OFFSET);
+            final long previous = buffer.getLong(offset(position) + PREVIOUS_OFFSET);
+            final int length = buffer.getInt(offset(position) + LENGTH_OFFSET);
+            if (!isIntact(position) || ringPosition <= applied)
+            {
+                break;
+            }
+            if (EntryFlyweight.isSameKey(key, 0, buffer, entry))
+            {
+                final int valueOffset = EntryFlyweight.valueOffset(buffer, entry);
+                final int valueLength = Math.max(0, length - valueOffset);
+                final boolean isRemoved = EntryFlyweight.isRemoved(buffer, entry);
+                value.putBytes(0, buffer, entry + valueOffset, valueLength);
+                return !isIntact(position) ? NOT_PENDING : isRemoved ? TableReader.NO_VALUE : valueLength;
+            }
+            position = previous;
+        }
+        return NOT_PENDING;
+    }
+
+    /** Passes a copy of each pending write to the handler. For each key, newer writes come first. */
+    void forEach(final EntryHandler handler)
+    {
+        final long applied = appliedPosition.getAsLong();
+        for (int slot = lastRingPosition <= applied ? SLOT_COUNT : 0; slot < SLOT_COUNT; slot++)
+        {
+            long position = newestBySlot.get(slot);
+            while (position >= tail)
+            {
+                final long ringPosition = buffer.getLong(offset(position) + RING_POSITION_OFFSET);
+                final long previous = buffer.getLong(offset(position) + PREVIOUS_OFFSET);
+                final int length = buffer.getInt(offset(position) + LENGTH_OFFSET);
+                if (!isIntact(position) || ringPosition <= applied)
+                {
+                    break;
+                }
+                final byte[] copy = new byte[length];
+                buffer.getBytes(offset(position) + ENTRY_OFFSET, copy);
+                if (isIntact(position))
+                {
+                    handler.onEntry(new UnsafeBuffer(copy), 0, length);
+                }
+                position = previous;
+            }
+        }
+    }
+
+    private boolean isIntact(final long position)
+    {
+        VarHandle.loadLoadFence();
+        return position >= tail;
+    }
+
+    static int slot(final DirectBuffer entry)
+    {
+        return EntryFlyweight.keyHash(entry, 0, 0) & SLOT_COUNT - 1;
+    }
+
+    private static int offset(final long position)
+    {
+        return (int)position & CAPACITY - 1;
+    }
+
+    private static int footprint(final int length)
+    {
+        return BitUtil.align(ENTRY_OFFSET + length, Long.BYTES);
+    }
+}

@@ -1,0 +1,2 @@
+/** The adapters for the optional JSON libraries. */
+package io.hearsay.internal.codec;

@@ -1,0 +1,48 @@
+package io.hearsay.internal.launch;
+
+import io.hearsay.Discovery;
+import io.hearsay.internal.discovery.AddressSource;
+import org.agrona.ErrorHandler;
+
+/**
+ * Adapts an application's {@link Discovery} to the internal {@link AddressSource} interface.
+ */
+final class CustomAddressSource implements AddressSource
+{
+    private final Discovery registry;
+
+    CustomAddressSource(final Discovery registry)
+    {
+        this.registry = registry;
+    }
+
+    @Override
+    public String[] addresses(final ErrorHandler errorHandler)
+    {
+        try
+        {
+            return registry.addresses().toArray(new String[0]);
+        }
+        catch (final RuntimeException ex)
+        {
+            throw ex;
+        }
+        catch (final Exception ex)
+        {
+            throw new IllegalStateException(
+                "Custom discovery failed, so the previous addresses remain in use: " + ex, ex);
+        }
+    }
+
+    @Override
+    public long refreshIntervalNs()
+    {
+        return registry.refreshIntervalNs();
+    }
+
+    @Override
+    public String toString()
+    {
+        return "the custom Discovery";
+    }
+}

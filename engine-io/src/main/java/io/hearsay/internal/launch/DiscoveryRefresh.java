@@ -1,0 +1,146 @@
+package io.hearsay.internal.launch;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+import io.hearsay.internal.discovery.AddressSource;
+import io.hearsay.internal.host.Host;
+import org.agrona.ErrorHandler;
+import org.agrona.LangUtil;
+
+/** Polls all address sources independently of each other and combines their results. Thread-safe. */
+final class DiscoveryRefresh implements AutoCloseable
+{
+    /**
+     * The interval at which an unchanged list of discovered addresses is passed to the engine again. This lets the
+     * engine retry addresses that did not fit into its peer table. The interval is long because processing the list is
+     * expensive.
+     */
+    static final long REPEAT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(30);
+
+    /** The maximum time that {@link #start} waits for the first address lookup of each discovery source. */
+    private static final long START_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private final List<SourcePoller> seeds = new ArrayList<>();
+    private final SourcePoller advertised;
+    private final List<SourcePoller> pollers = new ArrayList<>();
+    private final Consumer<Result> listener;
+    private final Host host;
+    private Result last;
+    private long lastNs;
+    private volatile boolean isClosed;
+
+    /**
+     * The combined result of all discovery sources.
+     *
+     * @param seeds the distinct addresses from all seed sources, in configuration order.
+     * @param advertised the addresses that the advertise option resolves to, or an empty list if it is unset or
+     *     unresolved.
+     * @param isComplete whether the latest lookup of every seed source succeeded.
+     */
+    record Result(List<String> seeds, List<String> advertised, boolean isComplete)
+    {
+        /**
+         * Returns true if two discovery results are equal. This method replaces the record's generated equals(), which
+         * leaks the class loader on JDK 17.
+         */
+        boolean matches(final Result other)
+        {
+            return other != null && isComplete == other.isComplete && seeds.equals(other.seeds) &&
+                advertised.equals(other.advertised);
+        }
+    }
+
+    DiscoveryRefresh(
+        final List<AddressSource> seedSources,
+        final AddressSource advertisedSource,
+        final Consumer<Result> listener,
+        final Runnable countFailure,
+        final ErrorHandler errorHandler,
+        final Host host)
+    {
+        this.listener = listener;
+        this.host = host;
+        final Runnable onResult = () -> publish(false);
+        seedSources.forEach(source -> seeds.add(new SourcePoller(source, onResult, countFailure, errorHandler, host)));
+        advertised = new SourcePoller(advertisedSource, onResult, countFailure, errorHandler, host);
+        pollers.add(advertised);
+        pollers.addAll(seeds);
+    }
+
+    /**
+     * Starts polling the discovery sources. Polling stops when the <code>released</code> latch reaches zero. This
+     * method waits briefly for the first lookups, so that the node's advertised address is normally resolved before the
+     * node starts. Before returning, it passes the addresses found so far to the listener.
+     */
+    void start(final CountDownLatch released)
+    {
+        final long deadlineNs = host.nanoTime() + START_TIMEOUT_NS;
+        pollers.forEach(poller -> poller.start(released));
+        pollers.forEach(poller -> poller.awaitFirstLookup(deadlineNs - host.nanoTime()));
+        publish(false);
+    }
+
+    /**
+     * Queries every discovery source on the calling thread, and passes the combined addresses to the listener. If any
+     * source fails, the first exception is rethrown afterwards.
+     */
+    void refreshNow()
+    {
+        Throwable failure = null;
+        for (final SourcePoller poller : pollers)
+        {
+            try
+            {
+                poller.lookUp();
+            }
+            catch (final RuntimeException | Error ex)
+            {
+                failure = failure == null ? ex : failure;
+            }
+        }
+        publish(true);
+        if (failure != null)
+        {
+            LangUtil.rethrowUnchecked(failure);
+        }
+    }
+
+    /** Notifies the error handler of address lookups that are taking too long. */
+    void reportStalledLookups()
+    {
+        pollers.forEach(SourcePoller::reportIfStalled);
+    }
+
+    private synchronized void publish(final boolean isForced)
+    {
+        final List<SourcePoller.State> states = seeds.stream().map(SourcePoller::state).toList();
+        final Result result = new Result(
+            states.stream().flatMap(state -> state.addresses().stream()).distinct().toList(),
+            advertised.state().addresses(),
+            states.stream().allMatch(SourcePoller.State::isComplete));
+        final long nowNs = host.nanoTime();
+        if (isForced || !result.matches(last) || nowNs - lastNs >= REPEAT_INTERVAL_NS)
+        {
+            last = result;
+            lastNs = nowNs;
+            listener.accept(result);
+        }
+    }
+
+    boolean isClosed()
+    {
+        return isClosed;
+    }
+
+    /** Stops polling without waiting for blocked lookups. Idempotent. */
+    @Override
+    public void close()
+    {
+        isClosed = true;
+        pollers.forEach(SourcePoller::close);
+    }
+}

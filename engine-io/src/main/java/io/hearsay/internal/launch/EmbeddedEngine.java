@@ -1,0 +1,219 @@
+package io.hearsay.internal.launch;
+
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+import io.hearsay.Member;
+import io.hearsay.engine.ClientContext;
+import io.hearsay.engine.GossipClient;
+import io.hearsay.engine.GossipEngine;
+import io.hearsay.internal.client.EngineClient;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterScope;
+import io.hearsay.internal.engine.CounterReader;
+import io.hearsay.internal.engine.EngineAgent;
+import io.hearsay.internal.engine.EngineResources;
+import io.hearsay.internal.host.Host;
+import io.hearsay.internal.host.Wait;
+import io.hearsay.internal.keys.OfferedKeys;
+import io.hearsay.internal.member.MemberSnapshot;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.IdleStrategy;
+
+/** Implements {@link GossipEngine}, and adds the operations that the typed API needs. */
+public final class EmbeddedEngine implements GossipEngine
+{
+    private final Host host;
+    private final EngineAgent agent;
+    private final LocalMember member;
+    private final EngineThread thread;
+    private final DiscoveryRefresh discovery;
+    private final CounterReader counters;
+    private final OfferedKeys offeredKeys;
+    private final Path directory;
+    private final String localAddress;
+    private volatile boolean isClosing;
+
+    EmbeddedEngine(
+        final Host host,
+        final EngineAgent agent,
+        final LocalMember member,
+        final EngineThread thread,
+        final DiscoveryRefresh discovery,
+        final EngineResources resources,
+        final OfferedKeys offeredKeys,
+        final String localAddress)
+    {
+        this.host = host;
+        this.agent = agent;
+        this.member = member;
+        this.thread = thread;
+        this.discovery = discovery;
+        counters = resources.counterReader();
+        this.offeredKeys = offeredKeys;
+        directory = resources.directory().path();
+        this.localAddress = localAddress;
+    }
+
+    @Override
+    public Agent agent()
+    {
+        if (thread != null)
+        {
+            throw new IllegalStateException(
+                "This engine runs on a dedicated thread. Set externalAgent(true) to run its agent yourself.");
+        }
+
+        return agent;
+    }
+
+    @Override
+    public IdleStrategy blockingIdleStrategy()
+    {
+        agent();
+        return new BlockingIdleStrategy(agent);
+    }
+
+    @Override
+    public GossipClient newClient()
+    {
+        return newClient(new ClientContext());
+    }
+
+    @Override
+    public GossipClient newClient(final ClientContext context)
+    {
+        return EngineClient.connect(directory, context, host);
+    }
+
+    @Override
+    public Path directory()
+    {
+        return directory;
+    }
+
+    @Override
+    public String localAddress()
+    {
+        return localAddress;
+    }
+
+    @Override
+    public long nodeId()
+    {
+        return agent.nodeId();
+    }
+
+    @Override
+    public long counter(final String name)
+    {
+        return counters.get(CounterDescriptor.of(CounterScope.ENGINE).stream()
+            .filter(descriptor -> descriptor.label().equals(name)).findFirst()
+            .orElseThrow(
+                () -> new IllegalArgumentException("Unknown counter " + name + ". Use counters() to list the names.")));
+    }
+
+    @Override
+    public Map<String, Long> counters()
+    {
+        final Map<String, Long> values = new LinkedHashMap<>();
+        for (final CounterDescriptor descriptor : CounterDescriptor.of(CounterScope.ENGINE))
+        {
+            values.put(descriptor.label(), counters.get(descriptor));
+        }
+
+        return values;
+    }
+
+    @Override
+    public boolean awaitMembers(final int count, final long timeoutNs)
+    {
+        return new Wait(host, null, agent.wakeups().stateSignal()).await(
+            count,
+            timeoutNs,
+            () -> isClosing || isClosed() ? Wait.CLOSED : counters.get(CounterDescriptor.MEMBERS));
+    }
+
+    @Override
+    public List<Member> members()
+    {
+        return MemberSnapshot.listOf(counters.members());
+    }
+
+    @Override
+    public void metadata(final String text)
+    {
+        member.metadata(text);
+    }
+
+    @Override
+    public void tags(final Map<String, String> tags)
+    {
+        member.tags(tags);
+    }
+
+    @Override
+    public void discover()
+    {
+        discovery.refreshNow();
+    }
+
+    /** Returns true once the engine has been asked to close. */
+    public boolean isCloseRequested()
+    {
+        return isClosing;
+    }
+
+    @Override
+    public boolean isClosed()
+    {
+        return agent.released().getCount() == 0;
+    }
+
+    @Override
+    public void close()
+    {
+        requestClose();
+        if (thread != null && thread.isCurrent())
+        {
+            final Thread closer = new Thread(thread::close, "hearsay-closer");
+            closer.setDaemon(true);
+            closer.start();
+            return;
+        }
+
+        CloseHelper.close(thread);
+    }
+
+    /** Asks the engine to close, without waiting. */
+    public void requestClose()
+    {
+        isClosing = true;
+        discovery.close();
+        agent.requestClose();
+    }
+
+    /** Returns the agent, whichever thread runs it. */
+    public EngineAgent engineAgent()
+    {
+        return agent;
+    }
+
+    public CounterReader counterReader()
+    {
+        return counters;
+    }
+
+    public OfferedKeys offeredKeys()
+    {
+        return offeredKeys;
+    }
+
+    public Host host()
+    {
+        return host;
+    }
+}

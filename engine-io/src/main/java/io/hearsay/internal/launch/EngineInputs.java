@@ -1,0 +1,453 @@
+package io.hearsay.internal.launch;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+
+import io.hearsay.Discovery;
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.EngineProperty;
+import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.spi.MessageJournal;
+import io.hearsay.internal.core.spi.PacketTransport;
+import io.hearsay.internal.crypto.cipher.Algorithm;
+import io.hearsay.internal.crypto.keys.ClusterKey;
+import io.hearsay.internal.discovery.AddressSource;
+import io.hearsay.internal.discovery.Discoveries;
+import io.hearsay.internal.host.Host;
+import io.hearsay.internal.journal.JournalContext;
+import io.hearsay.internal.journal.SyncPolicy;
+import io.hearsay.internal.keys.NodeCredentials;
+import io.hearsay.internal.options.EngineOptions;
+import io.hearsay.internal.shm.EngineDirectory;
+import io.hearsay.internal.shm.JvmFlags;
+import org.agrona.ErrorHandler;
+import org.agrona.concurrent.BackoffIdleStrategy;
+import org.agrona.concurrent.BusySpinIdleStrategy;
+import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.SleepingIdleStrategy;
+import org.agrona.concurrent.YieldingIdleStrategy;
+
+/**
+ * Holds and validates the options and dependencies of an engine. Each option is initialized from its system property
+ * and can be overridden by a setter.
+ */
+public final class EngineInputs implements EngineOptions
+{
+    private static final Pattern NODE_NAME = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9._-]{0,99}");
+    private static final long MIN_PARK_NS = TimeUnit.MICROSECONDS.toNanos(1);
+    private static final long MAX_PARK_NS = TimeUnit.MICROSECONDS.toNanos(100);
+    private static final long SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final int SPINS = 10;
+    private static final int YIELDS = 5;
+    /**
+     * The maximum number of publishers that the journal tracks. Tracking more publishers could take hundreds of
+     * megabytes.
+     */
+    private static final int MAX_JOURNAL_ORIGINS = 1 << 18;
+
+    final Host host = Host.CURRENT.get();
+    final Settings settings = new Settings();
+    final ClusterSecret secret = new ClusterSecret();
+    boolean hasWarmUp;
+    Algorithm algorithm;
+    Set<Algorithm> accepted;
+    String nodeName;
+    Path directory;
+    /** The journal options, or null if the journal is disabled. */
+    JournalContext journal;
+    NanoClock journalClock = host;
+    /** The discovery source that the application supplied, or null. */
+    Discovery customDiscovery;
+    List<AddressSource> discovery;
+    AddressSource advertised;
+    /** The idle strategy of the engine thread, or null if that thread blocks. */
+    IdleStrategy idleStrategy;
+    ThreadFactory threadFactory;
+    ErrorHandler errorHandler;
+    UnaryOperator<PacketTransport> transportDecorator = UnaryOperator.identity();
+    Long seed;
+    boolean isExternalAgent;
+
+    private final Map<EngineProperty, String> texts = new EnumMap<>(EngineProperty.class);
+    private boolean isConcluded;
+    private boolean isUsed;
+
+    public EngineInputs(final Function<String, String> properties)
+    {
+        JvmFlags.require();
+        settings.load(properties);
+        for (final EngineProperty option : EngineProperty.values())
+        {
+            final String text = properties.apply(option.key());
+            if (text != null)
+            {
+                texts.put(option, text.trim());
+            }
+        }
+    }
+
+    @Override
+    public void set(final String key, final String text)
+    {
+        EngineProperty.requireKnown(key);
+        Objects.requireNonNull(text, key);
+        settings.load(other -> other.equals(key) ? text : null);
+        Arrays.stream(EngineProperty.values())
+            .filter(option -> option.key().equals(key)).forEach(option -> texts.put(option, text));
+    }
+
+    @Override
+    public void set(final String key, final long value)
+    {
+        EngineProperty.requireKnown(key);
+        settings.set(
+            Arrays.stream(EngineOption.values()).filter(option -> option.key().equals(key)).findFirst()
+                .orElseThrow(
+                    () -> new IllegalArgumentException("Invalid " + key + "=" + value + ": expected a string value.")),
+            value);
+    }
+
+    @Override
+    public void discovery(final Discovery source)
+    {
+        customDiscovery = Objects.requireNonNull(source, "discovery");
+    }
+
+    @Override
+    public void passphrase(final char[] passphrase)
+    {
+        secret.passphrase = passphrase.clone();
+    }
+
+    @Override
+    public void passphraseFile(final Path file)
+    {
+        secret.passphraseFile = file;
+    }
+
+    @Override
+    public void key(final byte[] key)
+    {
+        secret.key = ClusterKey.take(key.clone());
+    }
+
+    @Override
+    public void keyFile(final Path... files)
+    {
+        secret.keyFiles = List.of(files);
+    }
+
+    @Override
+    public void insecure(final boolean isInsecure)
+    {
+        secret.isInsecure = isInsecure;
+        set(EngineProperty.INSECURE.key(), String.valueOf(isInsecure));
+    }
+
+    @Override
+    public void idleStrategy(final IdleStrategy strategy)
+    {
+        idleStrategy = Objects.requireNonNull(strategy, "idleStrategy");
+    }
+
+    @Override
+    public void threadFactory(final ThreadFactory factory)
+    {
+        threadFactory = Objects.requireNonNull(factory, "threadFactory");
+    }
+
+    @Override
+    public void errorHandler(final ErrorHandler handler)
+    {
+        errorHandler = Objects.requireNonNull(handler, "errorHandler");
+    }
+
+    @Override
+    public void externalAgent(final boolean isExternal)
+    {
+        isExternalAgent = isExternal;
+    }
+
+    public Settings settings()
+    {
+        return settings;
+    }
+
+    /** Returns the application's error handler, or null. */
+    public ErrorHandler errorHandler()
+    {
+        return errorHandler;
+    }
+
+    public Algorithm algorithm()
+    {
+        return algorithm;
+    }
+
+    public boolean hasWarmUp()
+    {
+        return hasWarmUp;
+    }
+
+    public boolean isExternalAgent()
+    {
+        return isExternalAgent;
+    }
+
+    String get(final EngineProperty option)
+    {
+        return texts.getOrDefault(option, option.defaultValue());
+    }
+
+    @Override
+    public void conclude()
+    {
+        if (isConcluded)
+        {
+            return;
+        }
+
+        applyHostOverrides();
+        settings.conclude();
+        algorithm = parse(EngineProperty.ALGORITHM, get(EngineProperty.ALGORITHM), Algorithm::named);
+        concludeAccepted();
+        concludeSecret();
+        if (isExternalAgent && (idleStrategy != null || threadFactory != null))
+        {
+            throw new IllegalArgumentException("Option " + (idleStrategy != null ? "idleStrategy" : "threadFactory") +
+                " has no effect with externalAgent, which starts no engine thread. Remove one of the two options.");
+        }
+        threadFactory = threadFactory == null ? Thread::new : threadFactory;
+        if (idleStrategy == null)
+        {
+            idleStrategy = idleStrategy(get(EngineProperty.IDLE_STRATEGY));
+        }
+        discovery = new ArrayList<>(parse(EngineProperty.DISCOVERY, get(EngineProperty.DISCOVERY), Discoveries::parse));
+        if (customDiscovery != null)
+        {
+            discovery.add(new CustomAddressSource(customDiscovery));
+        }
+        advertised = parse(EngineProperty.ADVERTISE, get(EngineProperty.ADVERTISE), Discoveries::parseAdvertised);
+        hasWarmUp = flag(EngineProperty.WARM_UP);
+        concludeDirectory();
+        concludeJournal();
+        isConcluded = true;
+    }
+
+    /**
+     * Validates the options, and throws if they have already been used to launch an engine. The options are single-use
+     * because they include a directory, a passphrase buffer and an idle strategy, which two engines cannot share.
+     */
+    void use()
+    {
+        conclude();
+        if (isUsed)
+        {
+            throw new IllegalStateException("This context has already launched an engine. Create a new context.");
+        }
+
+        isUsed = true;
+    }
+
+    private static <T> T parse(final EngineProperty property, final String text, final Function<String, T> parser)
+    {
+        try
+        {
+            return parser.apply(text);
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            throw new IllegalArgumentException("Invalid " + property.key() + "=" + text + ": " + ex.getMessage(), ex);
+        }
+    }
+
+    private static IdleStrategy idleStrategy(final String name)
+    {
+        return switch (name)
+        {
+            case "blocking" -> null;
+            case "backoff" -> new BackoffIdleStrategy(SPINS, YIELDS, MIN_PARK_NS, MAX_PARK_NS);
+            case "sleeping" -> new SleepingIdleStrategy(SLEEP_NS);
+            case "yielding" -> YieldingIdleStrategy.INSTANCE;
+            case "spinning" -> BusySpinIdleStrategy.INSTANCE;
+            default -> throw new IllegalArgumentException(
+                "Invalid " + EngineProperty.IDLE_STRATEGY.key() + "=" + name +
+                ": expected blocking, backoff, sleeping, yielding or spinning.");
+        };
+    }
+
+    private void concludeAccepted()
+    {
+        accepted = EnumSet.noneOf(Algorithm.class);
+        for (final String name : list(get(EngineProperty.ACCEPTED_ALGORITHMS)))
+        {
+            accepted.add(parse(EngineProperty.ACCEPTED_ALGORITHMS, name, Algorithm::named));
+        }
+    }
+
+    private static List<String> list(final String text)
+    {
+        return Arrays.stream(text.split(",")).map(String::trim).filter(part -> !part.isEmpty()).toList();
+    }
+
+    private void concludeSecret()
+    {
+        if (secret.count() == 0)
+        {
+            secret.keyFiles = list(get(EngineProperty.KEY_FILE)).stream().map(Path::of).toList();
+            final String passphraseFile = get(EngineProperty.PASSPHRASE_FILE);
+            if (!passphraseFile.isEmpty())
+            {
+                secret.passphraseFile = Path.of(passphraseFile);
+            }
+            secret.isInsecure = flag(EngineProperty.INSECURE);
+        }
+        if (secret.isInsecure && !texts.containsKey(EngineProperty.ALGORITHM))
+        {
+            algorithm = Algorithm.NONE;
+        }
+        secret.hasCertificates = !get(EngineProperty.CERTIFICATES).isEmpty();
+        if (!secret.hasCertificates && !get(EngineProperty.ALLOWED_IDENTITIES).isEmpty())
+        {
+            throw new IllegalArgumentException("Option " + EngineProperty.ALLOWED_IDENTITIES.key() +
+                " has no effect without certificates. Set " + EngineProperty.CERTIFICATES.key() + " (--certificates).");
+        }
+        secret.validate(algorithm, accepted);
+    }
+
+    private void applyHostOverrides()
+    {
+        final Map<EngineProperty, String> overrides = host.overrides();
+        texts.putAll(overrides);
+        if (overrides.containsKey(EngineProperty.KEY_FILE))
+        {
+            secret.replaceWith(Path.of(get(EngineProperty.KEY_FILE)));
+        }
+        if (overrides.containsKey(EngineProperty.DISCOVERY))
+        {
+            customDiscovery = null;
+        }
+    }
+
+    /** Loads this node's certificates, or returns null if it has none. */
+    NodeCredentials openCredentials()
+    {
+        try
+        {
+            return !secret.hasCertificates ? null : new NodeCredentials(
+                Path.of(get(EngineProperty.CERTIFICATES)),
+                list(get(EngineProperty.ALLOWED_IDENTITIES)),
+                get(EngineProperty.CLUSTER),
+                settings.get(EngineOption.MAX_CLOCK_SKEW),
+                journal == null ? null : journal.directory().resolve("credentials"),
+                host);
+        }
+        catch (final NoClassDefFoundError ex)
+        {
+            throw new IllegalStateException(
+                "Certificates need org.bouncycastle:bcprov-jdk18on on the class path. " +
+                "Add the dependency; hearsay-bom manages its version.", ex);
+        }
+    }
+
+    private boolean flag(final EngineProperty property)
+    {
+        final String value = get(property);
+        if (!"true".equals(value) && !"false".equals(value))
+        {
+            throw new IllegalArgumentException("Invalid " + property.key() + "=" + value + ": expected true or false.");
+        }
+
+        return Boolean.parseBoolean(value);
+    }
+
+    private void concludeDirectory()
+    {
+        final String name = get(EngineProperty.NODE_NAME);
+        nodeName = name.isEmpty() ? nameFromPort() : name;
+        if (!NODE_NAME.matcher(nodeName).matches())
+        {
+            throw new IllegalArgumentException("Invalid " + EngineProperty.NODE_NAME.key() + "=" + nodeName +
+                ": expected 1 to 100 letters, digits, underscores, hyphens or dots, not starting with a dot.");
+        }
+
+        final String path = get(EngineProperty.DIRECTORY);
+        directory = path.isEmpty() ? EngineDirectory.defaultPath(nodeName) : Path.of(path);
+    }
+
+    private void concludeJournal()
+    {
+        final String journalSync = get(EngineProperty.JOURNAL_SYNC);
+        final SyncPolicy policy = switch (journalSync)
+        {
+            case "none" -> SyncPolicy.NONE;
+            case "interval" -> SyncPolicy.INTERVAL;
+            case "batch" -> SyncPolicy.EACH_BATCH;
+            default -> throw new IllegalArgumentException(
+                "Invalid " + EngineProperty.JOURNAL_SYNC.key() + "=" + journalSync +
+                ": expected none, interval or batch.");
+        };
+        final String path = get(EngineProperty.JOURNAL);
+        if (path.isEmpty())
+        {
+            requireNoJournalOption();
+            return;
+        }
+
+        final long ageNs = settings.get(EngineOption.JOURNAL_AGE);
+        journal = new JournalContext(
+            Path.of(path),
+            new JournalContext.Limits(
+                host.disk(Path.of(path)).segmentLength(),
+                settings.get(EngineOption.JOURNAL_LENGTH),
+                ageNs == 0 ? Long.MAX_VALUE : Math.max(1, TimeUnit.NANOSECONDS.toMillis(ageNs)),
+                Math.min(MAX_JOURNAL_ORIGINS, settings.getInt(EngineOption.ORIGIN_TOMBSTONES)),
+                MessageJournal.MAX_RESTORED_RANGES),
+            new JournalContext.Timing(
+                policy,
+                settings.get(EngineOption.JOURNAL_SYNC_INTERVAL),
+                JournalContext.Timing.DEFAULT_RETRY_INTERVAL_NS,
+                host,
+                journalClock),
+            host);
+    }
+
+    private void requireNoJournalOption()
+    {
+        String ignored = get(EngineProperty.JOURNAL_SYNC).equals(EngineProperty.JOURNAL_SYNC.defaultValue()) ?
+            null : EngineProperty.JOURNAL_SYNC.key();
+        for (final EngineOption option : List.of(
+            EngineOption.JOURNAL_LENGTH, EngineOption.JOURNAL_AGE, EngineOption.JOURNAL_SYNC_INTERVAL))
+        {
+            ignored = settings.get(option) == option.defaultValue() ? ignored : option.key();
+        }
+        if (ignored != null)
+        {
+            throw new IllegalArgumentException(
+                "Option " + ignored + " is set, but there is no journal. Set " + EngineProperty.JOURNAL.key() +
+                " (--journal) to a directory, or remove " + ignored + ".");
+        }
+    }
+
+    private String nameFromPort()
+    {
+        final String bind = get(EngineProperty.BIND);
+        final String port = bind.substring(bind.lastIndexOf(':') + 1);
+        final boolean isFixed = port.matches("[1-9][0-9]{0,4}");
+        return "node-" + (isFixed ? port : Long.toHexString(ThreadLocalRandom.current().nextLong()));
+    }
+}

@@ -1,0 +1,360 @@
+package io.hearsay.internal.launch;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+import io.hearsay.engine.GossipEngine;
+import io.hearsay.internal.core.agent.GossipAgent;
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.EngineProperty;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.node.GossipContext;
+import io.hearsay.internal.core.spi.Credentials;
+import io.hearsay.internal.core.spi.PacketTransport;
+import io.hearsay.internal.core.spi.PairwiseProtection;
+import io.hearsay.internal.core.table.MemberEntry;
+import io.hearsay.internal.core.table.MemberTags;
+import io.hearsay.internal.crypto.protection.Keyring;
+import io.hearsay.internal.engine.CounterReader;
+import io.hearsay.internal.engine.EngineAgent;
+import io.hearsay.internal.engine.EngineClock;
+import io.hearsay.internal.engine.EngineErrors;
+import io.hearsay.internal.engine.EngineResources;
+import io.hearsay.internal.engine.LogMemory;
+import io.hearsay.internal.engine.Wakeups;
+import io.hearsay.internal.host.ChannelSelector;
+import io.hearsay.internal.host.Disk;
+import io.hearsay.internal.host.Host;
+import io.hearsay.internal.journal.Journal;
+import io.hearsay.internal.keys.KeyringCommands;
+import io.hearsay.internal.keys.NodeCredentials;
+import io.hearsay.internal.net.AdvertisedAddress;
+import io.hearsay.internal.net.LossGenerator;
+import io.hearsay.internal.net.LossyTransport;
+import io.hearsay.internal.net.UdpTransport;
+import io.hearsay.internal.shm.DirectMemory;
+import io.hearsay.internal.shm.EngineDirectory;
+import io.hearsay.internal.shm.EngineFile;
+import io.hearsay.internal.shm.EngineInfo;
+import io.hearsay.internal.shm.FileFailure;
+import io.hearsay.internal.shm.TableFile;
+import io.hearsay.internal.status.EngineStatus;
+import org.agrona.CloseHelper;
+import org.agrona.ErrorHandler;
+import org.agrona.concurrent.status.CountersManager;
+
+/**
+ * Creates and connects the components of an engine. If a step fails, the launcher closes the resources from all
+ * previous steps. This class is not thread-safe.
+ */
+public final class EngineLauncher
+{
+    private final Deque<AutoCloseable> undo = new ArrayDeque<>();
+    private final EngineInputs inputs;
+    private final ErrorHandler errorQueue;
+    private final Consumer<EngineResources> beforeFirstCycle;
+
+    /** The selector of the sockets, or null if the network is simulated. */
+    private ChannelSelector selector;
+
+    /**
+     * Creates a launcher for one engine.
+     *
+     * @param errorQueue passes errors to the error handler or logger on a separate thread. If it is null, each error is
+     *     reported on the thread that detects it.
+     * @param beforeFirstCycle a hook that may enqueue commands, which the engine executes before it receives any
+     *     packet.
+     */
+    public EngineLauncher(
+        final EngineInputs inputs, final ErrorHandler errorQueue, final Consumer<EngineResources> beforeFirstCycle)
+    {
+        this.inputs = inputs;
+        this.errorQueue = errorQueue;
+        this.beforeFirstCycle = beforeFirstCycle;
+    }
+
+    public EmbeddedEngine launch()
+    {
+        inputs.use();
+        try
+        {
+            return assemble();
+        }
+        catch (final IOException ex)
+        {
+            undo();
+            throw new UncheckedIOException(
+                "Cannot use engine directory " + inputs.directory + ": " + FileFailure.describe(ex), ex);
+        }
+        catch (final RuntimeException | Error ex)
+        {
+            undo();
+            DirectMemory.throwIfExhausted(ex);
+            throw ex;
+        }
+    }
+
+    private void undo()
+    {
+        while (!undo.isEmpty())
+        {
+            CloseHelper.quietClose(undo.pop());
+        }
+    }
+
+    private <T extends AutoCloseable> T undoable(final T resource)
+    {
+        undo.push(resource);
+        return resource;
+    }
+
+    private void joinMulticastGroup(final UdpTransport transport, final String group)
+    {
+        try
+        {
+            if (!group.isEmpty())
+            {
+                transport.join(
+                    group,
+                    inputs.get(EngineProperty.MULTICAST_INTERFACE),
+                    inputs.settings.getInt(EngineOption.MULTICAST_TTL));
+            }
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            throw new IllegalArgumentException(
+                "Invalid " + EngineProperty.MULTICAST.key() + "=" + group + ": " + ex.getMessage(), ex);
+        }
+    }
+
+    private EmbeddedEngine assemble() throws IOException
+    {
+        final long random = inputs.host.random();
+        final long seed = inputs.seed != null ? inputs.seed : inputs.host.random();
+        final String cluster = inputs.get(EngineProperty.CLUSTER);
+        final NodeCredentials certificates = inputs.openCredentials();
+        final Keyring protection = undoable(inputs.secret.protection(
+            inputs.algorithm, inputs.accepted, cluster, inputs.settings, certificates));
+        final Credentials credentials =
+            protection instanceof PairwiseProtection pairwise ? pairwise.credentials() : null;
+        final long nodeId = credentials == null ? random : credentials.nodeId();
+        final EngineResources resources = resources(nodeId);
+        resources.directory().trackFiles();
+        final Host.Endpoint port = open(resources, seed);
+        final PacketTransport transport = undoable(port.transport());
+        resources.file().address(port.address());
+
+        if (certificates != null)
+        {
+            certificates.start(
+                resources.errors(),
+                value -> resources.counterReader().set(CounterDescriptor.CERTIFICATE_INVALID, value));
+        }
+        final MemberEntry self = newMemberEntry();
+        final GossipAgent gossip = new GossipAgent(new GossipContext(
+            nodeId,
+            transport,
+            protection,
+            resources.clock(),
+            resources.clock(),
+            new SplittableRandom(seed),
+            inputs.settings,
+            resources.counters(),
+            resources.errors(),
+            resources.log().buffer(),
+            resources.table(),
+            resources.journal(),
+            credentials), self);
+        final KeyringCommands keys = new KeyringCommands(
+            protection, inputs.secret.origin(cluster), resources.file().responses(), resources.errors());
+        final Wakeups wakeups =
+            undoable(new Wakeups(resources, selector, resources.table().newReader()::version, inputs.host));
+        if (certificates != null)
+        {
+            certificates.agentWaker(wakeups::wakeEngine);
+        }
+        final EngineAgent agent = new EngineAgent(resources, gossip, keys, wakeups, "hearsay-" + inputs.nodeName);
+        undo.clear();
+        undo.push(agent::onClose);
+
+        final LocalMember member = new LocalMember(
+            self, port, thenWake(gossip::describe, wakeups), thenWake(gossip::discovered, wakeups));
+        final DiscoveryRefresh discovery = startDiscovery(member, resources, agent);
+        // Refresh the engine's heartbeat timestamp. After a slow startup, the timestamp could be so old that clients
+        // would consider the engine dead.
+        resources.file().activityMs(inputs.host.time());
+        beforeFirstCycle.accept(resources);
+        return new EmbeddedEngine(
+            inputs.host,
+            agent,
+            member,
+            start(agent, resources),
+            discovery,
+            resources,
+            keys.offered(),
+            port.address());
+    }
+
+    private static <T> Consumer<T> thenWake(final Consumer<T> input, final Wakeups wakeups)
+    {
+        return input.andThen(ignore -> wakeups.wakeEngine());
+    }
+
+    private Host.Endpoint open(final EngineResources resources, final long seed)
+    {
+        final String address = inputs.get(EngineProperty.BIND);
+        final Host.Endpoint simulated = inputs.host.open(address);
+        if (simulated != null)
+        {
+            return new Host.Endpoint(
+                inputs.transportDecorator.apply(simulated.transport()),
+                simulated.address(),
+                simulated.advertisedAddress());
+        }
+
+        final UdpTransport udp =
+            undoable(UdpTransport.bind(address, inputs.settings, resources.counters(), resources.errors()));
+        selector = udp;
+        joinMulticastGroup(udp, inputs.get(EngineProperty.MULTICAST));
+        return new Host.Endpoint(
+            inputs.transportDecorator.apply(lossy(udp, seed, resources.counters())),
+            udp.localAddress(),
+            new AdvertisedAddress(udp.localAddress())::select);
+    }
+
+    /**
+     * Creates the membership entry that describes this node to its peers. {@link LocalMember} fills in the node's
+     * address later.
+     */
+    private MemberEntry newMemberEntry()
+    {
+        // Do not advertise the default name, node-PORT, because it is not unique across machines.
+        final String name = inputs.get(EngineProperty.NODE_NAME);
+        // Omit the version in simulations. The version is known only when running from a jar, so including it would
+        // make the simulated packets depend on how the code was packaged.
+        final String version = inputs.host != Host.REAL ? null : version();
+        return new MemberEntry(
+            // Sort the attributes so that their encoding is deterministic in simulations.
+            new TreeMap<>(Map.of(
+                MemberEntry.NAME, name,
+                MemberEntry.ADDRESS, "",
+                MemberEntry.VERSION, version == null ? "" : version,
+                MemberEntry.TAGS, MemberTags.encode(MemberTags.parse(inputs.get(EngineProperty.TAGS))),
+                MemberEntry.STARTED, Long.toString(inputs.host.time()))),
+            new byte[0]).with(inputs.get(EngineProperty.METADATA)).withZone(inputs.get(EngineProperty.ZONE));
+    }
+
+    /** Returns the version from the module descriptor or the jar's manifest, or null if there is neither. */
+    private static String version()
+    {
+        final Module module = GossipEngine.class.getModule();
+        return module.isNamed() ?
+            module.getDescriptor().rawVersion().orElse(null) :
+            GossipEngine.class.getPackage().getImplementationVersion();
+    }
+
+    private PacketTransport lossy(final UdpTransport udp, final long seed, final EngineCounters counters)
+    {
+        final int percentage = inputs.settings.getInt(EngineOption.INJECTED_LOSS_PERCENT);
+        return percentage == 0 ?
+            udp : new LossyTransport(udp, LossGenerator.uniform(percentage / 100.0, seed), counters);
+    }
+
+    private DiscoveryRefresh startDiscovery(
+        final LocalMember member, final EngineResources resources, final EngineAgent agent)
+    {
+        final CounterReader counters = resources.counterReader();
+        final DiscoveryRefresh discovery = undoable(new DiscoveryRefresh(
+            inputs.discovery,
+            inputs.advertised,
+            member::onDiscovery,
+            () -> counters.increment(CounterDescriptor.DISCOVERY_FAILURES),
+            resources.errors(),
+            inputs.host));
+        discovery.start(agent.released());
+        // The monitor checks real files, threads and network interfaces, so simulations omit it.
+        if (inputs.host == Host.REAL)
+        {
+            new EngineMonitor(resources, discovery, member).start(agent.released());
+        }
+        return discovery;
+    }
+
+    private EngineThread start(final EngineAgent agent, final EngineResources resources)
+    {
+        return inputs.isExternalAgent ?
+            null : new EngineThread(agent, inputs.idleStrategy, resources.errors(), inputs.threadFactory, inputs.host);
+    }
+
+    private EngineResources resources(final long nodeId) throws IOException
+    {
+        final EngineDirectory directory = undoable(EngineDirectory.claim(inputs.directory));
+        if (inputs.journal != null)
+        {
+            // Record the journal's path before creating the engine file. Clients can attach as soon as the engine file
+            // exists, and they need the path to replay the journal.
+            directory.journal(inputs.journal.directory());
+        }
+        final Disk disk = inputs.host.disk(directory.path());
+        final EngineFile file = undoable(EngineFile.create(disk, directory.path(), new EngineInfo(
+            ProcessHandle.current().pid(),
+            inputs.host.time(),
+            nodeId,
+            inputs.settings.get(EngineOption.CLIENT_LIVENESS_TIMEOUT),
+            inputs.settings.getInt(EngineOption.PUBLICATION_RING_LENGTH),
+            inputs.settings.getInt(EngineOption.DELIVERY_RING_LENGTH),
+            inputs.settings.getInt(EngineOption.STATUS_ROWS),
+            inputs.settings.getInt(EngineOption.MAX_CLIENTS))));
+        final EngineCounters counters = new EngineCounters(
+            new CountersManager(file.metadata(), file.values()),
+            file.status(),
+            file.info().statusRows(),
+            file.info().clientRows());
+        final CounterReader counterReader = new CounterReader(counters, EngineStatus.of(file));
+        final EngineErrors errors = undoable(errorQueue == null ?
+            new EngineErrors(file.errorLog(), counterReader, inputs.errorHandler) :
+            new EngineErrors(file.errorLog(), counterReader, errorQueue, inputs.errorHandler == null));
+        final Journal journal = inputs.journal == null ? null : undoable(journal(errors));
+        final Path tableDirectory = journal == null ? directory.path() : inputs.journal.directory();
+        final TableFile table = undoable(TableFile.open(
+            inputs.host.disk(tableDirectory),
+            tableDirectory,
+            inputs.settings.getInt(EngineOption.TABLE_LENGTH),
+            journal != null,
+            inputs.host.random(),
+            errors));
+        return new EngineResources(
+            directory,
+            file,
+            counters,
+            counterReader,
+            errors,
+            new EngineClock(inputs.host::nanoTime, inputs.host::time),
+            undoable(new LogMemory(inputs.host, inputs.settings.getInt(EngineOption.LOG_LENGTH))),
+            table,
+            journal,
+            inputs.settings.get(EngineOption.CLOSE_TIMEOUT),
+            inputs.settings.getInt(EngineOption.MIN_MEMBERS));
+    }
+
+    private Journal journal(final EngineErrors errors)
+    {
+        try
+        {
+            return Journal.open(inputs.journal.withErrorHandler(errors));
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(
+                "Cannot open journal " + inputs.journal.directory() + ": " + FileFailure.describe(ex), ex);
+        }
+    }
+}

@@ -1,0 +1,85 @@
+package io.hearsay.internal.launch;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.engine.EngineResources;
+import io.hearsay.internal.host.ServiceTask;
+
+/**
+ * Periodically checks for deleted engine files, stalled address lookups and new network interfaces. The checks run on a
+ * separate thread, because the engine thread must not allocate or wait for the file system.
+ */
+final class EngineMonitor
+{
+    private static final long INTERVAL_MS = 1_000;
+
+    private final EngineResources resources;
+    private final DiscoveryRefresh discovery;
+    private final LocalMember member;
+    private boolean isDirectoryLost;
+
+    EngineMonitor(final EngineResources resources, final DiscoveryRefresh discovery, final LocalMember member)
+    {
+        this.resources = resources;
+        this.discovery = discovery;
+        this.member = member;
+    }
+
+    /**
+     * Starts the monitoring thread. This daemon thread ends when the <code>released</code> latch reaches zero, or
+     * within a second after the engine starts closing.
+     */
+    void start(final CountDownLatch released)
+    {
+        new ServiceTask(
+            () -> run(released),
+            () -> {},
+            "the engine directory and discovery are no longer monitored. Restart the node.",
+            resources.errors()).start("hearsay-monitor");
+    }
+
+    private void run(final CountDownLatch released)
+    {
+        while (released.getCount() > 0 && !discovery.isClosed())
+        {
+            try
+            {
+                if (!released.await(INTERVAL_MS, TimeUnit.MILLISECONDS))
+                {
+                    checkDirectory();
+                    discovery.reportStalledLookups();
+                    member.recheckLoopbackAddress();
+                }
+            }
+            catch (final InterruptedException ignore)
+            {
+                // Ignore the interrupt and keep monitoring. The application's error handler runs on this thread and may
+                // have set the interrupt flag.
+            }
+            catch (final OutOfMemoryError ignore)
+            {
+                // The heap may be exhausted only temporarily, so keep the monitoring loop running.
+            }
+        }
+    }
+
+    private void checkDirectory()
+    {
+        final Path lost = resources.directory().findLostFile();
+        if (isDirectoryLost != (lost != null))
+        {
+            isDirectoryLost = lost != null;
+            resources.counterReader().set(CounterDescriptor.DIRECTORY_LOST, isDirectoryLost ? 1 : 0);
+            if (isDirectoryLost)
+            {
+                resources.errors().onError(new IOException("Engine file " + lost + " was deleted or replaced. " +
+                    "New clients and tools may be unable to attach. Restart the node, and exclude its directory " +
+                    "from automatic cleanup."));
+            }
+        }
+    }
+}

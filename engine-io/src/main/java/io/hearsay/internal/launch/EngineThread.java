@@ -1,0 +1,120 @@
+package io.hearsay.internal.launch;
+
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+
+import io.hearsay.internal.engine.EngineAgent;
+import io.hearsay.internal.host.HeapExhaustion;
+import io.hearsay.internal.host.Host;
+import io.hearsay.internal.host.ServiceTask;
+import io.hearsay.internal.host.TimerSlack;
+import io.hearsay.internal.host.Wait;
+import org.agrona.ErrorHandler;
+import org.agrona.concurrent.AgentRunner;
+import org.agrona.concurrent.IdleStrategy;
+
+/**
+ * Runs an engine on a dedicated thread. If the engine throws an exception, the thread reports it and continues. If the
+ * engine throws an {@link Error}, the protocol state may be inconsistent, so the thread closes the engine and
+ * terminates. Clients are immediately notified that the engine has closed.
+ */
+final class EngineThread implements AutoCloseable
+{
+    private final EngineAgent agent;
+    private final ErrorHandler errorHandler;
+    private final Host host;
+    /** The runner of the engine thread, or null if a simulated host runs the engine. */
+    private final AgentRunner runner;
+
+    EngineThread(
+        final EngineAgent agent,
+        final IdleStrategy idleStrategy,
+        final ErrorHandler errorHandler,
+        final ThreadFactory threadFactory,
+        final Host host)
+    {
+        this.host = host;
+        this.agent = agent;
+        this.errorHandler = errorHandler;
+        if (host.tryRun(this::cycle, agent::prepareSleep, agent::abort))
+        {
+            runner = null;
+            return;
+        }
+
+        runner = new AgentRunner(
+            idleStrategy == null ? new BlockingIdleStrategy(agent) : idleStrategy, this::onFailedCycle, null, agent);
+        AgentRunner.startOnThread(runner, task -> threadFactory.newThread(new ServiceTask(
+            () -> run(task), () -> {}, "the node and its clients are closing. Restart the node.", this::onTerminated)));
+    }
+
+    private int cycle()
+    {
+        try
+        {
+            agent.onAwake();
+            return isReleased() ? Host.TERMINATED : agent.doWork();
+        }
+        catch (final Exception ex)
+        {
+            errorHandler.onError(ex);
+            return 0;
+        }
+    }
+
+    private boolean isReleased()
+    {
+        return agent.released().getCount() == 0;
+    }
+
+    /** Returns true if the caller is running on the engine thread. */
+    boolean isCurrent()
+    {
+        return runner != null && agent.isCurrentThread();
+    }
+
+    private static void run(final Runnable task)
+    {
+        TimerSlack.minimize();
+        task.run();
+    }
+
+    private void onFailedCycle(final Throwable failure)
+    {
+        HeapExhaustion.awaitRecovery(failure);
+        // Do not report an Error here. AgentRunner rethrows it, and it is reported when the thread terminates.
+        if (!(failure instanceof Error))
+        {
+            errorHandler.onError(failure);
+        }
+    }
+
+    private void onTerminated(final Throwable cause)
+    {
+        try
+        {
+            errorHandler.onError(cause);
+        }
+        finally
+        {
+            agent.onClose();
+        }
+    }
+
+    /**
+     * Stops the engine and waits for it to terminate. {@link AgentRunner#close()} makes only its first caller wait, so
+     * this method is synchronized to make concurrent callers wait too.
+     */
+    @Override
+    public synchronized void close()
+    {
+        if (runner == null)
+        {
+            new Wait(host, null, agent.wakeups().stateSignal()).await(
+                1, TimeUnit.MILLISECONDS.toNanos(agent.closeTimeoutMs()), () -> isReleased() ? 1 : 0);
+            return;
+        }
+
+        runner.close((int)agent.closeTimeoutMs(), thread -> {});
+    }
+}

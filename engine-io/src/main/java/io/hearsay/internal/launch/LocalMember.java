@@ -1,0 +1,127 @@
+package io.hearsay.internal.launch;
+
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+import io.hearsay.internal.core.table.MemberEntry;
+import io.hearsay.internal.core.table.MemberTags;
+import io.hearsay.internal.host.Host;
+import io.hearsay.internal.net.AddressLiteral;
+import io.hearsay.internal.net.AdvertisedAddress;
+
+/** Keeps this node's member entry and seed list up to date as discovery results arrive. Thread-safe. */
+final class LocalMember
+{
+    private final Host.Endpoint port;
+    private final Consumer<MemberEntry> entryListener;
+    private final Consumer<String[]> seedListener;
+    private final boolean isNamedByAddress;
+    private MemberEntry entry;
+    private DiscoveryRefresh.Result discovered;
+
+    /**
+     * Creates the state that describes this node as a cluster member.
+     *
+     * @param entry the initial description of this node. The node's address is filled in later, and also serves as the
+     *     node's name if the entry has no name.
+     */
+    LocalMember(
+        final MemberEntry entry,
+        final Host.Endpoint port,
+        final Consumer<MemberEntry> entryListener,
+        final Consumer<String[]> seedListener)
+    {
+        this.entry = entry;
+        this.port = port;
+        this.entryListener = entryListener;
+        this.seedListener = seedListener;
+        isNamedByAddress = entry.get(MemberEntry.NAME).isEmpty();
+    }
+
+    synchronized void metadata(final String text)
+    {
+        entry = entry.with(text);
+        entryListener.accept(entry);
+    }
+
+    synchronized void tags(final Map<String, String> tags)
+    {
+        entry = entry.with(MemberEntry.TAGS, MemberTags.encode(tags));
+        entryListener.accept(entry);
+    }
+
+    synchronized void onDiscovery(final DiscoveryRefresh.Result result)
+    {
+        discovered = result;
+        updateAddress();
+
+        // Remove this node's advertised addresses from the seed list. The engine normally recognizes a local address
+        // when it receives a probe that it sent there, but NAT may not route that probe back.
+        final List<InetSocketAddress> advertised =
+            result.advertised().stream().map(LocalMember::parse).filter(Objects::nonNull).toList();
+        final List<String> seeds = result.seeds().stream().filter(seed -> !advertised.contains(parse(seed))).toList();
+
+        // If discovery is incomplete and has found no other node, do not pass the seed list to the engine yet. The
+        // engine would wrongly conclude that it is the only member of the cluster.
+        if (result.isComplete() || seeds.stream().anyMatch(seed -> !AdvertisedAddress.isLocal(port.address(), seed)))
+        {
+            seedListener.accept(seeds.toArray(String[]::new));
+        }
+    }
+
+    /**
+     * Selects the address to advertise to peers again, if the current choice is a loopback address. A network interface
+     * may have come up since that choice was made.
+     */
+    synchronized void recheckLoopbackAddress()
+    {
+        if (isLoopback(entry.get(MemberEntry.ADDRESS)))
+        {
+            updateAddress();
+        }
+    }
+
+    private void updateAddress()
+    {
+        final String address = selectAddress();
+        if (!address.equals(entry.get(MemberEntry.ADDRESS)))
+        {
+            entry = entry.with(MemberEntry.ADDRESS, address);
+            if (isNamedByAddress)
+            {
+                entry = entry.with(MemberEntry.NAME, address);
+            }
+            entryListener.accept(entry);
+        }
+    }
+
+    private String selectAddress()
+    {
+        final List<String> advertised = discovered.advertised();
+        if (advertised.isEmpty())
+        {
+            return port.advertisedAddress().apply(discovered.seeds());
+        }
+
+        final List<String> external = advertised.stream().filter(address -> !isLoopback(address)).toList();
+        final String current = entry.get(MemberEntry.ADDRESS);
+        // Keep the current advertised address if the lookup still returns it. DNS servers rotate their records, so
+        // always taking the first record would keep changing the address.
+        return external.contains(current) ?
+            current : AddressLiteral.format(parse((external.isEmpty() ? advertised : external).get(0)));
+    }
+
+    private static boolean isLoopback(final String address)
+    {
+        final InetSocketAddress parsed = parse(address);
+        return parsed != null && parsed.getAddress().isLoopbackAddress();
+    }
+
+    private static InetSocketAddress parse(final String address)
+    {
+        return AddressLiteral.parse(address, 1);
+    }
+}

@@ -1,0 +1,229 @@
+package io.hearsay.internal.launch;
+
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+
+import io.hearsay.internal.discovery.AddressSource;
+import io.hearsay.internal.host.Host;
+import io.hearsay.internal.host.ServiceTask;
+import org.agrona.ErrorHandler;
+
+/**
+ * Periodically looks up node addresses from one discovery source. If a lookup fails, the previous addresses remain in
+ * use. Each source that may block runs on a separate daemon thread, so that a hanging DNS lookup cannot delay other
+ * sources or the JVM's exit. Simulations run the lookups without threads. This class is thread-safe.
+ */
+final class SourcePoller
+{
+    /** The maximum delay before a failed lookup of peer addresses is retried. */
+    static final long RETRY_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
+
+    /** How long an address lookup may run before it is reported as stalled. */
+    static final long STALL_THRESHOLD_NS = TimeUnit.SECONDS.toNanos(5);
+
+    private final AddressSource source;
+    private final Runnable onResult;
+    private final Runnable countFailure;
+    private final ErrorHandler errorHandler;
+    private final Host host;
+    private final CountDownLatch firstLookup = new CountDownLatch(1);
+    /**
+     * The start time of the running address lookup. The value is null if no lookup is running, or if the running lookup
+     * has already been reported as stalled.
+     */
+    private final AtomicReference<Long> lookupStartNs = new AtomicReference<>();
+    private volatile State state = new State(List.of(), false);
+    private volatile boolean isClosed;
+    private volatile Thread thread;
+    private boolean hasLookupFailed;
+    private long nextLookupNs;
+
+    /**
+     * The result of polling a discovery source: the addresses found, and whether the latest lookup completed without
+     * errors.
+     */
+    record State(List<String> addresses, boolean isComplete)
+    {
+    }
+
+    SourcePoller(
+        final AddressSource source,
+        final Runnable onResult,
+        final Runnable countFailure,
+        final ErrorHandler errorHandler,
+        final Host host)
+    {
+        this.source = source;
+        this.onResult = onResult;
+        this.countFailure = countFailure;
+        this.errorHandler = errorHandler;
+        this.host = host;
+    }
+
+    State state()
+    {
+        return state;
+    }
+
+    void start(final CountDownLatch released)
+    {
+        final boolean isInline = host != Host.REAL || !source.mayBlock();
+        if (isInline && (!poll() || host.tryRun(() -> doWork(released), this::close)))
+        {
+            return;
+        }
+
+        thread = new ServiceTask(
+            () -> run(released),
+            countFailure,
+            source +
+            " is no longer polled: call GossipEngine.discover() when the cluster changes, or restart the node.",
+            errorHandler).start("hearsay-discovery");
+    }
+
+    void awaitFirstLookup(final long timeoutNs)
+    {
+        try
+        {
+            firstLookup.await(timeoutNs, TimeUnit.NANOSECONDS);
+        }
+        catch (final InterruptedException ex)
+        {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void run(final CountDownLatch released)
+    {
+        while (doWork(released) != Host.TERMINATED && !isClosed)
+        {
+            try
+            {
+                released.await(nextLookupNs - host.nanoTime(), TimeUnit.NANOSECONDS);
+            }
+            catch (final InterruptedException ignore)
+            {
+                // The interrupt may come from application code instead of close(). Ignore it, and let the loop
+                // condition check whether the poller was closed.
+            }
+        }
+    }
+
+    private int doWork(final CountDownLatch released)
+    {
+        if (isClosed || released.getCount() == 0)
+        {
+            return Host.TERMINATED;
+        }
+        if (firstLookup.getCount() == 0 && host.nanoTime() - nextLookupNs < 0)
+        {
+            return 0;
+        }
+        return poll() ? 1 : Host.TERMINATED;
+    }
+
+    /** Performs an address lookup and schedules the next lookup. Returns false if no further lookup is needed. */
+    private boolean poll()
+    {
+        try
+        {
+            lookUp();
+        }
+        catch (final RuntimeException | Error ex)
+        {
+            report(ex);
+        }
+        firstLookup.countDown();
+
+        long delayNs = source.refreshIntervalNs();
+        if (!state.isComplete() && (delayNs <= 0 || delayNs > RETRY_INTERVAL_NS))
+        {
+            delayNs = RETRY_INTERVAL_NS;
+        }
+        nextLookupNs = host.nanoTime() + delayNs;
+        return delayNs > 0;
+    }
+
+    /**
+     * Looks up the discovery source's addresses on the calling thread. If the source throws, increments the failure
+     * counter and rethrows the exception.
+     */
+    synchronized void lookUp()
+    {
+        hasLookupFailed = false;
+        lookupStartNs.set(host.nanoTime());
+        try
+        {
+            final String[] addresses = source.addresses(this::onLookupError, this::onPartialResult);
+            state = new State(Arrays.stream(addresses).toList(), !hasLookupFailed);
+        }
+        catch (final RuntimeException | Error ex)
+        {
+            state = new State(state.addresses(), false);
+            countFailure.run();
+            throw ex;
+        }
+        finally
+        {
+            lookupStartNs.set(null);
+        }
+        onResult.run();
+    }
+
+    private void onPartialResult(final Collection<String> addresses)
+    {
+        final List<String> union = Stream.concat(state.addresses().stream(), addresses.stream()).distinct().toList();
+        if (!union.equals(state.addresses()))
+        {
+            state = new State(union, false);
+            onResult.run();
+        }
+    }
+
+    private void onLookupError(final Throwable error)
+    {
+        hasLookupFailed = true;
+        countFailure.run();
+        report(error);
+    }
+
+    /**
+     * Reports a failure if the current address lookup has been running for longer than {@link #STALL_THRESHOLD_NS}.
+     * Each lookup is reported and counted at most once.
+     */
+    void reportIfStalled()
+    {
+        final Long startNs = lookupStartNs.get();
+        if (startNs != null && host.nanoTime() - startNs >= STALL_THRESHOLD_NS &&
+            lookupStartNs.compareAndSet(startNs, null))
+        {
+            countFailure.run();
+            report(new TimeoutException("Lookup of " + source + " has not completed after " +
+                TimeUnit.NANOSECONDS.toSeconds(STALL_THRESHOLD_NS) + " s. Check the DNS server or registry. " +
+                "The node continues with the addresses found so far."));
+        }
+    }
+
+    private void report(final Throwable error)
+    {
+        if (!isClosed) // Closing interrupts the lookup, and the resulting exception is not a real failure.
+        {
+            errorHandler.onError(error);
+        }
+    }
+
+    void close()
+    {
+        isClosed = true;
+        if (thread != null && thread != Thread.currentThread())
+        {
+            thread.interrupt();
+        }
+    }
+}

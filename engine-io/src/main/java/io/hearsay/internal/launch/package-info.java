@@ -1,0 +1,2 @@
+/** Validates the options of an engine, assembles the engine and runs its threads. */
+package io.hearsay.internal.launch;

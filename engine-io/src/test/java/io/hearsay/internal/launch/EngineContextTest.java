@@ -1,0 +1,286 @@
+package io.hearsay.internal.launch;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+import io.hearsay.engine.GossipEngine;
+import io.hearsay.engine.TestEngines;
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.EngineProperty;
+import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.spi.PacketProtection;
+import io.hearsay.internal.crypto.cipher.Algorithm;
+import io.hearsay.internal.crypto.keys.ClusterKey;
+import io.hearsay.internal.crypto.keys.KeyFile;
+import io.hearsay.internal.crypto.protection.Keyring;
+import io.hearsay.internal.crypto.protection.KeyringEntry;
+import org.agrona.concurrent.BusySpinIdleStrategy;
+import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static io.hearsay.engine.TestEngines.inputs;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+class EngineContextTest
+{
+    @TempDir
+    Path directory;
+
+    private static GossipEngine.Context context(final Map<String, String> properties)
+    {
+        return TestEngines.contextOf(properties::get);
+    }
+
+    private static void assertRejected(final GossipEngine.Context context, final String... expectedTexts)
+    {
+        final IllegalArgumentException rejection = assertThrows(IllegalArgumentException.class, context::conclude);
+        for (final String expectedText : expectedTexts)
+        {
+            assertTrue(rejection.getMessage().contains(expectedText), rejection.getMessage());
+        }
+    }
+
+    @Test
+    void shouldRequireKeyUnlessInsecure()
+    {
+        assertRejected(context(Map.of()), "No cluster key", "--key-file", "--insecure", "hearsay.keyFile");
+        assertNotNull(context(Map.of()).insecure(true).conclude());
+        assertNotNull(context(Map.of("hearsay.insecure", "true")).conclude());
+        assertRejected(context(Map.of("hearsay.insecure", "maybe")), "hearsay.insecure=maybe", "true or false");
+    }
+
+    @Test
+    void shouldRejectMultipleKeySources()
+    {
+        assertRejected(context(Map.of()).insecure(true).passphrase("secret"), "exactly one");
+        assertRejected(context(Map.of()).keyFile(Path.of("a")).passphraseFile(Path.of("b")), "exactly one");
+        assertRejected(context(Map.of("hearsay.keyFile", "a", "hearsay.insecure", "true")), "exactly one");
+        assertNotNull(context(Map.of("hearsay.keyFile", "a")).insecure(true).conclude());
+    }
+
+    @Test
+    void shouldRejectKeyWithAlgorithmNone()
+    {
+        assertRejected(
+            context(Map.of()).option("hearsay.algorithm", "NONE").keyFile(Path.of("a")),
+            "hearsay.algorithm=NONE", "no key");
+    }
+
+    @Test
+    void shouldRejectIneffectiveAndUnknownOptions()
+    {
+        assertRejected(
+            context(Map.of()).insecure(true).option("hearsay.algorithm", "AES-256-GCM"),
+            "hearsay.algorithm=AES-256-GCM", "insecure");
+        assertRejected(
+            context(Map.of("hearsay.journalSync", "batch")).insecure(true), "hearsay.journalSync", "no journal");
+        assertRejected(
+            context(Map.of("hearsay.journalLength", "1g")).insecure(true), "hearsay.journalLength", "no journal");
+        assertRejected(
+            context(Map.of()).insecure(true).externalAgent(true).idleStrategy(new BusySpinIdleStrategy()),
+            "idleStrategy", "externalAgent");
+
+        final IllegalArgumentException typo = assertThrows(
+            IllegalArgumentException.class,
+            () -> EngineProperty.requireKnown(List.of("java.home", "hearsay.sim.seed", "hearsay.keyfile")));
+        assertEquals(
+            "hearsay.keyfile is not a known option. Did you mean hearsay.keyFile?", typo.getMessage());
+        assertEquals("hearsay.discvoery is not a known option. Did you mean hearsay.discovery?", assertThrows(
+            IllegalArgumentException.class, () -> EngineProperty.requireKnown("hearsay.discvoery")).getMessage());
+        final IllegalArgumentException unknown = assertThrows(
+            IllegalArgumentException.class, () -> EngineProperty.requireKnown(List.of("hearsay.colour")));
+        assertTrue(unknown.getMessage().contains(
+            "hearsay.colour is not a known option. Run 'hearsay node --help-options'"));
+    }
+
+    @Test
+    void shouldSetOptionsByPropertyName()
+    {
+        final EngineInputs inputs = inputs(context(Map.of()).insecure(true)
+            .option("hearsay.fanout", 5).option("hearsay.ackTimeout", "20ms").option("hearsay.cluster", "blue")
+            .conclude());
+
+        assertEquals(5, inputs.settings.get(EngineOption.FANOUT));
+        assertEquals(20_000_000, inputs.settings.get(EngineOption.ACK_TIMEOUT));
+        assertEquals("blue", inputs.get(EngineProperty.CLUSTER));
+        assertEquals("hearsay.seeds is not a known option. Did you mean hearsay.discovery?", assertThrows(
+            IllegalArgumentException.class, () -> context(Map.of()).option("hearsay.seeds", "a:1")).getMessage());
+        assertEquals("hearsay.name is not a known option. Did you mean hearsay.nodeName?", assertThrows(
+            IllegalArgumentException.class, () -> context(Map.of()).option("hearsay.name", "a")).getMessage());
+        assertEquals("fanout is not a known option. Did you mean hearsay.fanout?", assertThrows(
+            IllegalArgumentException.class, () -> context(Map.of()).option("fanout", 5)).getMessage());
+        assertThrows(IllegalArgumentException.class, () -> context(Map.of()).option("hearsay.fanout", "many"));
+        assertThrows(IllegalArgumentException.class, () -> context(Map.of()).option("hearsay.cluster", 5));
+    }
+
+    @Test
+    void shouldLoadSeveralKeysAndSendWithFirst() throws IOException
+    {
+        final List<Integer> ids = new ArrayList<>();
+        for (final String name : List.of("a", "b", "c"))
+        {
+            KeyFile.generate(directory.resolve(name));
+            try (ClusterKey key = KeyFile.read(directory.resolve(name)))
+            {
+                ids.add(key.id());
+            }
+        }
+        final String files = directory.resolve("b") + " , " + directory.resolve("a") + "," + directory.resolve("c");
+
+        for (final GossipEngine.Context context : List.of(
+            context(Map.of("hearsay.keyFile", files)), context(Map.of()).keyFile(
+                directory.resolve("b"), directory.resolve("a"), directory.resolve("c"))))
+        {
+            final EngineInputs inputs = inputs(context.conclude());
+            try (Keyring keyring =
+                inputs.secret.protection(inputs.algorithm, inputs.accepted, "", inputs.settings, null))
+            {
+                assertEquals(
+                    List.of(ids.get(1), ids.get(0), ids.get(2)),
+                    keyring.entries().stream().map(KeyringEntry::keyId).toList());
+                assertTrue(keyring.entries().get(0).isSending());
+                assertEquals(
+                    Map.of(directory.resolve("a"), ids.get(0), directory.resolve("b"), ids.get(1),
+                        directory.resolve("c"), ids.get(2)),
+                    inputs.secret.origin("").sources().entrySet().stream()
+                        .collect(Collectors.toMap(source -> source.getKey().file(), Map.Entry::getValue)));
+            }
+        }
+        assertRejected(
+            context(Map.of("hearsay.keyFile", "1,2,3,4,5,6,7,8,9")), "hearsay.keyFile", "9 files", "at most 8");
+    }
+
+    @Test
+    void shouldParseAcceptedAlgorithms()
+    {
+        assertEquals(
+            Set.of(Algorithm.AES_256_OCB),
+            inputs(context(Map.of("hearsay.keyFile", "a", "hearsay.acceptedAlgorithms", " aes-256-ocb ,")).conclude())
+                .accepted);
+        assertEquals(
+            Set.of(Algorithm.AES_256_OCB),
+            inputs(context(Map.of("hearsay.acceptedAlgorithms", "NONE")).keyFile(Path.of("a"))
+                .option("hearsay.acceptedAlgorithms", "AES-256-OCB")
+                .conclude()).accepted);
+        assertEquals(Set.of(), inputs(context(Map.of()).keyFile(Path.of("a")).conclude()).accepted);
+        assertRejected(
+            context(Map.of("hearsay.acceptedAlgorithms", "AES-256-OCB,ROT13")).keyFile(Path.of("a")),
+            "hearsay.acceptedAlgorithms=ROT13", "AES-256-OCB");
+        assertRejected(
+            context(Map.of()).keyFile(Path.of("a")).option("hearsay.acceptedAlgorithms", "NONE"),
+            "hearsay.acceptedAlgorithms=NONE", "plaintext", "AES-256-OCB");
+        assertRejected(
+            context(Map.of()).insecure(true).option("hearsay.acceptedAlgorithms", "AES-256-OCB"),
+            "hearsay.acceptedAlgorithms=AES-256-OCB", "Remove this option, or replace insecure");
+    }
+
+    @Test
+    void shouldReportPropertyValueAndRangeInErrors()
+    {
+        final IllegalArgumentException fluent =
+            assertThrows(IllegalArgumentException.class, () -> context(Map.of()).fanout(65));
+        assertTrue(fluent.getMessage().contains("hearsay.fanout=65 is invalid: expected 1 to 64"), fluent.getMessage());
+        final IllegalArgumentException property = assertThrows(
+            IllegalArgumentException.class, () -> context(Map.of("hearsay.ackTimeout", "soon")));
+        assertTrue(property.getMessage().contains("hearsay.ackTimeout=soon"), property.getMessage());
+        assertRejected(context(Map.of()).insecure(true).logLength(100_000), "hearsay.logLength", "power of two");
+        assertRejected(
+            context(Map.of("hearsay.algorithm", "ROT13")).insecure(true), "hearsay.algorithm=ROT13", "AES-256-OCB");
+        assertRejected(
+            context(Map.of("hearsay.idleStrategy", "lazy")).insecure(true), "hearsay.idleStrategy=lazy", "backoff");
+        assertRejected(context(Map.of()).insecure(true).nodeName("../up"), "hearsay.nodeName=../up");
+        assertRejected(context(Map.of()).insecure(true).nodeName(".hidden"), "hearsay.nodeName");
+    }
+
+    @Test
+    void shouldPreferSettersToSystemProperties()
+    {
+        final GossipEngine.Context context = context(Map.of(
+            "hearsay.bind", "127.0.0.1:1", "hearsay.fanout", "5", "hearsay.cluster", "blue",
+            "hearsay.nodeName", "left", "hearsay.discovery", "127.0.0.1:2, 127.0.0.1:3,"))
+            .insecure(true).bind("127.0.0.1:9").option(EngineOption.FANOUT.key(), 7).conclude();
+
+        assertEquals("127.0.0.1:9", inputs(context).get(EngineProperty.BIND));
+        assertEquals(7, inputs(context).settings.get(EngineOption.FANOUT));
+        assertEquals("blue", inputs(context).get(EngineProperty.CLUSTER));
+        assertEquals("left", inputs(context).directory.getFileName().toString());
+        assertEquals(2, inputs(context).discovery.get(0).addresses(Assertions::fail).length);
+    }
+
+    @Test
+    void shouldParseAdvertisedAddress()
+    {
+        final Map<String, String> properties = Map.of(
+            "hearsay.discovery", "203.0.113.9:7400,203.0.113.8:7400", "hearsay.advertise", "203.0.113.9:7400");
+        assertArrayEquals(
+            new String[]{"203.0.113.9:7400"},
+            inputs(context(properties).insecure(true).conclude()).advertised.addresses(Assertions::fail));
+        assertArrayEquals(
+            new String[]{"203.0.113.8:7400"},
+            inputs(context(properties).insecure(true).advertise("203.0.113.8:7400").conclude())
+                .advertised.addresses(Assertions::fail));
+        assertRejected(context(Map.of()).insecure(true).advertise("here"), "hearsay.advertise=here", "host:port");
+        assertRejected(
+            context(Map.of("hearsay.discovery", "there")).insecure(true), "hearsay.discovery=there", "file:PATH");
+    }
+
+    @Test
+    void shouldDeriveDefaultNodeNameFromPort()
+    {
+        final GossipEngine.Context context = context(Map.of()).insecure(true).bind("[::1]:7401").conclude();
+
+        assertEquals("node-7401", inputs(context).nodeName);
+        assertTrue(inputs(context(Map.of()).insecure(true).bind("[::1]:0").conclude()).nodeName.length() > 6);
+    }
+
+    @Test
+    void shouldBeConcludedOnceAndUsedOnce()
+    {
+        final GossipEngine.Context context = context(Map.of()).insecure(true).conclude();
+
+        context.conclude();
+        assertThrows(IllegalStateException.class, () -> context.fanout(2));
+        inputs(context).use();
+        assertThrows(IllegalStateException.class, () -> inputs(context).use());
+    }
+
+    @Test
+    void shouldReadPassphraseFromFirstLineOfFile() throws IOException
+    {
+        final Path file = Files.writeString(
+            directory.resolve("passphrase"), "lantern orchid gravel tundra copper meadow\nsecond line\n");
+        final ClusterSecret secret = new ClusterSecret();
+        secret.passphraseFile = file;
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+        final Settings settings = new Settings().conclude();
+
+        final IllegalArgumentException rejection = assertThrows(
+            IllegalArgumentException.class,
+            () -> secret.protection(Algorithm.AES_256_OCB, Set.of(), "", settings, null));
+        assertTrue(rejection.getMessage().contains("chmod 600"), rejection.getMessage());
+
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+        try (PacketProtection protection = secret.protection(Algorithm.AES_256_OCB, Set.of(), "", settings, null))
+        {
+            assertEquals(Algorithm.AES_256_OCB.number(), protection.algorithm());
+        }
+        final ClusterSecret missing = new ClusterSecret();
+        missing.passphraseFile = directory.resolve("nowhere");
+        final IllegalArgumentException none = assertThrows(
+            IllegalArgumentException.class,
+            () -> missing.protection(Algorithm.AES_256_OCB, Set.of(), "", settings, null));
+        assertTrue(none.getMessage().contains("nowhere"), none.getMessage());
+    }
+}

@@ -1,0 +1,48 @@
+package io.hearsay.internal.launch;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import io.hearsay.engine.ManualHost;
+import io.hearsay.internal.discovery.AddressSource;
+import org.agrona.ErrorHandler;
+import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+class SourcePollerTest implements AddressSource
+{
+    private final ManualHost host = new ManualHost(null);
+    private final List<Throwable> errors = new ArrayList<>();
+    private final AtomicInteger failureCount = new AtomicInteger();
+    private final SourcePoller poller =
+        new SourcePoller(this, () -> {}, failureCount::incrementAndGet, errors::add, host);
+
+    @Test
+    void shouldReportStalledLookupOnceAndKeepItsResult()
+    {
+        poller.lookUp();
+
+        assertEquals(1, errors.size(), errors::toString);
+        assertInstanceOf(TimeoutException.class, errors.get(0));
+        assertEquals(1, failureCount.get());
+        assertEquals(List.of("127.0.0.1:7400"), List.copyOf(poller.state().addresses()));
+    }
+
+    /** Performs a slow lookup, during which the engine's monitor checks the poller three times. */
+    @Override
+    public String[] addresses(final ErrorHandler errorHandler)
+    {
+        host.advance(SourcePoller.STALL_THRESHOLD_NS - 1);
+        poller.reportIfStalled();
+        assertEquals(List.of(), errors);
+
+        host.advance(1);
+        poller.reportIfStalled();
+        poller.reportIfStalled();
+        return new String[]{"127.0.0.1:7400"};
+    }
+}

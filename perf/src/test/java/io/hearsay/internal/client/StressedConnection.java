@@ -1,0 +1,191 @@
+package io.hearsay.internal.client;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+
+import io.hearsay.engine.ClientContext;
+import io.hearsay.engine.GossipClient;
+import io.hearsay.internal.core.rings.PublicationDescriptor;
+import io.hearsay.internal.core.rings.RingReader;
+import io.hearsay.internal.host.Host;
+import io.hearsay.internal.shm.ClientFile;
+import io.hearsay.internal.shm.ClientFileDescriptor;
+import io.hearsay.internal.shm.ClientInfo;
+import io.hearsay.internal.shm.CommandDescriptor;
+import io.hearsay.internal.shm.EngineFile;
+import io.hearsay.internal.shm.EngineInfo;
+import org.agrona.IoUtil;
+import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.ControlledMessageHandler;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.concurrent.ringbuffer.RingBuffer;
+
+/**
+ * A client connection over real memory-mapped files, together with the engine's view of those files. All connections in
+ * a JVM share one <code>engine.dat</code>, and each has a separate client file.
+ */
+final class StressedConnection implements ControlledMessageHandler
+{
+    private static final long ALWAYS_ALIVE_MS = Long.MAX_VALUE / 2;
+    private static final long LIVENESS_TIMEOUT_NS = 1L << 60;
+    private static final int RING_LENGTH = ClientFileDescriptor.MIN_RING_LENGTH;
+    private static final AtomicLong NEXT_ID = new AtomicLong(1);
+    private static final Path DIRECTORY = newDirectory();
+    private static final EngineFile ENGINE = newEngine();
+    private static final RingReader COMMANDS = new RingReader(ENGINE.commands());
+    private static final Map<Long, Integer> DETACHES = new HashMap<>();
+
+    final ClientFile engineEnd;
+    final ClientConnection connection;
+    private final RingReader publication;
+    private int publishedCount;
+
+    StressedConnection()
+    {
+        try
+        {
+            final ClientFile file = ClientFile.create(DIRECTORY, new ClientInfo(
+                NEXT_ID.getAndIncrement(), ProcessHandle.current().pid(), RING_LENGTH, RING_LENGTH, 0, null));
+            engineEnd = ClientFile.open(DIRECTORY, file.id());
+            connection = new ClientConnection(
+                new Connector(DIRECTORY, new ClientContext(), Host.REAL, true), file, EngineFile.open(DIRECTORY), null);
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+        publication = new RingReader(engineEnd.publication());
+        engineEnd.state(ClientFileDescriptor.STATE_ATTACHED, 0);
+    }
+
+    private static Path newDirectory()
+    {
+        try
+        {
+            final Path memory = Path.of("/dev/shm");
+            final Path directory = Files.isWritable(memory) ?
+                Files.createTempDirectory(memory, "hearsay-stress-") : Files.createTempDirectory("hearsay-stress-");
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> IoUtil.delete(directory.toFile(), true)));
+            return directory;
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+    }
+
+    private static EngineFile newEngine()
+    {
+        try
+        {
+            return EngineFile.create(DIRECTORY, new EngineInfo(
+                ProcessHandle.current().pid(),
+                ALWAYS_ALIVE_MS,
+                1,
+                LIVENESS_TIMEOUT_NS,
+                RING_LENGTH,
+                RING_LENGTH,
+                1,
+                1));
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+    }
+
+    /** Returns the engine's view of the client's delivery ring. */
+    RingBuffer delivery()
+    {
+        return engineEnd.delivery();
+    }
+
+    /** Claims, writes and commits a message in the same way as a client's offer. */
+    long offer(final UnsafeBuffer message)
+    {
+        if (!connection.enter())
+        {
+            return GossipClient.CLOSED;
+        }
+
+        try
+        {
+            final long index = connection.claim(message.capacity(), 0, GossipClient.RELIABLE);
+            return index < 0 ? index : connection.putAndCommit((int)index, message, 0, message.capacity());
+        }
+        finally
+        {
+            connection.exit();
+        }
+    }
+
+    /** Drains the publication ring and returns the total number of messages read. */
+    int publish()
+    {
+        int idle = 0;
+        while (idle < 2)
+        {
+            idle = publication.read(this, Integer.MAX_VALUE) > 0 ? 0 : idle + 1;
+        }
+        return publishedCount;
+    }
+
+    /** Skips the uncommitted claim at the head of the ring, as the engine does for a dead client. */
+    void skipClaim()
+    {
+        publication.skipClaim();
+    }
+
+    /** Returns the number of detach commands that the client has sent. */
+    int detaches()
+    {
+        synchronized (COMMANDS)
+        {
+            int idle = 0;
+            while (idle < 2)
+            {
+                idle = COMMANDS.read(StressedConnection::onCommand, Integer.MAX_VALUE) > 0 ? 0 : idle + 1;
+            }
+            return DETACHES.getOrDefault(engineEnd.id(), 0);
+        }
+    }
+
+    /** Deletes the client file and closes the engine's mapping of it. */
+    void release()
+    {
+        try
+        {
+            engineEnd.delete();
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+        finally
+        {
+            engineEnd.close();
+        }
+    }
+
+    @Override
+    public Action onMessage(final int typeId, final MutableDirectBuffer buffer, final int index, final int length)
+    {
+        publishedCount += typeId == PublicationDescriptor.MESSAGE_TYPE_ID ? 1 : 0;
+        return Action.CONTINUE;
+    }
+
+    private static Action onCommand(
+        final int typeId, final MutableDirectBuffer buffer, final int index, final int length)
+    {
+        if (typeId == CommandDescriptor.DETACH_TYPE_ID)
+        {
+            DETACHES.merge(buffer.getLong(index + CommandDescriptor.CLIENT_ID_OFFSET), 1, Integer::sum);
+        }
+        return Action.CONTINUE;
+    }
+}
