@@ -38,14 +38,20 @@ final class DnsDiscovery implements AddressSource
     private boolean isCached;
     private long nextNs;
 
-    DnsDiscovery(final String name, final int port, final String server, final long intervalNs, final NanoClock clock)
+    DnsDiscovery(
+        final String name,
+        final int port,
+        final DnsQuery query,
+        final NameLookup lookup,
+        final long intervalNs,
+        final NanoClock clock)
     {
         this.name = name;
         this.port = port;
         this.intervalNs = intervalNs;
         this.clock = clock;
-        query = new DnsQuery(server);
-        hosts = new HostNames(server == null ? InetAddress::getAllByName : query);
+        this.query = query;
+        hosts = new HostNames(lookup);
         targets = port == SERVICE ? List.of() : List.of(new DnsQuery.Target(name, port));
     }
 
@@ -62,8 +68,7 @@ final class DnsDiscovery implements AddressSource
             throw new IllegalArgumentException("The port must be between 1 and 65535, but was " + port + ".");
         }
 
-        return new DnsDiscovery(
-            Objects.requireNonNull(name, "name"), port, null, REFRESH_INTERVAL_NS, SystemNanoClock.INSTANCE);
+        return ofSystem(name, port);
     }
 
     /**
@@ -72,8 +77,14 @@ final class DnsDiscovery implements AddressSource
      */
     static DnsDiscovery ofService(final String name)
     {
+        return ofSystem(name, SERVICE);
+    }
+
+    private static DnsDiscovery ofSystem(final String name, final int port)
+    {
         return new DnsDiscovery(
-            Objects.requireNonNull(name, "name"), SERVICE, null, REFRESH_INTERVAL_NS, SystemNanoClock.INSTANCE);
+            Objects.requireNonNull(name, "name"), port, new DnsQuery(null), InetAddress::getAllByName,
+            REFRESH_INTERVAL_NS, SystemNanoClock.INSTANCE);
     }
 
     @Override

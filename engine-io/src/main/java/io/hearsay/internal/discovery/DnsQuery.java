@@ -1,14 +1,9 @@
 package io.hearsay.internal.discovery;
 
 import java.io.IOException;
-import java.net.Inet4Address;
-import java.net.Inet6Address;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Hashtable;
 import java.util.List;
-
 import javax.naming.CommunicationException;
 import javax.naming.Context;
 import javax.naming.NameNotFoundException;
@@ -21,12 +16,13 @@ import javax.naming.directory.InitialDirContext;
 import io.hearsay.internal.net.AddressLiteral;
 
 /**
- * A DNS client based on JNDI, which uses UDP and falls back to TCP for truncated responses. Names must be fully
+ * Looks up SRV records through JNDI, which uses UDP and falls back to TCP for truncated responses. Names must be fully
  * qualified, because the hosts file, the search list and caches are bypassed. Queries are thread-safe, and block for
  * several seconds if no server responds.
  */
-final class DnsQuery implements NameLookup
+final class DnsQuery
 {
+    private static final String TYPE = "SRV";
     private static final String TIMEOUT_MS = "1000";
     private static final String TRIES = "3";
 
@@ -48,69 +44,11 @@ final class DnsQuery implements NameLookup
     {
     }
 
-    @Override
-    public InetAddress[] lookUp(final String name) throws IOException
-    {
-        final List<InetAddress> found = new ArrayList<>();
-        IOException failure = null;
-        Class<? extends InetAddress> failedFamily = null;
-        try
-        {
-            addV4(name, found);
-        }
-        catch (final IOException ex)
-        {
-            if (ex.getCause() instanceof CommunicationException)
-            {
-                throw ex; // No DNS server responded, so skip the AAAA query to avoid a second timeout.
-            }
-            failure = ex;
-            failedFamily = Inet4Address.class;
-        }
-        try
-        {
-            addV6(name, found);
-        }
-        catch (final IOException ex)
-        {
-            failure = failure == null ? ex : failure;
-            failedFamily = Inet6Address.class;
-        }
-
-        if (found.isEmpty())
-        {
-            throw failure != null ? failure :
-                new IOException(name + " has no A or AAAA records in DNS. Check hearsay.discovery.");
-        }
-        if (failure != null)
-        {
-            throw new PartialResult(found.toArray(new InetAddress[0]), failedFamily, failure);
-        }
-
-        return found.toArray(new InetAddress[0]);
-    }
-
-    private void addV4(final String name, final List<InetAddress> found) throws IOException
-    {
-        for (final String text : records(name, "A"))
-        {
-            add(text + ":1", found);
-        }
-    }
-
-    private void addV6(final String name, final List<InetAddress> found) throws IOException
-    {
-        for (final String text : records(name, "AAAA"))
-        {
-            add("[" + text + "]:1", found);
-        }
-    }
-
     /** Returns the targets of an SRV name, or throws an exception if there are none. */
     List<Target> targets(final String name) throws IOException
     {
         final List<Target> found = new ArrayList<>();
-        for (final String text : records(name, "SRV"))
+        for (final String text : records(name))
         {
             final String[] fields = text.split(" "); // The SRV fields are priority, weight, port and target.
             final int port = fields.length == 4 ? AddressLiteral.parsePort(fields[2], 0) : 0;
@@ -128,23 +66,14 @@ final class DnsQuery implements NameLookup
         return found;
     }
 
-    private static void add(final String rawAddress, final List<InetAddress> found)
-    {
-        final InetSocketAddress address = AddressLiteral.parse(rawAddress, 1);
-        if (address != null)
-        {
-            found.add(address.getAddress());
-        }
-    }
-
-    private List<String> records(final String name, final String type) throws IOException
+    private List<String> records(final String name) throws IOException
     {
         final List<String> found = new ArrayList<>();
         DirContext context = null;
         try
         {
             context = new InitialDirContext(environment);
-            final Attribute attribute = context.getAttributes(name, new String[]{type}).get(type);
+            final Attribute attribute = context.getAttributes(name, new String[]{TYPE}).get(TYPE);
             final NamingEnumeration<?> values = attribute == null ? null : attribute.getAll();
             while (values != null && values.hasMore())
             {

@@ -97,13 +97,6 @@ final class HostNames
             lastFound.put(name, hosts);
             return hosts;
         }
-        catch (final PartialResult ex)
-        {
-            errorHandler.onError(ex);
-            final InetAddress[] hosts = ex.mergeWith(lastFound.get(name));
-            lastFound.put(name, hosts);
-            return hosts;
-        }
         catch (final UnknownHostException ex)
         {
             // Wrap the JDK's exception, whose message may contain only the host name.

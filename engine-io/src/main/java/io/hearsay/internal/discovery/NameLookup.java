@@ -9,10 +9,6 @@ import java.net.InetAddress;
 @FunctionalInterface
 interface NameLookup
 {
-    /**
-     * Returns all addresses of a host. The result is never empty.
-     *
-     * @throws PartialResult if the lookup succeeded for only one address family.
-     */
+    /** Returns all addresses of a host. The result is never empty. */
     InetAddress[] lookUp(String name) throws IOException;
 }

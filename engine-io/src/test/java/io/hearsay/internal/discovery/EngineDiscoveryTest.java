@@ -1,6 +1,7 @@
 package io.hearsay.internal.discovery;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -117,8 +118,8 @@ class EngineDiscoveryTest
         try (NameServer server = new NameServer())
         {
             final AddressSource service = new DnsDiscovery(
-                "_hearsay._udp.example", 0, server.address(), 1_000_000, SystemNanoClock.INSTANCE);
-            server.hosts("node.example", "127.0.0.1");
+                "_hearsay._udp.example", 0, new DnsQuery(server.address()),
+                name -> new InetAddress[]{Hosts.of("127.0.0.1")}, 1_000_000, SystemNanoClock.INSTANCE);
             server.service("_hearsay._udp.example", "node.example:9");
             launch(context -> context.discovery(() -> List.of(service.addresses(errors::add))));
             launch(context -> context.discovery(() -> List.of(service.addresses(errors::add))));

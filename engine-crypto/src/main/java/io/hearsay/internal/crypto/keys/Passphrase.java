@@ -18,6 +18,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  */
 public final class Passphrase
 {
+    /**
+     * The minimum number of characters. Twelve random letters have 56 bits of entropy. Guessing them by brute force
+     * takes about 200 million core-years at 0.1 s per Argon2id guess.
+     */
+    private static final int MIN_LENGTH = 12;
+
     private static final String SALT_PURPOSE = "hearsay salt";
     private static final int SALT_LENGTH = 16;
     private static final int MEMORY_KIB = 64 * 1024;
@@ -39,15 +45,16 @@ public final class Passphrase
      * Derives a cluster key. The same passphrase yields different keys for different cluster names. The caller must
      * zero the passphrase.
      *
-     * @throws IllegalArgumentException if the passphrase is empty, weak or not valid Unicode.
+     * @throws IllegalArgumentException if the passphrase is too short or not valid Unicode.
      * @throws IllegalStateException if the heap is too small or BouncyCastle is missing.
      */
     public static ClusterKey deriveKey(final char[] passphrase, final String clusterName)
     {
-        final String rejectionReason = PassphraseStrength.rejectionReason(passphrase, clusterName);
-        if (rejectionReason != null)
+        if (passphrase.length < MIN_LENGTH)
         {
-            throw new IllegalArgumentException(rejectionReason);
+            throw new IllegalArgumentException(
+                "The passphrase is " + (passphrase.length == 0 ? "empty" : "weak: it has fewer than " + MIN_LENGTH +
+                " characters") + ". Use several unrelated words or a key file.");
         }
 
         final byte[] salt = Arrays.copyOf(Sha256.digest(SALT_PURPOSE, clusterName.getBytes(UTF_8)), SALT_LENGTH);
