@@ -160,7 +160,7 @@ public interface HearsayBuilder
     /**
      * Sets the file from which the {@linkplain #passphrase passphrase} is read.
      *
-     * @param file a file whose first line is the passphrase, and which only its owner may read.
+     * @param file a file with one passphrase per line, which only its owner may read.
      * @return this builder.
      */
     HearsayBuilder passphraseFile(Path file);

@@ -104,7 +104,7 @@ class NodeStateTest extends HearsayFixture
         join("a", context -> context.insecure(false).cluster("shop").keyFile(file));
 
         assertEquals(2, join("b", context -> context.insecure(false).cluster("shop").key(key)).members().size());
-        assertArrayEquals(KeyFile.readBytes(file), key);
+        assertArrayEquals(KeyFile.read(file).bytes(), key);
         assertThrows(IllegalArgumentException.class, () -> Hearsay.builder().key(new byte[31]));
         assertThrows(IllegalArgumentException.class, () -> Hearsay.builder().key(key).keyFile(file).build());
     }

@@ -219,30 +219,6 @@ public interface GossipEngine extends AutoCloseable
     void close();
 
     /**
-     * Opens an {@link EngineControl} for managing this engine's keys. The returned instance can add keys from byte
-     * arrays as well as from files. The thread that runs the engine must use {@link #control(AgentInvoker)} instead.
-     *
-     * @return a new EngineControl, which the caller must close.
-     * @throws IllegalStateException if the engine is closed.
-     */
-    default EngineControl control()
-    {
-        return control(null);
-    }
-
-    /**
-     * Opens an {@link EngineControl} for managing keys from the same thread that runs the engine.
-     *
-     * @param engineInvoker the invoker of {@link #agent()}, which runs the engine while a call waits.
-     * @return a new EngineControl, which the caller must close.
-     * @throws IllegalStateException if the engine is closed.
-     */
-    default EngineControl control(final AgentInvoker engineInvoker)
-    {
-        return EngineControl.connect(directory(), engineInvoker, factory().offeredKeys(this), factory().host(this));
-    }
-
-    /**
      * Options for one engine. Each setter overrides the corresponding <code>hearsay.*</code> system property. This
      * class is not thread-safe.
      */

@@ -2,7 +2,7 @@
  * The allocation-free polling API, on which {@link io.hearsay.Hearsay} is built. Launch a
  * {@link io.hearsay.engine.GossipEngine} and attach a {@link io.hearsay.engine.GossipClient}, which publishes and polls
  * buffers through shared memory from the same process or another process. {@link io.hearsay.engine.SharedTable}
- * provides the replicated tables, and {@link io.hearsay.engine.EngineControl} rotates the keys of a running engine.
+ * provides the replicated tables.
  * <p>
  * Each type documents its thread safety. Timeouts are in nanoseconds, so that passing them does not allocate.
  */

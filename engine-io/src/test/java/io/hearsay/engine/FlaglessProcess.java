@@ -26,7 +26,6 @@ final class FlaglessProcess
             () -> GossipEngine.launch(new GossipEngine.Context().insecure(true)),
             () -> GossipEngine.launch(new GossipEngine.Context().insecure(true)),
             () -> GossipClient.connect(Path.of(args[0])),
-            () -> EngineControl.connect(Path.of(args[0])),
             () -> EngineStatus.open(Path.of(args[0])));
         for (final EntryPoint entryPoint : entryPoints)
         {

@@ -24,7 +24,7 @@ class JvmFlagsTest
         command.removeIf((argument) -> argument.startsWith("--add-exports"));
         try (ChildJvm child = ChildJvm.start(command))
         {
-            for (int i = 0; i < 5; i++)
+            for (int i = 0; i < 4; i++)
             {
                 assertEquals(EXPECTED, child.line());
             }

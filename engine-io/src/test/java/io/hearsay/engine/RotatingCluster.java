@@ -1,5 +1,7 @@
 package io.hearsay.engine;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -7,13 +9,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.core.testing.Seeded;
+import io.hearsay.internal.crypto.protection.KeyringEntry;
+import io.hearsay.internal.keys.KeyTable;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
@@ -23,7 +27,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /**
  * A cluster for key rotation tests that runs on one thread over real sockets. Each node has a client that publishes
- * continuously, even during key commands. Every client must receive each publisher's messages in order and without
+ * continuously, even during key changes. Every client must receive each publisher's messages in order and without
  * gaps.
  */
 final class RotatingCluster implements Agent, AutoCloseable
@@ -96,6 +100,18 @@ final class RotatingCluster implements Agent, AutoCloseable
         long last(final Node origin)
         {
             return last.getOrDefault(origin.engine.nodeId(), 0L);
+        }
+
+        List<KeyringEntry> keys()
+        {
+            try
+            {
+                return KeyTable.read(engine.directory());
+            }
+            catch (final IOException ex)
+            {
+                throw new UncheckedIOException(ex);
+            }
         }
 
         long count(final CounterDescriptor descriptor)
@@ -177,17 +193,10 @@ final class RotatingCluster implements Agent, AutoCloseable
             "the restarted node to exchange messages with all peers");
     }
 
-    /** Sends a key management command to each node in turn while all nodes keep publishing. */
-    void applyToAll(final Consumer<EngineControl> command)
+    /** Waits until every node reports keys that satisfy the condition, and then for further messages. */
+    void awaitKeys(final Predicate<List<KeyringEntry>> condition)
     {
-        for (final Node node : nodes)
-        {
-            try (EngineControl control = EngineControl.connect(node.engine.directory(), invoker))
-            {
-                command.accept(control);
-            }
-            awaitTraffic(Seeded.count(3, 20));
-        }
+        await(() -> nodes.stream().allMatch(node -> condition.test(node.keys())), "all nodes to load the keys");
         awaitTraffic(Seeded.count(10, 100));
     }
 
@@ -225,11 +234,6 @@ final class RotatingCluster implements Agent, AutoCloseable
     long sum(final CounterDescriptor descriptor)
     {
         return nodes.stream().mapToLong(node -> node.count(descriptor)).sum();
-    }
-
-    AgentInvoker invoker()
-    {
-        return invoker;
     }
 
     @Override

@@ -1,7 +1,11 @@
 package io.hearsay.engine;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -64,11 +68,11 @@ class RotationTest
         return file;
     }
 
-    private static String idOf(final Path file) throws IOException
+    private static int idOf(final Path file) throws IOException
     {
         try (ClusterKey key = KeyFile.read(file))
         {
-            return ClusterKey.format(key.id());
+            return key.id();
         }
     }
 
@@ -77,20 +81,24 @@ class RotationTest
     {
         final Path oldKey = newKey("old.key");
         final Path newKey = newKey("new.key");
-        final String oldId = idOf(oldKey);
-        final String newId = idOf(newKey);
+        final Path secret = Files.createDirectory(parent.resolve("secret"));
+        final Path file = Files.createSymbolicLink(secret.resolve("cluster.key"), Path.of("..data", "cluster.key"));
+        updateSecret(secret, List.of(oldKey));
         for (int i = 0; i < 3; i++)
         {
-            cluster.join(context -> context.keyFile(oldKey));
+            cluster.join(context -> context.keyFile(file));
         }
 
-        cluster.applyToAll(control -> control.addKey(newKey));
-        cluster.restart(2, context -> context.keyFile(oldKey, newKey));
-        cluster.applyToAll(control -> control.useKey(newId));
-        cluster.restart(2, context -> context.keyFile(newKey, oldKey));
-        cluster.applyToAll(control -> control.removeKey(oldId));
-        cluster.restart(2, context -> context.keyFile(newKey));
-        cluster.applyToAll(control -> assertEquals(List.of(newId), ids(control.keys())));
+        for (final List<Path> step : List.of(List.of(oldKey, newKey), List.of(newKey, oldKey), List.of(newKey)))
+        {
+            updateSecret(secret, step);
+            // The restarted node reads the new file while its peers still use the keys of the previous step.
+            assertNoRejections();
+            cluster.restart(2, context -> context.keyFile(file));
+            final int sendingId = idOf(step.get(0));
+            cluster.awaitKeys(keys -> keys.size() == step.size() &&
+                keys.stream().anyMatch(key -> key.isSending() && key.keyId() == sendingId));
+        }
         assertNoRejections();
 
         final RotatingCluster.Node outdated = cluster.launch(context -> context.keyFile(oldKey));
@@ -124,8 +132,7 @@ class RotationTest
         restartAll(context -> context.keyFile(key).option("hearsay.algorithm", next)
             .option("hearsay.acceptedAlgorithms", before));
         restartAll(context -> context.keyFile(key).option("hearsay.algorithm", next));
-        cluster.applyToAll(control -> assertEquals(
-            List.of(next), control.keys().stream().map(KeyStatus::algorithm).toList()));
+        cluster.awaitKeys(keys -> keys.size() == 1 && keys.get(0).algorithm().label().equals(next));
         assertNoRejections();
 
         final RotatingCluster.Node outdated = cluster.launch(context -> context.keyFile(key));
@@ -157,8 +164,18 @@ class RotationTest
             .map(Algorithm::label);
     }
 
-    private static List<String> ids(final List<KeyStatus> entries)
+    /** Replaces the key file as Kubernetes does, by writing a new directory and swapping the link to it. */
+    private static void updateSecret(final Path secret, final List<Path> keys) throws IOException
     {
-        return entries.stream().map(KeyStatus::keyId).toList();
+        final Path version = Files.createTempDirectory(secret, "..version");
+        final Path file = Files.createFile(
+            version.resolve("cluster.key"),
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        for (final Path key : keys)
+        {
+            Files.write(file, Files.readAllBytes(key), StandardOpenOption.APPEND);
+        }
+        final Path link = Files.createSymbolicLink(secret.resolve("..data_tmp"), version.getFileName());
+        Files.move(link, secret.resolve("..data"), StandardCopyOption.ATOMIC_MOVE);
     }
 }

@@ -1,5 +1,6 @@
 package io.hearsay.spring;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,8 +17,8 @@ import io.hearsay.Codec;
 import io.hearsay.Hearsay;
 import io.hearsay.Message;
 import io.hearsay.Subscription;
-import io.hearsay.engine.EngineControl;
 import io.hearsay.engine.GossipEngine;
+import io.hearsay.internal.keys.KeyTable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -289,14 +290,11 @@ class CachingTest
     }
 
     @Test
-    void shouldAcceptAPassphrase()
+    void shouldAcceptAPassphrase() throws IOException
     {
         start("hearsay.insecure=false", "hearsay.passphrase=a long secret of many words");
 
-        try (EngineControl control = GossipEngine.of(node(0)).control())
-        {
-            assertEquals("AES-256-OCB", control.keys().get(0).algorithm());
-        }
+        assertEquals("AES-256-OCB", KeyTable.read(GossipEngine.of(node(0)).directory()).get(0).algorithm().label());
     }
 
     @Test

@@ -10,13 +10,10 @@ import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.journal.Journal;
-import io.hearsay.internal.keys.KeyringCommands;
-import io.hearsay.internal.shm.CommandDescriptor;
-import io.hearsay.internal.shm.Doorbell;
+import io.hearsay.internal.keys.KeyRotation;
 import io.hearsay.internal.shm.EngineFile;
 import io.hearsay.internal.shm.EngineFileDescriptor;
 import org.agrona.CloseHelper;
-import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.MessageHandler;
 
@@ -47,7 +44,7 @@ public final class EngineAgent implements Agent
     private final Journal journal;
     private final ProtocolAgent protocol;
     private final ClientRegistry clients;
-    private final KeyringCommands keys;
+    private final KeyRotation keys;
     private final Wakeups wakeups;
 
     /** The time by which an idle engine may delay its heartbeat, so that the heartbeat rarely needs a wake-up. */
@@ -55,7 +52,7 @@ public final class EngineAgent implements Agent
     private final CommandRing commands;
     private final TaskSlot task = new TaskSlot();
     private final DutyCycle dutyCycle;
-    private final MessageHandler onCommand = this::onCommand;
+    private final MessageHandler onCommand;
     private final String roleName;
     private final CountDownLatch released = new CountDownLatch(1);
     private long heartbeatDeadlineNs;
@@ -76,7 +73,7 @@ public final class EngineAgent implements Agent
     public EngineAgent(
         final EngineResources resources,
         final GossipAgent agent,
-        final KeyringCommands keys,
+        final KeyRotation keys,
         final Wakeups wakeups,
         final String roleName)
     {
@@ -86,7 +83,7 @@ public final class EngineAgent implements Agent
     EngineAgent(
         final EngineResources resources,
         final ProtocolAgent protocol,
-        final KeyringCommands keys,
+        final KeyRotation keys,
         final Wakeups wakeups,
         final String roleName)
     {
@@ -104,7 +101,7 @@ public final class EngineAgent implements Agent
             CycleClock.HOUSEKEEPING_NS, resources.file().info().livenessTimeoutNs() / 10) - HEARTBEAT_INTERVAL_NS);
         this.roleName = roleName;
         clients = new ClientRegistry(resources, protocol, wakeups);
-        keys.wakeWith(wakeups::wakeEngine);
+        onCommand = clients::onMessage;
         commands = new CommandRing(file.commands(), errors);
         dutyCycle = new DutyCycle(counters, SLOW_CYCLE_THRESHOLD_NS);
     }
@@ -158,11 +155,6 @@ public final class EngineAgent implements Agent
         dutyCycle.onCycle(nowNs);
         int work = clients.sweep();
         work += commands.read(onCommand, COMMAND_LIMIT);
-        if (keys.doWork() > 0)
-        {
-            work++;
-            wakeups.doorbell().wakeClient(Doorbell.CONTROL_ID);
-        }
         if (nowNs - heartbeatDeadlineNs >= 0)
         {
             heartbeatDeadlineNs = nowNs + HEARTBEAT_INTERVAL_NS;
@@ -172,6 +164,7 @@ public final class EngineAgent implements Agent
             clients.checkHeartbeats(nowNs);
             clients.collectCounters();
             commands.checkStuck();
+            keys.onHeartbeat();
             updateJournalCounters();
         }
 
@@ -225,7 +218,7 @@ public final class EngineAgent implements Agent
         }
 
         final long nowNs = resources.clock().nanoTime();
-        final long pollNs = keys.hasWork() ? 0 : isCloseRequested ? Signal.POLL_INTERVAL_NS : Long.MAX_VALUE;
+        final long pollNs = isCloseRequested ? Signal.POLL_INTERVAL_NS : Long.MAX_VALUE;
         final long idleNs = Math.max(0, Math.min(
             Math.min(protocol.prepareSleep().getAsLong(), heartbeatDeadlineNs + heartbeatSlackNs - nowNs),
             Math.min(Math.min(pollNs, task.idleNs()), Math.min(clients.idleNs(), commands.idleNs()))));
@@ -277,19 +270,6 @@ public final class EngineAgent implements Agent
             counters.set(CounterDescriptor.JOURNAL_SEGMENTS_REMOVED, journal.removedSegmentCount());
             counters.set(CounterDescriptor.JOURNAL_ORIGINS_EVICTED, journal.evictedOriginCount());
             counters.set(CounterDescriptor.JOURNAL_HOLES_CLOSED, journal.closedHoleCount());
-        }
-    }
-
-    private void onCommand(final int typeId, final MutableDirectBuffer buffer, final int index, final int length)
-    {
-        if (typeId == CommandDescriptor.KEYRING_TYPE_ID)
-        {
-            keys.onCommand(buffer, index, length);
-            wakeups.doorbell().wakeClient(Doorbell.CONTROL_ID);
-        }
-        else
-        {
-            clients.onMessage(typeId, buffer, index, length);
         }
     }
 

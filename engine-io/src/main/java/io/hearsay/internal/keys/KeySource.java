@@ -4,6 +4,7 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
+import java.util.List;
 
 import io.hearsay.internal.crypto.keys.ClusterKey;
 import io.hearsay.internal.crypto.keys.KeyFile;
@@ -19,30 +20,35 @@ public record KeySource(Path file, boolean isPassphrase)
         return new KeySource(file.toAbsolutePath(), false);
     }
 
-    /** Creates a source for a file whose first line is a passphrase. */
+    /** Creates a source for a file with one passphrase per line. */
     public static KeySource passphraseFile(final Path file)
     {
         return new KeySource(file.toAbsolutePath(), true);
     }
 
     /**
-     * Reads the cluster key, which the caller must close. Deriving it from a passphrase takes several hundred
+     * Reads the cluster keys, which the caller must close. Deriving one from a passphrase takes several hundred
      * milliseconds.
      *
      * @throws IOException if the file is unreadable, malformed or accessible to other users.
-     * @throws IllegalArgumentException if the passphrase is weak.
+     * @throws IllegalArgumentException if a passphrase is too short.
      * @throws IllegalStateException if the heap is too small to derive the key.
      */
-    public ClusterKey read(final String clusterName) throws IOException
+    public List<ClusterKey> read(final String clusterName) throws IOException
     {
         if (isPassphrase)
         {
-            return PassphraseFile.deriveKey(file, clusterName);
+            return PassphraseFile.deriveKeys(file, clusterName);
         }
 
-        try (ClusterKey key = KeyFile.read(file))
+        final List<ClusterKey> unnamed = KeyFile.readAll(file);
+        try
         {
-            return key.forCluster(clusterName);
+            return unnamed.stream().map(key -> key.forCluster(clusterName)).toList();
+        }
+        finally
+        {
+            unnamed.forEach(ClusterKey::close);
         }
     }
 

@@ -1,7 +1,6 @@
 /**
- * Key management for a running engine. {@link KeyringCommands} executes key rotation commands on the agent thread, and
- * {@link KeyLoader} reads key files in the background. {@link KeyringCommandDescriptor} and {@link KeyringResponse}
- * define the shared-memory messages, which never contain a key or passphrase.
+ * Key management for a running engine. {@link KeyRotation} installs the keys of the {@link KeyFiles} whenever
+ * the files change, and shows their IDs to other processes in a {@link KeyTable}.
  * <p>
  * {@link NodeCredentials} watches the node's certificate files, and runs the threads for handshakes and signatures.
  */

@@ -1,5 +1,14 @@
 package io.hearsay.internal.launch;
 
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
 import io.hearsay.internal.core.config.EngineProperty;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.crypto.cipher.Algorithm;
@@ -7,20 +16,9 @@ import io.hearsay.internal.crypto.keys.ClusterKey;
 import io.hearsay.internal.crypto.keys.Passphrase;
 import io.hearsay.internal.crypto.protection.ClusterProtection;
 import io.hearsay.internal.crypto.protection.Keyring;
-import io.hearsay.internal.keys.InitialKeys;
+import io.hearsay.internal.keys.KeyFiles;
 import io.hearsay.internal.keys.KeySource;
 import io.hearsay.internal.keys.NodeCredentials;
-
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.EnumSet;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Holds the configured source of the cluster key: a key, key files, a passphrase, a passphrase file or insecure mode. A
@@ -39,7 +37,7 @@ final class ClusterSecret
     boolean isInsecure;
     /** Is true if nodes are authenticated by certificates, which makes the cluster key optional. */
     boolean hasCertificates;
-    private final Map<KeySource, Integer> sources = new LinkedHashMap<>();
+    private KeyFiles files;
 
     /** Replaces all configured key sources with the given key file. */
     void replaceWith(final Path keyFile)
@@ -120,6 +118,10 @@ final class ClusterSecret
         final Settings settings,
         final NodeCredentials credentials)
     {
+        files = new KeyFiles(
+            passphraseFile != null ?
+                List.of(KeySource.passphraseFile(passphraseFile)) : keyFiles.stream().map(KeySource::keyFile).toList(),
+            clusterName);
         final ClusterProtection protection =
             new ClusterProtection().algorithm(algorithm).clusterName(clusterName).settings(settings);
         if (credentials != null)
@@ -150,10 +152,10 @@ final class ClusterSecret
         }
     }
 
-    /** Returns the file and ID of each key that {@link #protection} has loaded. */
-    InitialKeys origin(final String clusterName)
+    /** Returns the files from which {@link #protection} has loaded the keys. */
+    KeyFiles files()
     {
-        return new InitialKeys(clusterName, sources);
+        return files;
     }
 
     private void readKeys(final List<ClusterKey> keys, final String clusterName) throws IOException
@@ -174,21 +176,6 @@ final class ClusterSecret
                 Arrays.fill(passphrase, '\0');
             }
         }
-        if (passphraseFile != null)
-        {
-            read(KeySource.passphraseFile(passphraseFile), keys, clusterName);
-        }
-        for (final Path file : keyFiles)
-        {
-            read(KeySource.keyFile(file), keys, clusterName);
-        }
-    }
-
-    private void read(final KeySource source, final List<ClusterKey> keys, final String clusterName)
-        throws IOException
-    {
-        final ClusterKey loaded = source.read(clusterName);
-        keys.add(loaded);
-        sources.put(source, loaded.id());
+        keys.addAll(files.read());
     }
 }

@@ -17,7 +17,6 @@ import io.hearsay.internal.engine.EngineAgent;
 import io.hearsay.internal.engine.EngineResources;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Wait;
-import io.hearsay.internal.keys.OfferedKeys;
 import io.hearsay.internal.member.MemberSnapshot;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
@@ -32,7 +31,6 @@ public final class EmbeddedEngine implements GossipEngine
     private final EngineThread thread;
     private final DiscoveryRefresh discovery;
     private final CounterReader counters;
-    private final OfferedKeys offeredKeys;
     private final Path directory;
     private final String localAddress;
     private volatile boolean isClosing;
@@ -44,7 +42,6 @@ public final class EmbeddedEngine implements GossipEngine
         final EngineThread thread,
         final DiscoveryRefresh discovery,
         final EngineResources resources,
-        final OfferedKeys offeredKeys,
         final String localAddress)
     {
         this.host = host;
@@ -53,7 +50,6 @@ public final class EmbeddedEngine implements GossipEngine
         this.thread = thread;
         this.discovery = discovery;
         counters = resources.counterReader();
-        this.offeredKeys = offeredKeys;
         directory = resources.directory().path();
         this.localAddress = localAddress;
     }
@@ -205,11 +201,6 @@ public final class EmbeddedEngine implements GossipEngine
     public CounterReader counterReader()
     {
         return counters;
-    }
-
-    public OfferedKeys offeredKeys()
-    {
-        return offeredKeys;
     }
 
     public Host host()

@@ -34,7 +34,7 @@ import io.hearsay.internal.host.ChannelSelector;
 import io.hearsay.internal.host.Disk;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.journal.Journal;
-import io.hearsay.internal.keys.KeyringCommands;
+import io.hearsay.internal.keys.KeyRotation;
 import io.hearsay.internal.keys.NodeCredentials;
 import io.hearsay.internal.net.AdvertisedAddress;
 import io.hearsay.internal.net.LossGenerator;
@@ -173,8 +173,9 @@ public final class EngineLauncher
             resources.table(),
             resources.journal(),
             credentials), self);
-        final KeyringCommands keys = new KeyringCommands(
-            protection, inputs.secret.origin(cluster), resources.file().responses(), resources.errors());
+        final KeyRotation keys = undoable(
+            new KeyRotation(protection, inputs.secret.files(), resources.file().keyTable(), resources.errors()));
+        keys.start(inputs.host);
         final Wakeups wakeups =
             undoable(new Wakeups(resources, selector, resources.table().newReader()::version, inputs.host));
         if (certificates != null)
@@ -199,7 +200,6 @@ public final class EngineLauncher
             start(agent, resources),
             discovery,
             resources,
-            keys.offered(),
             port.address());
     }
 

@@ -12,7 +12,6 @@ import io.hearsay.engine.MessageHeader;
 import io.hearsay.internal.client.DeliveredHeader;
 import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.host.Host;
-import io.hearsay.internal.keys.OfferedKeys;
 import io.hearsay.internal.launch.EmbeddedEngine;
 import io.hearsay.internal.launch.EngineInputs;
 import io.hearsay.internal.launch.EngineLauncher;
@@ -72,12 +71,6 @@ public final class DefaultFactory
     public MessageHeader newHeader(final long nodeId, final long sequence, final int topic)
     {
         return new DeliveredHeader(nodeId, sequence, topic);
-    }
-
-    @Override
-    public OfferedKeys offeredKeys(final GossipEngine engine)
-    {
-        return ((EmbeddedEngine)engine).offeredKeys();
     }
 
     @Override

@@ -6,7 +6,6 @@ import java.util.function.Function;
 import io.hearsay.Hearsay;
 import io.hearsay.HearsayBuilder;
 import io.hearsay.internal.host.Host;
-import io.hearsay.internal.keys.OfferedKeys;
 
 /**
  * Creates engines and clients.
@@ -31,8 +30,6 @@ public interface EngineFactory<E, C, X, H>
     C connect(Path directory, X context);
 
     H newHeader(long nodeId, long sequence, int topic);
-
-    OfferedKeys offeredKeys(E engine);
 
     Host host(E engine);
 }

@@ -2,8 +2,7 @@ package io.hearsay.internal.shm;
 
 /**
  * Defines the layout of the commands that are sent to the engine through the ring buffer in <code>engine.dat</code>.
- * Fields use native byte order. Commands that manage encryption keys are defined separately, in
- * <code>KeyringCommandDescriptor</code>. A command to attach or detach a client contains only the client ID:
+ * Fields use native byte order. A command to attach or detach a client contains only the client ID:
  * <pre>
  *   0                   1                   2                   3
  *   0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1
@@ -27,11 +26,6 @@ public final class CommandDescriptor
      */
     public static final int DETACH_TYPE_ID = 2;
 
-    /**
-     * The type ID of the command that lists or changes the engine's encryption keys. The engine writes its reply to a
-     * response buffer in shared memory.
-     */
-    public static final int KEYRING_TYPE_ID = 3;
     public static final int CLIENT_ID_OFFSET = 0;
     public static final int LENGTH = CLIENT_ID_OFFSET + Long.BYTES;
 

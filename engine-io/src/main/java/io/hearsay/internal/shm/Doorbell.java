@@ -31,9 +31,6 @@ public final class Doorbell implements AutoCloseable
     private static final Map<Path, Doorbell> BY_DIRECTORY = new ConcurrentHashMap<>();
     private static final int BUFFER_LENGTH = 64;
 
-    /** The ID under which every <code>EngineControl</code> connects. Each response to a command wakes all of them. */
-    public static final long CONTROL_ID = 0;
-
     private final Path directory;
     private final Runnable engineWaker;
     private final List<SocketClient> sockets = new ArrayList<>();

@@ -12,7 +12,6 @@ import io.hearsay.internal.host.Disk;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.AtomicBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.agrona.concurrent.broadcast.BroadcastBufferDescriptor;
 import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 
@@ -34,12 +33,9 @@ import static io.hearsay.internal.shm.EngineFileDescriptor.METADATA_LENGTH;
 import static io.hearsay.internal.shm.EngineFileDescriptor.METADATA_LENGTH_OFFSET;
 import static io.hearsay.internal.shm.EngineFileDescriptor.NODE_ID_OFFSET;
 import static io.hearsay.internal.shm.EngineFileDescriptor.PUBLICATION_RING_LENGTH_OFFSET;
-import static io.hearsay.internal.shm.EngineFileDescriptor.RESPONSES_LENGTH;
-import static io.hearsay.internal.shm.EngineFileDescriptor.RESPONSES_LENGTH_OFFSET;
 import static io.hearsay.internal.shm.EngineFileDescriptor.VALUES_LENGTH;
 import static io.hearsay.internal.shm.EngineFileDescriptor.VALUES_LENGTH_OFFSET;
 import static io.hearsay.internal.shm.EngineFileDescriptor.metadataOffset;
-import static io.hearsay.internal.shm.EngineFileDescriptor.responsesOffset;
 import static java.nio.channels.FileChannel.MapMode.READ_ONLY;
 import static java.nio.channels.FileChannel.MapMode.READ_WRITE;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
@@ -56,7 +52,6 @@ public final class EngineFile implements AutoCloseable
     private final UnsafeBuffer header;
     private final WakeUpFlags asleep;
     private final ManyToOneRingBuffer commands;
-    private final AtomicBuffer responses;
     private final AtomicBuffer metadata;
     private final AtomicBuffer values;
     private final AtomicBuffer errorLog;
@@ -66,20 +61,17 @@ public final class EngineFile implements AutoCloseable
     private EngineFile(
         final MappedByteBuffer mapped,
         final int commandLength,
-        final int responsesLength,
         final int metadataLength,
         final int valuesLength,
         final int errorLogLength,
         final int statusLength)
     {
-        final int metadataOffset = (int)metadataOffset(commandLength, responsesLength);
+        final int metadataOffset = (int)metadataOffset(commandLength);
         this.mapped = mapped;
         header = new UnsafeBuffer(mapped, 0, PageAlignment.PAGE_SIZE);
         asleep = new WakeUpFlags(header, EngineFileDescriptor.ASLEEP_OFFSET);
         commands = new ManyToOneRingBuffer(
             new UnsafeBuffer(mapped, COMMAND_RING_OFFSET, commandLength + RingBufferDescriptor.TRAILER_LENGTH));
-        responses = new UnsafeBuffer(
-            mapped, (int)responsesOffset(commandLength), responsesLength + BroadcastBufferDescriptor.TRAILER_LENGTH);
         metadata = new UnsafeBuffer(mapped, metadataOffset, metadataLength);
         values = new UnsafeBuffer(mapped, metadataOffset + metadataLength, valuesLength);
         errorLog = new UnsafeBuffer(mapped, metadataOffset + metadataLength + valuesLength, errorLogLength);
@@ -99,7 +91,7 @@ public final class EngineFile implements AutoCloseable
         final Path temporary = directory.resolve(FILE_NAME + TEMPORARY_SUFFIX);
         Files.deleteIfExists(temporary);
         final int statusLength = StatusDescriptor.length(info.statusRows(), info.clientRows());
-        final long length = metadataOffset(COMMAND_RING_LENGTH, RESPONSES_LENGTH) +
+        final long length = metadataOffset(COMMAND_RING_LENGTH) +
             METADATA_LENGTH + VALUES_LENGTH + ERROR_LOG_LENGTH + statusLength;
         final EngineFile file;
         try (FileChannel channel = MappedFiles.create(disk, temporary, length))
@@ -107,7 +99,6 @@ public final class EngineFile implements AutoCloseable
             file = new EngineFile(
                 channel.map(READ_WRITE, 0, length),
                 COMMAND_RING_LENGTH,
-                RESPONSES_LENGTH,
                 METADATA_LENGTH,
                 VALUES_LENGTH,
                 ERROR_LOG_LENGTH,
@@ -179,15 +170,14 @@ public final class EngineFile implements AutoCloseable
         final UnsafeBuffer header = new UnsafeBuffer(mapped, 0, PageAlignment.PAGE_SIZE);
         MappedFiles.requireLayout(path, "engine file", header, MAGIC, LAYOUT_VERSION);
         final int commandLength = header.getInt(COMMAND_RING_LENGTH_OFFSET);
-        final int responsesLength = header.getInt(RESPONSES_LENGTH_OFFSET);
         final int metadataLength = header.getInt(METADATA_LENGTH_OFFSET);
         final int valuesLength = header.getInt(VALUES_LENGTH_OFFSET);
         final int errorLogLength = header.getInt(ERROR_LOG_LENGTH_OFFSET);
         final boolean hasValidLengths = metadataLength > 0 && valuesLength > 0 && errorLogLength > 0 &&
-            isPowerOfTwo(commandLength) && isPowerOfTwo(responsesLength);
+            isPowerOfTwo(commandLength);
         // The status tables and histograms occupy the rest of the file.
         final long statusLength =
-            !hasValidLengths ? 0 : mapped.capacity() - metadataOffset(commandLength, responsesLength) -
+            !hasValidLengths ? 0 : mapped.capacity() - metadataOffset(commandLength) -
             metadataLength - valuesLength - errorLogLength;
         if (statusLength <= 0 ||
             !ClientFileDescriptor.isRingLength(header.getInt(PUBLICATION_RING_LENGTH_OFFSET)) ||
@@ -197,7 +187,7 @@ public final class EngineFile implements AutoCloseable
         }
 
         return new EngineFile(
-            mapped, commandLength, responsesLength, metadataLength, valuesLength, errorLogLength, (int)statusLength);
+            mapped, commandLength, metadataLength, valuesLength, errorLogLength, (int)statusLength);
     }
 
     private static boolean isPowerOfTwo(final int length)
@@ -289,13 +279,10 @@ public final class EngineFile implements AutoCloseable
         return commands;
     }
 
-    /**
-     * Returns the buffer through which the engine broadcasts its responses to commands. The buffer includes Agrona's
-     * metadata trailer.
-     */
-    public AtomicBuffer responses()
+    /** Returns the region that lists the IDs of the engine's keys. */
+    public AtomicBuffer keyTable()
     {
-        return responses;
+        return new UnsafeBuffer(mapped, EngineFileDescriptor.KEY_TABLE_OFFSET, EngineFileDescriptor.KEY_TABLE_LENGTH);
     }
 
     public AtomicBuffer metadata()

@@ -3,7 +3,6 @@ package io.hearsay.internal.shm;
 import io.hearsay.internal.core.counters.StatusDescriptor;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.AtomicBuffer;
-import org.agrona.concurrent.broadcast.BroadcastBufferDescriptor;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 
 /**
@@ -43,8 +42,6 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  *  +---------------------------------------------------------------+
  *  |                  default delivery ring length                 |
  *  +---------------------------------------------------------------+
- *  |                     response buffer length                    |
- *  +---------------------------------------------------------------+
  *  |         row count of the peer and origin status tables        |
  *  +---------------------------------------------------------------+
  *  |              row count of the client status table             |
@@ -64,11 +61,11 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  *  +---------------------------------------------------------------+
  *  |        1 = the engine is asleep, and has not been woken       |
  *  +---------------------------------------------------------------+
- *  |                              ...  to offset 4096              |
+ *  |                              ...  to offset 2048              |
+ *  +---------------------------------------------------------------+
+ *  |   key IDs, see KeyTable      ...  to offset 4096              |
  *  +---------------------------------------------------------------+
  *  |   command ring and its trailer, padded to whole pages        ...
- *  +---------------------------------------------------------------+
- *  |   response buffer and its trailer, padded to whole pages     ...
  *  +---------------------------------------------------------------+
  *  |   counters' metadata                                         ...
  *  +---------------------------------------------------------------+
@@ -86,7 +83,7 @@ public final class EngineFileDescriptor
 
     /** The ASCII bytes of "HEARSAYE" as a big-endian long. */
     public static final long MAGIC = 0x4845_4152_5341_5945L;
-    public static final int LAYOUT_VERSION = 5;
+    public static final int LAYOUT_VERSION = 6;
     public static final int MAGIC_OFFSET = 0;
     public static final int VERSION_OFFSET = MAGIC_OFFSET + Long.BYTES;
     public static final int PID_OFFSET = VERSION_OFFSET + Long.BYTES;
@@ -99,8 +96,7 @@ public final class EngineFileDescriptor
     public static final int ERROR_LOG_LENGTH_OFFSET = VALUES_LENGTH_OFFSET + Integer.BYTES;
     public static final int PUBLICATION_RING_LENGTH_OFFSET = ERROR_LOG_LENGTH_OFFSET + Integer.BYTES;
     public static final int DELIVERY_RING_LENGTH_OFFSET = PUBLICATION_RING_LENGTH_OFFSET + Integer.BYTES;
-    public static final int RESPONSES_LENGTH_OFFSET = DELIVERY_RING_LENGTH_OFFSET + Integer.BYTES;
-    public static final int STATUS_ROWS_OFFSET = RESPONSES_LENGTH_OFFSET + Integer.BYTES;
+    public static final int STATUS_ROWS_OFFSET = DELIVERY_RING_LENGTH_OFFSET + Integer.BYTES;
     public static final int CLIENT_ROWS_OFFSET = STATUS_ROWS_OFFSET + Integer.BYTES;
     public static final int ADDRESS_LENGTH_OFFSET = 256;
     public static final int ADDRESS_OFFSET = ADDRESS_LENGTH_OFFSET + Integer.BYTES;
@@ -111,13 +107,14 @@ public final class EngineFileDescriptor
     public static final long ACTIVITY_CLOSED = -1;
     /** The flag that producers read after every message. It has its own cache lines. */
     public static final int ASLEEP_OFFSET = 16 * BitUtil.CACHE_LINE_LENGTH;
+    public static final int KEY_TABLE_OFFSET = 2_048;
+    public static final int KEY_TABLE_LENGTH = PageAlignment.PAGE_SIZE - KEY_TABLE_OFFSET;
 
     /** The Unix domain socket through which the engine and the clients in other processes wake each other. */
     public static final String SOCKET_NAME = "engine.sock";
 
     public static final int COMMAND_RING_OFFSET = PageAlignment.PAGE_SIZE;
     public static final int COMMAND_RING_LENGTH = 64 * 1024;
-    public static final int RESPONSES_LENGTH = 64 * 1024;
     public static final int METADATA_LENGTH = 256 * 1024;
 
     /** In Agrona's counter layout, the values buffer is a quarter of the length of the metadata buffer. */
@@ -128,15 +125,9 @@ public final class EngineFileDescriptor
     {
     }
 
-    static long responsesOffset(final int commandRingLength)
+    static long metadataOffset(final int commandRingLength)
     {
         return COMMAND_RING_OFFSET + PageAlignment.align((long)commandRingLength + RingBufferDescriptor.TRAILER_LENGTH);
-    }
-
-    static long metadataOffset(final int commandRingLength, final int responsesLength)
-    {
-        return responsesOffset(commandRingLength) +
-            PageAlignment.align((long)responsesLength + BroadcastBufferDescriptor.TRAILER_LENGTH);
     }
 
     /** Writes the header of a new file. The magic number is written last to mark the header as complete. */
@@ -148,7 +139,6 @@ public final class EngineFileDescriptor
         header.putLong(NODE_ID_OFFSET, info.nodeId());
         header.putLong(LIVENESS_TIMEOUT_OFFSET, info.livenessTimeoutNs());
         header.putInt(COMMAND_RING_LENGTH_OFFSET, COMMAND_RING_LENGTH);
-        header.putInt(RESPONSES_LENGTH_OFFSET, RESPONSES_LENGTH);
         header.putInt(METADATA_LENGTH_OFFSET, METADATA_LENGTH);
         header.putInt(VALUES_LENGTH_OFFSET, VALUES_LENGTH);
         header.putInt(ERROR_LOG_LENGTH_OFFSET, ERROR_LOG_LENGTH);

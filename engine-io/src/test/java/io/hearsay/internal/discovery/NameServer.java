@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * A minimal DNS server (RFC 1035) that serves UDP and TCP on a free loopback port. Closing it stops its two threads.
@@ -27,21 +26,16 @@ public final class NameServer implements AutoCloseable
     static final int SERVER_FAILURE = 2;
     static final int NO_SUCH_NAME = 3;
 
-    static final int A = 1;
-    static final int AAAA = 28;
-
     private static final int SRV = 33;
     private static final int HEADER_LENGTH = 12;
     private static final int MAX_UDP_LENGTH = 512;
 
     private final Map<String, List<byte[]>> records = new ConcurrentHashMap<>();
-    private final AtomicInteger queryCount = new AtomicInteger();
     private final String address;
     private final DatagramSocket datagrams;
     private final ServerSocket connections;
     private final Thread[] threads;
     private volatile int responseCode = NO_ERROR;
-    private volatile int failedType;
 
     public NameServer() throws IOException
     {
@@ -79,29 +73,6 @@ public final class NameServer implements AutoCloseable
     void responseCode(final int code)
     {
         responseCode = code;
-    }
-
-    /** Makes subsequent queries for the given record type fail. A type of 0 disables the failures. */
-    void failType(final int type)
-    {
-        failedType = type;
-    }
-
-    int queryCount()
-    {
-        return queryCount.get();
-    }
-
-    public void hosts(final String name, final String... literals)
-    {
-        final List<byte[]> v4 = new ArrayList<>();
-        final List<byte[]> v6 = new ArrayList<>();
-        for (final String literal : literals)
-        {
-            (literal.indexOf(':') < 0 ? v4 : v6).add(Hosts.of(literal).getAddress());
-        }
-        records.put(key(name, A), v4);
-        records.put(key(name, AAAA), v6);
     }
 
     public void service(final String name, final String... targets) throws IOException
@@ -189,7 +160,6 @@ public final class NameServer implements AutoCloseable
 
     private byte[] response(final ByteBuffer query, final int maxLength) throws IOException
     {
-        queryCount.incrementAndGet();
         final int id = query.getShort();
         query.position(HEADER_LENGTH);
         final StringBuilder name = new StringBuilder();
@@ -202,8 +172,7 @@ public final class NameServer implements AutoCloseable
         final int type = query.getShort();
         final int queryEnd = query.position() + Short.BYTES;
         final List<byte[]> found = records.get(key(name.toString(), type));
-        final int code = type == failedType ? SERVER_FAILURE :
-            responseCode != NO_ERROR || found != null ? responseCode : NO_SUCH_NAME;
+        final int code = responseCode != NO_ERROR || found != null ? responseCode : NO_SUCH_NAME;
 
         final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         final DataOutputStream out = new DataOutputStream(bytes);

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
@@ -15,11 +14,9 @@ import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.crypto.protection.ClusterProtection;
-import io.hearsay.internal.crypto.protection.Keyring;
 import io.hearsay.internal.host.Host;
-import io.hearsay.internal.keys.InitialKeys;
-import io.hearsay.internal.keys.KeyringCommands;
-import io.hearsay.internal.keys.OfferedKeys;
+import io.hearsay.internal.keys.KeyFiles;
+import io.hearsay.internal.keys.KeyRotation;
 import io.hearsay.internal.shm.EngineDirectory;
 import io.hearsay.internal.shm.EngineFile;
 import io.hearsay.internal.shm.EngineInfo;
@@ -46,7 +43,6 @@ public final class FakeEngine implements Agent
     public final EngineAgent agent;
     public final EngineCounters counters;
     public final EngineFile file;
-    public final OfferedKeys offeredKeys;
     public volatile boolean isDraining = true;
     final EngineResources resources;
     final ProtocolAgent protocol;
@@ -63,20 +59,10 @@ public final class FakeEngine implements Agent
 
     public FakeEngine(final Path path) throws IOException
     {
-        this(path, new ClusterProtection().algorithm(Algorithm.NONE).build());
+        this(path, ORIGIN);
     }
 
     public FakeEngine(final Path path, final long nodeId) throws IOException
-    {
-        this(path, new ClusterProtection().algorithm(Algorithm.NONE).build(), nodeId);
-    }
-
-    public FakeEngine(final Path path, final Keyring keyring) throws IOException
-    {
-        this(path, keyring, ORIGIN);
-    }
-
-    private FakeEngine(final Path path, final Keyring keyring, final long nodeId) throws IOException
     {
         this.nodeId = nodeId;
         final EngineDirectory directory = EngineDirectory.claim(path);
@@ -92,9 +78,9 @@ public final class FakeEngine implements Agent
         counters = new EngineCounters(new CountersManager(file.metadata(), file.values()), file.status(), 16, 8);
         final CounterReader counterReader = new CounterReader(counters, EngineStatus.of(file));
         final EngineErrors log = new EngineErrors(file.errorLog(), counterReader, errors::add);
-        final KeyringCommands keys = new KeyringCommands(
-            keyring, new InitialKeys("", Map.of()), file.responses(), log);
-        offeredKeys = keys.offered();
+        final KeyRotation keys = new KeyRotation(
+            new ClusterProtection().algorithm(Algorithm.NONE).build(),
+            new KeyFiles(List.of(), ""), file.keyTable(), log);
         resources = new EngineResources(
             directory,
             file,

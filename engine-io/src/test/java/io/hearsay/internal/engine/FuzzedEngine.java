@@ -5,7 +5,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
@@ -23,8 +22,8 @@ import io.hearsay.internal.core.testing.TestMembers;
 import io.hearsay.internal.crypto.keys.ClusterKey;
 import io.hearsay.internal.crypto.protection.ClusterProtection;
 import io.hearsay.internal.host.Host;
-import io.hearsay.internal.keys.InitialKeys;
-import io.hearsay.internal.keys.KeyringCommands;
+import io.hearsay.internal.keys.KeyFiles;
+import io.hearsay.internal.keys.KeyRotation;
 import io.hearsay.internal.shm.ClientFile;
 import io.hearsay.internal.shm.ClientFileDescriptor;
 import io.hearsay.internal.shm.ClientInfo;
@@ -79,9 +78,9 @@ final class FuzzedEngine
             final GossipAgent gossip = new GossipAgent(new GossipContext(
                 42, new FakeTransport(), new PassThroughProtection(), clock, clock, new SplittableRandom(1), settings,
                 counters, log), TestMembers.LOCAL);
-            final KeyringCommands keys = new KeyringCommands(
+            final KeyRotation keys = new KeyRotation(
                 new ClusterProtection().key(ClusterKey.take(new byte[ClusterKey.LENGTH])).build(),
-                new InitialKeys("", Map.of()), file.responses(), log);
+                new KeyFiles(List.of(), ""), file.keyTable(), log);
             final EngineResources resources =
                 new EngineResources(claimed, file, counters, counterReader, log, clock, null, null, null, 0, 1);
             agent = new EngineAgent(
@@ -128,8 +127,6 @@ final class FuzzedEngine
         {
             final String message = String.valueOf(error.getMessage());
             final boolean isExpected = error instanceof IOException || error instanceof IllegalArgumentException ||
-                // The fuzzer may overwrite the response buffer's positions.
-                error instanceof IndexOutOfBoundsException ||
                 error instanceof IllegalStateException && message.matches(".*corrupt.*") ||
                 message.startsWith("No other node "); // The engine has no peers, so it may report that it is isolated.
             if (!isExpected)
@@ -169,7 +166,6 @@ final class FuzzedEngine
     /** Asserts that the hostile client is removed, and that the existing client and a new client are both served. */
     void checkServes()
     {
-        file.responses().setMemory(0, file.responses().capacity(), (byte)0);
         for (int i = 0; i < 2_000 && (i < 3 || counters.get(CounterDescriptor.CLIENTS) != 1); i++)
         {
             step(LIVENESS_NS / 8);

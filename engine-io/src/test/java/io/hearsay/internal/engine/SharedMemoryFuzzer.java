@@ -19,7 +19,7 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Corrupts a running engine's command ring, its response buffer, and a client file before and after the client
+ * Corrupts a running engine's command ring, and a client file before and after the client
  * attaches. The engine must keep running, keep serving its other client, and accept a new client. Each input encodes a
  * sequence of operations, which {@link #step} executes.
  */
@@ -74,13 +74,11 @@ class SharedMemoryFuzzer
         {
             case 1, 2 -> attach();
             case 3, 4, 5 -> corrupt(SECTIONS[(choice >> 4) % SECTIONS.length]);
-            case 6 -> command(choice >> 4);
-            case 7 -> keyring();
+            case 6, 7 -> command(choice >> 4);
             case 8 -> corruptCommands(choice >> 4);
             case 9, 10 -> publish(choice >> 4);
             case 11 -> truncate();
             case 12 -> engine.command(CommandDescriptor.DETACH_TYPE_ID, client.id());
-            case 13 -> corruptResponses();
             case 14 -> leave();
             default -> engine.step(1L << 2 * (choice >> 4));
         }
@@ -162,15 +160,6 @@ class SharedMemoryFuzzer
         engine.command(choice == 0 ? 1 + bytes.nextByte() : 1 + choice % 3, bytes.next(bytes.below(40)), choice * 2);
     }
 
-    private void keyring()
-    {
-        final int operation = bytes.nextByte();
-        final byte[] text = bytes.next(bytes.below(64));
-        final ByteBuffer command = ByteBuffer.allocate(12 + text.length).order(java.nio.ByteOrder.nativeOrder());
-        command.putLong(7).putInt(operation).put(text);
-        engine.command(CommandDescriptor.KEYRING_TYPE_ID, command.array(), 12 + text.length);
-    }
-
     private void corruptCommands(final int choice)
     {
         final var buffer = engine.file.commands().buffer();
@@ -183,13 +172,6 @@ class SharedMemoryFuzzer
             case 2 -> buffer.putLong(capacity + RingBufferDescriptor.TAIL_POSITION_OFFSET, position());
             default -> buffer.putLong(capacity + RingBufferDescriptor.HEAD_POSITION_OFFSET, position());
         }
-    }
-
-    private void corruptResponses()
-    {
-        final byte[] data = bytes.next(1 + bytes.below(32));
-        final int at = bytes.nextByte() < 128 ? bytes.nextShort() : engine.file.responses().capacity() - 128;
-        engine.file.responses().putBytes(Math.min(at, engine.file.responses().capacity() - data.length), data);
     }
 
     private int number(final int capacity)

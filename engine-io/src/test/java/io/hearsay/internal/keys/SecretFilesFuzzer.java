@@ -15,7 +15,6 @@ import io.hearsay.internal.crypto.keys.KeyFile;
 import io.hearsay.internal.shm.FuzzedFile;
 import org.junit.jupiter.params.provider.MethodSource;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -62,7 +61,7 @@ class SecretFilesFuzzer
     private static void readKey(final byte[] content) throws IOException
     {
         final String text = new String(content, StandardCharsets.ISO_8859_1);
-        final boolean isKey = text.matches("[0-9a-fA-F]{64}\\n?+(?!\\n)");
+        final boolean isKey = content.length <= 4_096 && text.matches("([0-9a-fA-F]{64}\\n)*[0-9a-fA-F]{64}\\n?");
         try (ClusterKey key = KeyFile.read(FILE))
         {
             assertTrue(isKey, "an invalid key file was accepted");
@@ -81,9 +80,9 @@ class SecretFilesFuzzer
 
     private static void readPassphrase(final byte[] content) throws IOException
     {
-        final char[] passphrase = PassphraseFile.read(FILE);
-        final String line = new String(content, StandardCharsets.UTF_8).split("[\\r\\n]", 2)[0];
-        assertArrayEquals(line.toCharArray(), passphrase);
+        final List<String> passphrases = PassphraseFile.read(FILE).stream().map(String::new).toList();
+        final List<String> lines = List.of(new String(content, StandardCharsets.UTF_8).split("[\\r\\n]"));
+        assertEquals(lines.stream().filter(line -> !line.isEmpty()).toList(), passphrases);
     }
 
     private static Path newFile()
@@ -105,6 +104,7 @@ class SecretFilesFuzzer
         final List<byte[]> seeds = new ArrayList<>();
         final String key = "0123456789abcdefABCDEF9876543210".repeat(2);
         for (final String text : new String[]{
+            key + "\n" + key, key + "\n" + key.substring(9),
             key, key + "\n", key + "\n\n", key + "\r\n", key.substring(1), key + "0", key.replace('0', 'g'), "",
             "a passphrase\nand more", "\u00e4\u20ac\ud83d\ude00\r\n", "\n", "no end", "\ud800"})
         {

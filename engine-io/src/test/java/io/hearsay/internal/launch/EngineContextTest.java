@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.TestEngines;
@@ -151,11 +150,6 @@ class EngineContextTest
                     List.of(ids.get(1), ids.get(0), ids.get(2)),
                     keyring.entries().stream().map(KeyringEntry::keyId).toList());
                 assertTrue(keyring.entries().get(0).isSending());
-                assertEquals(
-                    Map.of(directory.resolve("a"), ids.get(0), directory.resolve("b"), ids.get(1),
-                        directory.resolve("c"), ids.get(2)),
-                    inputs.secret.origin("").sources().entrySet().stream()
-                        .collect(Collectors.toMap(source -> source.getKey().file(), Map.Entry::getValue)));
             }
         }
         assertRejected(
@@ -257,10 +251,10 @@ class EngineContextTest
     }
 
     @Test
-    void shouldReadPassphraseFromFirstLineOfFile() throws IOException
+    void shouldReadPassphraseFile() throws IOException
     {
         final Path file = Files.writeString(
-            directory.resolve("passphrase"), "lantern orchid gravel tundra copper meadow\nsecond line\n");
+            directory.resolve("passphrase"), "lantern orchid gravel tundra copper meadow\n");
         final ClusterSecret secret = new ClusterSecret();
         secret.passphraseFile = file;
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));

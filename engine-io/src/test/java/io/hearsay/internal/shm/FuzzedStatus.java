@@ -23,7 +23,7 @@ public final class FuzzedStatus
     private static final int ROWS = 4;
     private static final int CLIENT_ROWS = 2;
     private static final int METADATA = (int)EngineFileDescriptor.metadataOffset(
-        EngineFileDescriptor.COMMAND_RING_LENGTH, EngineFileDescriptor.RESPONSES_LENGTH);
+        EngineFileDescriptor.COMMAND_RING_LENGTH);
     private static final int VALUES = METADATA + EngineFileDescriptor.METADATA_LENGTH;
     private static final int ERRORS = VALUES + EngineFileDescriptor.VALUES_LENGTH;
     private static final int STATUS = ERRORS + EngineFileDescriptor.ERROR_LOG_LENGTH;

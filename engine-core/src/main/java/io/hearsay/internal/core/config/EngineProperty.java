@@ -58,11 +58,11 @@ public enum EngineProperty
         "with rolling restarts."),
 
     KEY_FILE("keyFile", "",
-        "Cluster key file, which only its owner may read. During key rotation, list several files separated by " +
-        "commas: all keys are accepted, and the first is used for sending."),
+        "File with one cluster key per line, which only its owner may read. All keys are accepted, and the first is " +
+        "used for sending. Changes take effect without a restart. Separate several files by commas."),
 
     PASSPHRASE_FILE("passphraseFile", "",
-        "File whose first line is the cluster passphrase. Only its owner may read the file."),
+        "File with one cluster passphrase per line, which is otherwise treated like a key file."),
 
     INSECURE("insecure", "false",
         "Disables encryption and authentication if true. Any host on the network can then read and forge messages."),

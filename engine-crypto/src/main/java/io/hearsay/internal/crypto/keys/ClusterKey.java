@@ -1,7 +1,6 @@
 package io.hearsay.internal.crypto.keys;
 
 import java.util.Arrays;
-import java.util.regex.Pattern;
 
 import io.hearsay.internal.crypto.cipher.HkdfSha256;
 import io.hearsay.internal.crypto.cipher.Sha256;
@@ -17,8 +16,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 public final class ClusterKey implements AutoCloseable
 {
     public static final int LENGTH = 32;
-    private static final Pattern ID = Pattern.compile("[0-9a-fA-F]{8}");
-    private static final int HEX = 16;
     private static final String ID_PURPOSE = "hearsay key id";
     private static final String CLUSTER_PURPOSE = "hearsay cluster";
 
@@ -107,18 +104,6 @@ public final class ClusterKey implements AutoCloseable
     public static String format(final int keyId)
     {
         return String.format("%08x", keyId);
-    }
-
-    /** Returns true if the text is a valid key ID: 8 hexadecimal digits in either case. */
-    public static boolean isId(final String text)
-    {
-        return ID.matcher(text).matches();
-    }
-
-    /** Parses a key ID that {@link #isId} has accepted. */
-    public static int parseId(final String text)
-    {
-        return Integer.parseUnsignedInt(text, HEX);
     }
 
     /**

@@ -10,13 +10,15 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 /**
- * Reads and generates key files. A key file contains a 32-byte secret as 64 hexadecimal digits and a newline, and only
+ * Reads and generates key files. Each line of a key file is a 32-byte secret as 64 hexadecimal digits, and only
  * its owner may read it. Error messages never include the file's contents.
  */
 public final class KeyFile
@@ -29,31 +31,40 @@ public final class KeyFile
     {
     }
 
+    /** Reads the first key of a file. The caller must close it. */
     public static ClusterKey read(final Path file) throws IOException
     {
-        return ClusterKey.take(readBytes(file));
+        final List<ClusterKey> keys = readAll(file);
+        keys.stream().skip(1).forEach(ClusterKey::close);
+        return keys.get(0);
     }
 
-    /** Reads the raw {@link ClusterKey#LENGTH} bytes of a key file. The caller must zero the result. */
-    public static byte[] readBytes(final Path file) throws IOException
+    /** Reads all keys of a file, of which there is at least one. The caller must close them. */
+    public static List<ClusterKey> readAll(final Path file) throws IOException
     {
         final byte[] text = SecretFile.read(file, MAX_LENGTH, "key file");
         final byte[] key = new byte[ClusterKey.LENGTH];
+        final List<ClusterKey> keys = new ArrayList<>();
         try
         {
-            if (!parse(text, key))
+            for (int offset = 0; offset == 0 || offset < text.length; offset += DIGITS + 1)
             {
-                Arrays.fill(key, (byte)0);
-                throw new FileSystemException(
-                    file.toString(),
-                    null,
-                    "This is not a key file. It must contain " + DIGITS +
-                    " hexadecimal digits and a newline. Generate a key file with 'hearsay keygen FILE'.");
+                if (!parse(text, offset, key))
+                {
+                    keys.forEach(ClusterKey::close);
+                    throw new FileSystemException(
+                        file.toString(),
+                        null,
+                        "This is not a key file. Line " + (keys.size() + 1) + " must contain " + DIGITS +
+                        " hexadecimal digits and a newline. Generate a key file with 'hearsay keygen FILE'.");
+                }
+                keys.add(ClusterKey.take(key));
             }
-            return key;
+            return keys;
         }
         finally
         {
+            Arrays.fill(key, (byte)0);
             Arrays.fill(text, (byte)0);
         }
     }
@@ -151,14 +162,14 @@ public final class KeyFile
             "The file already exists, and key files are never overwritten. Remove it or choose another name.");
     }
 
-    private static boolean parse(final byte[] text, final byte[] key)
+    private static boolean parse(final byte[] text, final int offset, final byte[] key)
     {
-        final boolean isLine = text.length == DIGITS || text.length == DIGITS + 1 && text[DIGITS] == '\n';
-        boolean isHex = isLine;
+        final int end = offset + DIGITS;
+        boolean isHex = text.length == end || text.length > end && text[end] == '\n';
         for (int i = 0; isHex && i < key.length; i++)
         {
-            final int high = Character.digit(text[2 * i], 16);
-            final int low = Character.digit(text[2 * i + 1], 16);
+            final int high = Character.digit(text[offset + 2 * i], 16);
+            final int low = Character.digit(text[offset + 2 * i + 1], 16);
             isHex = high >= 0 && low >= 0;
             key[i] = (byte)(high << 4 | low);
         }

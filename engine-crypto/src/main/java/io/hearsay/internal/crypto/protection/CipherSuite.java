@@ -100,9 +100,9 @@ final class CipherSuite implements AutoCloseable
         lastOpenedUs = nowUs;
     }
 
-    KeyringEntry entry(final boolean isSending)
+    void describe(final Keyring.EntryConsumer consumer, final boolean isSending)
     {
-        return new KeyringEntry(keyId, algorithm, isSending, packetsOpened, lastOpenedUs);
+        consumer.accept(keyId, algorithm, isSending, packetsOpened, lastOpenedUs);
     }
 
     /**

@@ -18,6 +18,13 @@ public interface Keyring extends PacketProtection
 {
     int MAX_KEYS = 8;
 
+    /** Receives the components of a {@link KeyringEntry}. */
+    @FunctionalInterface
+    interface EntryConsumer
+    {
+        void accept(int keyId, Algorithm algorithm, boolean isSending, long packetsOpened, long lastOpenedUs);
+    }
+
     /**
      * Starts accepting packets encrypted with the given key. Does nothing if the key is already present. The caller may
      * close the key afterward.
@@ -45,4 +52,7 @@ public interface Keyring extends PacketProtection
      * added.
      */
     List<KeyringEntry> entries();
+
+    /** Passes the {@link #entries()} to a consumer without allocating. */
+    void forEachEntry(EntryConsumer consumer);
 }

@@ -125,6 +125,12 @@ final class NodeProtection implements Keyring, PairwiseProtection
     }
 
     @Override
+    public void forEachEntry(final EntryConsumer consumer)
+    {
+        handshake.forEachEntry(consumer);
+    }
+
+    @Override
     public void close()
     {
         handshake.close();

@@ -196,6 +196,12 @@ final class SuiteProtection implements Keyring
     }
 
     @Override
+    public void forEachEntry(final EntryConsumer consumer)
+    {
+        ring.forEachEntry(consumer);
+    }
+
+    @Override
     public void close()
     {
         if (!isClosed)

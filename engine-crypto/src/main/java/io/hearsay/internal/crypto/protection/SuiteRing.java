@@ -205,11 +205,17 @@ final class SuiteRing implements AutoCloseable
     List<KeyringEntry> entries()
     {
         final List<KeyringEntry> entries = new ArrayList<>();
+        forEachEntry((keyId, algorithm, isSending, packetsOpened, lastOpenedUs) ->
+            entries.add(new KeyringEntry(keyId, algorithm, isSending, packetsOpened, lastOpenedUs)));
+        return entries;
+    }
+
+    void forEachEntry(final Keyring.EntryConsumer consumer)
+    {
         for (final CipherSuite suite : suites)
         {
-            entries.add(suite.entry(suite == sending));
+            suite.describe(consumer, suite == sending);
         }
-        return entries;
     }
 
     @Override
@@ -244,7 +250,7 @@ final class SuiteRing implements AutoCloseable
         if (!hasKey(keyId))
         {
             throw new IllegalArgumentException(
-                "The keyring has no key " + ClusterKey.format(keyId) + ". Run 'hearsay keys list' to see the key IDs.");
+                "The keyring has no key " + ClusterKey.format(keyId) + ". Run 'hearsay keys' to see the key IDs.");
         }
 
         return find(keyId, sending.algorithm().number());

@@ -122,7 +122,7 @@ final class NodeCommand implements Callable<Integer>
 
         @Option(
             names = "--passphrase-file", paramLabel = "FILE",
-            description = "File whose first line is the cluster passphrase.")
+            description = "File with one cluster passphrase per line.")
         private Path passphraseFile;
 
         @Option(

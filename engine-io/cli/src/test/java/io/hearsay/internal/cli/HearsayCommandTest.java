@@ -72,11 +72,7 @@ class HearsayCommandTest
         assertUsageError("hearsay.acceptedAlgorithms=NONE", "node", "--key-file", "a", "--accepted-algorithms", "NONE");
         assertUsageError(
             "a: The key file does not exist", "node", "--bind", "127.0.0.1:0", "--key-file", "a,b", "--key-file", "c");
-        assertUsageError("key FILE", "keys", "add");
         assertUsageError("FILE", "keys", "id");
-        assertUsageError("KEY", "keys", "use");
-        assertUsageError("neither a key ID", "keys", "use", "1234567");
-        assertUsageError("neither a key ID", "keys", "remove", "nowhere");
         assertUsageError("fly", "keys", "fly");
         assertUsageError("nowhere", "node", "--bind", "127.0.0.1:0", "--key-file", "nowhere");
         assertUsageError(
@@ -98,18 +94,9 @@ class HearsayCommandTest
         assertEquals(0, run("node", "--help-diagnostic"));
         assertTrue(out.toString().contains("hearsay.fanout=4"));
         assertTrue(out.toString().contains("hearsay.bind=0.0.0.0:7400"));
-        for (final String command : List.of("list", "add", "use", "remove"))
-        {
-            assertEquals(0, run("keys", command, "--help"));
-        }
         assertEquals(0, run("keys", "--help"));
-        assertEquals(0, run("keys", "reload", "--help"));
         assertEquals(0, run("keys", "id", "--help"));
-        for (final String part : List.of(
-            "three steps", "keys add new.key", "keys use new.key", "keys remove old.key"))
-        {
-            assertTrue(out.toString().contains(part), part);
-        }
+        assertTrue(out.toString().contains("three steps"));
         assertEquals(0, run("--version"));
         assertEquals("", err.toString());
     }
@@ -181,68 +168,36 @@ class HearsayCommandTest
     void shouldExitWithOneIfThereIsNoEngine()
     {
         assertEquals(1, run("keys", "--dir", directory.resolve("nowhere").toString()));
-        assertEquals(1, run("keys", "list", "--dir", directory.toString()));
-        assertEquals(1, run("keys", "--dir", directory.toString(), "reload"));
-        assertEquals(3, err.toString().lines().filter(line -> line.contains("No engine found in")).count(),
+        assertEquals(1, run("keys", "--dir", directory.toString()));
+        assertEquals(2, err.toString().lines().filter(line -> line.contains("No engine found in")).count(),
             err.toString());
         assertEquals("", out.toString());
     }
 
     @Test
-    void shouldRotateKeyOfRunningEngine() throws IOException
+    void shouldListKeysOfRunningEngineWithIdsOfItsKeyFile() throws IOException
     {
-        final Path first = directory.resolve("first");
-        final Path second = directory.resolve("second");
-        KeyFile.generate(first);
-        KeyFile.generate(second);
+        final Path file = directory.resolve("key");
+        KeyFile.generate(file);
+        Files.writeString(file, Files.readString(file) + "5".repeat(64));
+        assertEquals(0, run("keys", "id", file.toString(), "--cluster", "prod"));
+        final List<String> ids = out.toString().lines().map(line -> line.substring(0, 8)).toList();
         final String node = directory.resolve("node").toString();
         try (GossipEngine engine = GossipEngine.launch(new GossipEngine.Context()
-            .bind("127.0.0.1:0").directory(Path.of(node)).keyFile(first).discovery()))
+            .bind("127.0.0.1:0").directory(Path.of(node)).keyFile(file).cluster("prod").discovery()))
         {
             assertFalse(engine.isClosed());
-            assertEquals(0, run("keys", "--dir", node, "add", second.toString()));
-            assertEquals(0, run("keys", "use", second.toString(), "--dir", node));
             out.getBuffer().setLength(0);
-            assertEquals(0, run("keys", "remove", first.toString(), "--dir", node, "--json"));
-            try (ClusterKey key = KeyFile.read(second))
-            {
-                assertEquals("{\"key\":\"" + ClusterKey.format(key.id()) + "\",\"algorithm\":\"AES-256-OCB\"," +
-                    "\"sending\":true,\"accepted\":0,\"lastMs\":null}\n", out.toString());
-            }
-            assertEquals("", err.toString());
-            assertEquals(1, run("keys", "remove", second.toString(), "--dir", node));
-            assertEquals(1, run("keys", "add", directory.resolve("third").toString(), "--dir", node));
-            assertEquals(2, err.toString().lines().count(), err.toString());
-            assertTrue(err.toString().contains("third: The key file does not exist."), err.toString());
-        }
-    }
+            assertEquals(0, run("keys", "--dir", node, "--json"));
+            final String row =
+                "{\"key\":\"%s\",\"algorithm\":\"AES-256-OCB\",\"sending\":%b,\"accepted\":0,\"lastMs\":null}\n";
+            assertEquals(row.formatted(ids.get(0), true) + row.formatted(ids.get(1), false), out.toString());
 
-    @Test
-    void shouldIncludeClusterNameInKeyDerivation() throws IOException
-    {
-        final String first = directory.resolve("first").toString();
-        final String second = directory.resolve("second").toString();
-        KeyFile.generate(Path.of(first));
-        KeyFile.generate(Path.of(second));
-        final String node = directory.resolve("node").toString();
-        try (GossipEngine engine = GossipEngine.launch(new GossipEngine.Context()
-            .bind("127.0.0.1:0").directory(Path.of(node)).keyFile(Path.of(first)).cluster("prod").discovery()))
-        {
-            assertFalse(engine.isClosed());
-            assertEquals(0, run("keys", "add", second, "--dir", node));
-            assertEquals(1, run("keys", "use", second, "--dir", node));
-            assertTrue(
-                err.toString().contains("second. Add the key first, or specify the node's cluster"), err.toString());
-            assertEquals(0, run("keys", "use", second, "--cluster", "prod", "--dir", node));
-            out.getBuffer().setLength(0);
-            assertEquals(0, run("keys", "remove", first, "--cluster", "prod", "--dir", node));
-            final String keys = out.toString();
-            out.getBuffer().setLength(0);
-            assertEquals(0, run("keys", "id", second, "--cluster", "prod"));
-            assertTrue(keys.contains("\n" + out.toString().substring(0, 8) + "  AES-256-OCB"), keys + out);
+            assertEquals(0, run("keys", "--dir", node));
+            assertTrue(out.toString().matches("(?s).*\n" + ids.get(0) + " +AES-256-OCB +yes +0 +never\n.*"), "" + out);
         }
         out.getBuffer().setLength(0);
-        assertUsageError("Omit --dir", "keys", "id", second, "--dir", node);
+        assertUsageError("Omit --dir", "keys", "id", file.toString(), "--dir", node);
     }
 
     @Test

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-import static io.hearsay.internal.cli.HearsayProcesses.call;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -138,55 +137,6 @@ class NodeProcessTest
         {
             throw new UncheckedIOException(ex);
         }
-    }
-
-    private void assertDelivered(final Process from, final Process to, final String text) throws IOException
-    {
-        type(from, text + "\n");
-        final byte[] line = new byte[text.length() + 1];
-        assertEquals(line.length, to.getInputStream().readNBytes(line, 0, line.length));
-        assertEquals(text + "\n", new String(line, UTF_8));
-    }
-
-    @Tag("long")
-    @Test
-    void shouldRotateKeyOfRunningNodes() throws IOException, InterruptedException
-    {
-        final String oldKey = directory.resolve("old.key").toString();
-        final String newKey = directory.resolve("new.key").toString();
-        call(0, "keygen", oldKey);
-        call(0, "keygen", newKey);
-        final String dirA = directory.resolve("a").toString();
-        final String dirB = directory.resolve("b").toString();
-        final Process a = processes.start("node", "--bind", "127.0.0.1:0", "--key-file", oldKey, "--dir", dirA);
-        final String address = readyAddress(a.errorReader(UTF_8));
-        final Process b = processes.start("node", "--bind", "127.0.0.1:0", "--key-file", oldKey, "--dir", dirB,
-            "--discovery", address);
-        readyAddress(b.errorReader(UTF_8));
-        assertDelivered(b, a, "under the old key");
-
-        for (final String dir : List.of(dirA, dirB))
-        {
-            assertEquals(3, call(0, "keys", "add", newKey, "--dir", dir).lines().count());
-        }
-        call(0, "keys", "use", newKey, "--dir", dirA);
-        assertTrue(call(1, "keys", "remove", oldKey, "--dir", dirA).contains("is in use"));
-        call(0, "keys", "use", newKey, "--dir", dirB);
-        assertDelivered(a, b, "under the new key");
-        assertDelivered(b, a, "and back");
-        for (final String dir : List.of(dirA, dirB))
-        {
-            final String left = call(0, "keys", "remove", oldKey, "--force", "--dir", dir);
-            assertEquals(2, left.lines().count(), left);
-            assertTrue(left.contains(call(0, "keys", "id", newKey).substring(0, 8)), left);
-        }
-        assertDelivered(a, b, "without the old key");
-        assertDelivered(b, a, "and back again");
-
-        final Process c = processes.start("node", "--bind", "127.0.0.1:0", "--key-file", newKey + "," + oldKey,
-            "--dir", directory.resolve("c").toString(), "--discovery", address);
-        readyAddress(c.errorReader(UTF_8));
-        assertDelivered(c, a, "joined");
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.hearsay.internal.cli;
 
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.hearsay.engine.ChildJvm;
-import io.hearsay.engine.EngineControl;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.crypto.keys.KeyFile;
 import org.junit.jupiter.api.BeforeEach;
@@ -23,7 +21,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
@@ -131,23 +128,6 @@ class SmallHeapTest
             {
                 GossipEngine.launch(new GossipEngine.Context().bind("127.0.0.1:0").directory(Path.of(args[0]))).close();
             }
-        }
-    }
-
-    @Tag("long")
-    @Test
-    void shouldReportInsufficientHeapWhenAddingPassphrase() throws IOException
-    {
-        final Path key = directory.resolve("key");
-        KeyFile.generate(key);
-        final BufferedReader output = startNode("--key-file", key).inputReader(UTF_8);
-        final String ready = output.readLine();
-        assertTrue(ready.contains(" ready at "), ready);
-
-        try (EngineControl control = EngineControl.connect(engine()))
-        {
-            assertContainsRemedy(
-                assertThrows(RuntimeException.class, () -> control.addPassphrase(passphrase)).getMessage());
         }
     }
 }

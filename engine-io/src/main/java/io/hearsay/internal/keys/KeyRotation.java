@@ -1,0 +1,143 @@
+package io.hearsay.internal.keys;
+
+import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+
+import io.hearsay.internal.crypto.keys.ClusterKey;
+import io.hearsay.internal.crypto.protection.Keyring;
+import io.hearsay.internal.crypto.protection.KeyringEntry;
+import io.hearsay.internal.host.Host;
+import org.agrona.ErrorHandler;
+import org.agrona.concurrent.AtomicBuffer;
+
+/**
+ * Keeps a keyring equal to its {@link KeyFiles}. A background thread reads the files, and the agent thread installs the
+ * keys at its next heartbeat.
+ * <p>
+ * New keys are rejected unless they include the current sending key. Every step of a rotation meets this condition, but
+ * a file that ends early, or that replaces the key in one step, would cut the node off from its peers.
+ */
+public final class KeyRotation implements AutoCloseable
+{
+    private static final long POLL_INTERVAL_MS = 500;
+
+    private final Keyring keyring;
+    private final KeyFiles files;
+    private final KeyTable table;
+    private final ErrorHandler errorHandler;
+    private final AtomicReference<List<ClusterKey>> pending = new AtomicReference<>(List.of());
+    private ScheduledExecutorService thread;
+    private volatile boolean isClosed;
+
+    /** Writes the initial {@link KeyTable}. The caller remains responsible for closing the keyring. */
+    public KeyRotation(
+        final Keyring keyring, final KeyFiles files, final AtomicBuffer tableBuffer, final ErrorHandler errorHandler)
+    {
+        this.keyring = keyring;
+        this.files = files;
+        this.errorHandler = errorHandler;
+        table = new KeyTable(tableBuffer);
+        table.write(keyring);
+    }
+
+    /** Starts to watch the files, if there are any. */
+    public void start(final Host host)
+    {
+        if (!files.isEmpty())
+        {
+            thread = host.newScheduler("hearsay-keys");
+            thread.scheduleWithFixedDelay(
+                () -> poll(host.nanoTime()), POLL_INTERVAL_MS, POLL_INTERVAL_MS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /** Installs the keys that have been read, and updates the {@link KeyTable}. Called on the agent thread. */
+    public void onHeartbeat()
+    {
+        final List<ClusterKey> keys = pending.getAndSet(List.of());
+        if (!keys.isEmpty())
+        {
+            try
+            {
+                install(keys);
+            }
+            catch (final IllegalArgumentException ex)
+            {
+                onError(KeyFiles.failure(files + ": " + ex.getMessage()));
+            }
+            finally
+            {
+                keys.forEach(ClusterKey::close);
+            }
+        }
+        table.write(keyring);
+    }
+
+    /** Stops watching, and zeroes the keys that have not been installed. Idempotent. */
+    @Override
+    public void close()
+    {
+        isClosed = true;
+        if (thread != null)
+        {
+            thread.shutdownNow();
+        }
+        discardPending();
+    }
+
+    void poll(final long nowNs)
+    {
+        try
+        {
+            files.poll(nowNs, this::onKeys, this::onError);
+        }
+        catch (final Throwable ex)
+        {
+            onError(ex); // The scheduler would cancel a task that throws.
+        }
+    }
+
+    private void onKeys(final List<ClusterKey> keys)
+    {
+        pending.getAndSet(keys).forEach(ClusterKey::close);
+        if (isClosed)
+        {
+            discardPending();
+        }
+    }
+
+    private void discardPending()
+    {
+        pending.getAndSet(List.of()).forEach(ClusterKey::close);
+    }
+
+    private void onError(final Throwable error)
+    {
+        if (!isClosed)
+        {
+            errorHandler.onError(error);
+        }
+    }
+
+    private void install(final List<ClusterKey> keys)
+    {
+        final List<KeyringEntry> unlisted = keyring.entries().stream()
+            .filter(entry -> keys.stream().noneMatch(key -> key.id() == entry.keyId())).toList();
+        for (final KeyringEntry entry : unlisted)
+        {
+            if (entry.isSending())
+            {
+                throw new IllegalArgumentException(
+                    "Key " + ClusterKey.format(entry.keyId()) + " is used for sending, but is no longer listed. " +
+                    "List it after the new key before you remove it, or restart the node.");
+            }
+        }
+
+        // Removing first leaves room for the new keys.
+        unlisted.stream().mapToInt(KeyringEntry::keyId).distinct().forEach(keyring::removeKey);
+        keys.forEach(keyring::addKey);
+        keyring.useKey(keys.get(0).id());
+    }
+}

@@ -1,0 +1,132 @@
+package io.hearsay.internal.keys;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+import io.hearsay.internal.crypto.keys.KeyFile;
+import io.hearsay.internal.crypto.protection.ClusterProtection;
+import io.hearsay.internal.crypto.protection.Keyring;
+import io.hearsay.internal.crypto.protection.KeyringEntry;
+import io.hearsay.internal.shm.EngineFileDescriptor;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** Changes a key file in virtual time. */
+class KeyRotationTest
+{
+    private static final String OLD = "1".repeat(64) + "\n";
+    private static final String NEW = "2".repeat(64) + "\n";
+
+    private final List<Throwable> errors = new ArrayList<>();
+    private final UnsafeBuffer table =
+        new UnsafeBuffer(ByteBuffer.allocateDirect(EngineFileDescriptor.KEY_TABLE_LENGTH));
+    private Path file;
+    private Keyring keyring;
+    private KeyRotation rotation;
+    private long nowNs;
+
+    @BeforeEach
+    void createFile(@TempDir final Path directory) throws IOException
+    {
+        file = directory.resolve("cluster.key");
+        KeyFile.generate(file);
+    }
+
+    @AfterEach
+    void close()
+    {
+        CloseHelper.closeAll(rotation, keyring);
+    }
+
+    @Test
+    void shouldKeepKeysAndReportOnceWhileFileIsUnusable() throws IOException
+    {
+        start(KeySource.keyFile(file), OLD);
+        change(OLD + NEW);
+        final List<KeyringEntry> before = keyring.entries();
+
+        for (final String text : List.of(
+            "", "text", NEW.substring(0, 30), NEW, NEW + OLD.substring(0, 30), OLD.repeat(9)))
+        {
+            change(text);
+            assertEquals(before, keyring.entries());
+            assertReported(text.equals(NEW) ? "is used for sending" : file.toString());
+        }
+        Files.delete(file);
+        run();
+        assertEquals(before, keyring.entries());
+        assertReported("does not exist");
+
+        KeyFile.generate(file);
+        change(NEW + OLD);
+        assertEquals(List.of(false, true), sending());
+        assertEquals(List.of(), errors);
+    }
+
+    @Test
+    void shouldRotatePassphrase() throws IOException
+    {
+        start(KeySource.passphraseFile(file), "the old passphrase");
+        change("eleven char");
+        assertReported("fewer than 12 characters");
+
+        change("the new passphrase\r\n\nthe old passphrase\n");
+        assertEquals(List.of(false, true), sending());
+        change("the new passphrase");
+        assertEquals(List.of(true), sending());
+        assertEquals(List.of(), errors);
+    }
+
+    private void start(final KeySource source, final String text) throws IOException
+    {
+        Files.writeString(file, text);
+        final KeyFiles files = new KeyFiles(List.of(source), "prod");
+        keyring = new ClusterProtection().clusterName("prod").key(files.read().get(0)).build();
+        rotation = new KeyRotation(keyring, files, table, errors::add);
+    }
+
+    private void change(final String text) throws IOException
+    {
+        Files.writeString(file, text);
+        Files.setLastModifiedTime(file, FileTime.from(nowNs, TimeUnit.NANOSECONDS));
+        run();
+    }
+
+    private void run()
+    {
+        for (int second = 0; second < 20; second++)
+        {
+            nowNs += TimeUnit.SECONDS.toNanos(1);
+            rotation.poll(nowNs);
+            rotation.onHeartbeat();
+        }
+        assertEquals(keyring.entries(), new KeyTable(table).entries());
+    }
+
+    private List<Boolean> sending()
+    {
+        return keyring.entries().stream().map(KeyringEntry::isSending).toList();
+    }
+
+    private void assertReported(final String part)
+    {
+        assertEquals(1, errors.size(), errors.toString());
+        final String message = errors.remove(0).getMessage();
+        assertTrue(message.contains(part) && message.contains("current keys remain in use"), message);
+        assertFalse(message.contains(NEW.substring(0, 20)), message);
+    }
+}
