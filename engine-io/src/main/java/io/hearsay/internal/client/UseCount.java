@@ -1,42 +1,36 @@
 package io.hearsay.internal.client;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
  * A lock-free reference count for shared memory. The memory stays mapped until {@link #close()} has been called and no
- * thread is using the memory.
+ * thread is using the memory. The thread that closes it or releases the last reference frees it, and no thread waits.
  * <p>
- * The count changes for every published message, so atomic instructions are avoided where possible. Up to
- * {@value #SLOTS} threads each have a private counter, called a slot. Any further threads share an atomic counter.
+ * The count changes for every published message, so it is divided into stripes, which threads rarely share. A reference
+ * is released on the stripe on which it was acquired, so no stripe is ever negative.
  * <p>
- * To acquire a reference, a thread increments its slot and then checks the closed flag. No full memory fence separates
- * these steps, so the closing thread may see the increment slightly late. The closing thread therefore waits for
- * {@link #GRACE_NS} between setting the flag and reading the slots.
+ * Every access to the stripes and to the closed flag is volatile, so the Java memory model puts them in one total order
+ * that agrees with each thread's program order. Two properties follow:
+ * <ul>
+ * <li>The memory is not freed while it is in use. A successful {@link #enter()} increments its stripe and then finds
+ * the flag clear, so the increment precedes the setting of the flag. A thread reads the stripes only after it has found
+ * the flag set, so it sees that stripe above zero until the reference has been released.</li>
+ * <li>The memory is freed. Every decrement, and the setting of the flag, is followed by a check in the same thread. The
+ * check after the last of these writes finds the flag set and all stripes at zero.</li>
+ * </ul>
  */
 final class UseCount
 {
-    private static final int SLOTS = 16;
-    // Per-thread counters are 32 longs (four cache lines) apart to avoid false sharing.
-    private static final int SLOT_LENGTH = 32;
-    private static final long GRACE_NS = TimeUnit.MILLISECONDS.toNanos(1);
-    private static final VarHandle LONGS = MethodHandles.arrayElementVarHandle(long[].class);
+    private static final int STRIPES = 16;
 
-    /**
-     * The per-thread reference counts. Each thread owns a slot of three values. The first is the thread's ID, or 0 if
-     * the slot is unused. The second is the reference count that the thread itself updates. The third is decremented
-     * whenever another thread releases a reference on the owner's behalf.
-     */
-    private final long[] slots = new long[(SLOTS + 1) * SLOT_LENGTH];
-    private final AtomicInteger shared = new AtomicInteger();
+    /** The stripes are 16 longs (two cache lines) apart to avoid false sharing. */
+    private static final int STRIDE = 16;
+
+    private final AtomicLongArray counts = new AtomicLongArray((STRIPES + 1) * STRIDE);
     private final AtomicBoolean isFreed = new AtomicBoolean();
     private final Runnable free;
     private volatile boolean isClosed;
-    private volatile boolean isGraceOver;
 
     UseCount(final Runnable free)
     {
@@ -49,19 +43,12 @@ final class UseCount
      */
     boolean enter()
     {
-        final long id = Thread.currentThread().getId();
-        final int slot = slot(id);
-        if (slots[slot] != id && !tryAcquireSlot(slot, id))
+        if (isClosed)
         {
-            shared.getAndIncrement();
+            return false; // Otherwise, threads that keep trying could keep the count above zero forever.
         }
-        else
-        {
-            LONGS.setRelease(slots, slot + 1, slots[slot + 1] + 1);
-            // The fence keeps the compiler from moving the read of isClosed before the increment of the reference
-            // count. The fence emits no instruction on x86.
-            VarHandle.acquireFence();
-        }
+
+        counts.getAndIncrement(stripe(Thread.currentThread().getId()));
         if (!isClosed)
         {
             return true;
@@ -71,35 +58,16 @@ final class UseCount
         return false;
     }
 
-    /**
-     * Decrements the reference count that keeps the memory from being freed. Must be called by the thread that acquired
-     * the reference.
-     */
+    /** Releases a reference that the calling thread has acquired. */
     void exit()
     {
         exit(Thread.currentThread().getId());
     }
 
-    /**
-     * Releases a reference to the shared memory on behalf of the thread that acquired the reference. Any thread may
-     * call this method.
-     */
+    /** Releases a reference on behalf of the thread that acquired it. Any thread may call this method. */
     void exit(final long enteringThreadId)
     {
-        final int slot = slot(enteringThreadId);
-        if (slots[slot] != enteringThreadId)
-        {
-            shared.decrementAndGet();
-        }
-        else if (enteringThreadId == Thread.currentThread().getId())
-        {
-            LONGS.setRelease(slots, slot + 1, slots[slot + 1] - 1);
-        }
-        else
-        {
-            LONGS.getAndAdd(slots, slot + 2, -1L);
-        }
-
+        counts.getAndDecrement(stripe(enteringThreadId));
         if (isClosed)
         {
             freeIfUnused();
@@ -109,22 +77,7 @@ final class UseCount
     /** Rejects new references, and frees the memory once all references are released. Repeated calls have no effect. */
     void close()
     {
-        synchronized (isFreed)
-        {
-            if (isClosed)
-            {
-                return;
-            }
-            isClosed = true;
-        }
-
-        final long deadlineNs = System.nanoTime() + GRACE_NS;
-        for (long leftNs = GRACE_NS; leftNs > 0; leftNs = deadlineNs - System.nanoTime())
-        {
-            LockSupport.parkNanos(leftNs);
-        }
-
-        isGraceOver = true;
+        isClosed = true;
         freeIfUnused();
     }
 
@@ -133,31 +86,16 @@ final class UseCount
         return isClosed;
     }
 
-    private static int slot(final long threadId)
+    private static int stripe(final long threadId)
     {
-        return ((int)threadId & SLOTS - 1) * SLOT_LENGTH + SLOT_LENGTH / 2;
-    }
-
-    private boolean tryAcquireSlot(final int slot, final long id)
-    {
-        return slots[slot] == 0 && LONGS.compareAndSet(slots, slot, 0L, id);
+        return (((int)threadId & STRIPES - 1) + 1) * STRIDE;
     }
 
     private void freeIfUnused()
     {
-        VarHandle.fullFence();
-        if (!isGraceOver || shared.get() != 0)
+        for (int i = 0; i < STRIPES; i++)
         {
-            return;
-        }
-
-        for (int i = 0; i < SLOTS; i++)
-        {
-            // Each thread's reference count is the sum of two counters. The thread itself updates the first counter.
-            // Other threads decrement the second counter when they release a reference on its behalf. Reading the
-            // counters one after the other is safe: after close() they only decrease, so a stale value cannot cause the
-            // memory to be freed too early.
-            if ((long)LONGS.getVolatile(slots, slot(i) + 1) + (long)LONGS.getVolatile(slots, slot(i) + 2) != 0)
+            if (counts.get(stripe(i)) != 0)
             {
                 return;
             }

@@ -14,7 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class UseCountTest
 {
     private static final int ROUNDS = 20;
-    private static final int MORE_THREADS_THAN_SLOTS = 20;
+    private static final int MORE_THREADS_THAN_STRIPES = 20;
 
     private final AtomicInteger freed = new AtomicInteger();
     private final UseCount uses = new UseCount(freed::incrementAndGet);
@@ -61,6 +61,27 @@ class UseCountTest
     }
 
     @Test
+    void shouldNotFreeUntilThreadsThatShareStripesHaveReleasedAllReferences() throws InterruptedException
+    {
+        final List<Thread> claimants = new ArrayList<>();
+        for (int i = 0; i < MORE_THREADS_THAN_STRIPES; i++)
+        {
+            final Thread claimant = new Thread(uses::enter);
+            claimants.add(claimant);
+            claimant.start();
+            claimant.join();
+        }
+        uses.close();
+
+        for (final Thread claimant : claimants)
+        {
+            assertEquals(0, freed.get());
+            uses.exit(claimant.getId());
+        }
+        assertEquals(1, freed.get());
+    }
+
+    @Test
     void shouldNeverFreeWhileInUse() throws InterruptedException
     {
         for (int round = 0; round < ROUNDS; round++)
@@ -70,7 +91,7 @@ class UseCountTest
             final AtomicInteger touchedFreed = new AtomicInteger();
             final UseCount count = new UseCount(frees::incrementAndGet);
             final List<Thread> threads = new ArrayList<>();
-            for (int i = 0; i < (round % 2 == 0 ? 2 : MORE_THREADS_THAN_SLOTS); i++)
+            for (int i = 0; i < (round % 2 == 0 ? 2 : MORE_THREADS_THAN_STRIPES); i++)
             {
                 threads.add(new Thread(() ->
                 {

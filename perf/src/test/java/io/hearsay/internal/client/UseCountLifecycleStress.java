@@ -81,6 +81,36 @@ public final class UseCountLifecycleStress
         }
     }
 
+    /** A single use races with the close, so a release that misses the close has no later call to make up for it. */
+    @JCStressTest
+    @Outcome(id = "0, 1", expect = Expect.ACCEPTABLE, desc = "freed once, after the last use")
+    @Outcome(expect = Expect.FORBIDDEN, desc = "use after free, leak or double free")
+    @State
+    public static class UseOnceAndClose extends Memory
+    {
+        @Actor
+        public void user()
+        {
+            if (uses.enter())
+            {
+                touch();
+                uses.exit();
+            }
+        }
+
+        @Actor
+        public void closer()
+        {
+            uses.close();
+        }
+
+        @Arbiter
+        public void check(final II_Result result)
+        {
+            report(result);
+        }
+    }
+
     /** Two threads use and close the memory. One thread still holds a reference when it calls close. */
     @JCStressTest
     @Outcome(id = "0, 1", expect = Expect.ACCEPTABLE, desc = "freed once, after the last use")

@@ -30,7 +30,7 @@
  * WakeUpStress
  *   DeliverAndSleep         The request is read without a fence.
  * </pre>
- * Two injected bugs need a CPU with weak memory ordering and were not detected: a plain store instead of a release
- * store, and a close without the grace period of <code>UseCount</code>.
+ * One injected bug needs a CPU with weak memory ordering and was not detected: a plain store instead of a release
+ * store.
  */
 package io.hearsay.perf.stress;
