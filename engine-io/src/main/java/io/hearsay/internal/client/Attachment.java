@@ -61,12 +61,17 @@ public final class Attachment implements AutoCloseable
     /**
      * Attaches to the running engine, and throws an {@link IllegalStateException} if that fails.
      *
+     * @param members               the map that the client updates. It calls the membership handler.
      * @param followsEngineRestarts false to reattach only to the engine that is running now.
      */
     public Attachment(
-        final Path directory, final ClientContext context, final Host host, final boolean followsEngineRestarts)
+        final Path directory,
+        final ClientContext context,
+        final MemberMap members,
+        final Host host,
+        final boolean followsEngineRestarts)
     {
-        connector = new Connector(directory, context, host, followsEngineRestarts);
+        connector = new Connector(directory, context, members, host, followsEngineRestarts);
         reconnector = context.reattaches() ? new Reconnector(connector) : null;
         isPublishOnly = context.isPublishOnly();
         isManualKeepAlive = context.isManualKeepAlive();

@@ -6,12 +6,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
-import io.hearsay.MemberHandler;
 import io.hearsay.engine.ClientContext;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.host.Wait;
-import io.hearsay.internal.member.MemberView;
 import io.hearsay.internal.shm.ClientFile;
 import io.hearsay.internal.shm.ClientFileDescriptor;
 import io.hearsay.internal.shm.ClientInfo;
@@ -40,10 +38,7 @@ final class Connector
 
     /** Wakes the threads that wait for any connection of the client. */
     final Signal signal;
-    /**
-     * The membership handler that all of this client's connections share, or null if the application set no handler.
-     */
-    final MemberHandler memberHandler;
+    final MemberMap members;
     /** The client's journal reader, which is created on the first attach and reused after engine restarts. */
     private JournalReplay sharedReplay;
     private Path journalDirectory;
@@ -54,7 +49,12 @@ final class Connector
      * @param followsEngineRestarts false to reattach only when an engine that is still running has disconnected the
      *     client.
      */
-    Connector(final Path directory, final ClientContext context, final Host host, final boolean followsEngineRestarts)
+    Connector(
+        final Path directory,
+        final ClientContext context,
+        final MemberMap members,
+        final Host host,
+        final boolean followsEngineRestarts)
     {
         this.followsEngineRestarts = followsEngineRestarts;
         this.directory = directory;
@@ -62,7 +62,7 @@ final class Connector
         this.host = host;
         signal = new Signal(host);
         requests = new Requests(context.requestHandler(), host, signal);
-        memberHandler = context.memberHandler() == null ? null : new MemberView(context.memberHandler());
+        this.members = members;
     }
 
     /**
@@ -121,7 +121,7 @@ final class Connector
         // When reattaching to the same engine, do not request its in-memory history again, because the client would
         // receive duplicates.
         final int flags = AttachOptions.flags(context) & ~(isSameEngine ? ClientFileDescriptor.FLAG_RETAINED : 0);
-        final ClientConnection connection = create(engine, flags | ClientFileDescriptor.FLAG_REATTACHING);
+        final ClientConnection connection = create(engine, flags);
         if (!connection.link.tryCommand(CommandDescriptor.ATTACH_TYPE_ID))
         {
             connection.close();

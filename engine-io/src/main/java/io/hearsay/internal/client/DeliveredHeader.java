@@ -1,6 +1,7 @@
 package io.hearsay.internal.client;
 
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
 
 import io.hearsay.Member;
 import io.hearsay.engine.MessageHeader;
@@ -24,11 +25,8 @@ public final class DeliveredHeader implements MessageHeader
      * The number of milliseconds that the requester was still willing to wait for a response when it sent the request.
      */
     long requestTimeoutMs;
-    /**
-     * The member list that is used to look up the message's publisher. The field is null if this message header was
-     * created by {@link #copy()}.
-     */
-    MemberDirectory members;
+    /** Finds the message's publisher by its node ID. Is null in a copy. */
+    LongFunction<Member> senders;
     /** The member that published the message. This field is set only in a header created by {@link #copy()}. */
     private Member member;
 
@@ -52,7 +50,7 @@ public final class DeliveredHeader implements MessageHeader
     @Override
     public Member sender()
     {
-        return members == null ? member : members.get(origin);
+        return senders == null ? member : senders.apply(origin);
     }
 
     @Override

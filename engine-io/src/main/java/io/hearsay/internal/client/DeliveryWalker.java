@@ -9,6 +9,7 @@ import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.rings.MessageAssembler;
 import io.hearsay.internal.core.rings.RingReader;
 import io.hearsay.internal.core.wire.BatchFlyweight;
+import org.agrona.DirectBuffer;
 import org.agrona.LangUtil;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.NanoClock;
@@ -38,11 +39,8 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
     private final MessageAssembler assembler;
     /** The source of the fragments that precede a replay, or null if the client does not read the journal. */
     private final ReplayReassembly replay;
-    /**
-     * The member list to which this reader applies membership events. The field is null if this reader replays the
-     * journal, because the journal contains no membership events.
-     */
-    private final MemberDirectory members;
+    /** Is null if this reader replays the journal, which contains no membership records. */
+    private final MemberRecordHandler members;
     final DeliveredHeader header = new DeliveredHeader();
     private ControlledMessageHandler handler;
     private Throwable thrown;
@@ -53,6 +51,11 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
     private int remaining;
     private int resumeOffset;
     private int resumeCount;
+
+    interface MemberRecordHandler
+    {
+        void onRecord(DirectBuffer buffer, int offset, int length);
+    }
 
     /** Creates a delivery ring reader for tests, without a reassembly memory limit or a clock. */
     DeliveryWalker(final RingBuffer ring, final GapHandler gapHandler)
@@ -70,10 +73,9 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
         final Requests requests,
         final MessageAssembler assembler,
         final ReplayReassembly replay,
-        final MemberDirectory members)
+        final MemberRecordHandler members)
     {
         this.members = members;
-        header.members = members;
         this.ring = new RingReader(ring);
         this.gapHandler = gapHandler;
         this.requests = requests;
@@ -218,10 +220,6 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
         int i = resumeCount;
         try
         {
-            if (members == null && header.members != null)
-            {
-                header.members.onReplayed(header.origin);
-            }
             while (i < count && remaining > 0 && !isStopped)
             {
                 final int start = entryOffset;
@@ -349,14 +347,7 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
 
         try
         {
-            final long nodeId = buffer.getLong(index + DeliveryDescriptor.MEMBER_ID_OFFSET);
-            final boolean wasPresent = members.isPresent(nodeId);
             members.onRecord(buffer, index, length);
-            if (wasPresent && !members.isPresent(nodeId))
-            {
-                // The member's responses precede this record, so the remaining requests could only time out.
-                requests.onUndeliverable(nodeId);
-            }
             return Action.CONTINUE;
         }
         catch (final Throwable ex)

@@ -64,7 +64,8 @@ public final class EngineClient implements GossipClient
     {
         JvmFlags.require();
         AttachOptions.validate(context);
-        final Attachment attachment = new Attachment(directory, context, host, true);
+        final Attachment attachment =
+            new Attachment(directory, context, new MemberMap(context.memberHandler()), host, true);
         final EngineClient client = new EngineClient();
         client.start(attachment, null);
         if (!context.isManualKeepAlive() &&
@@ -438,7 +439,7 @@ public final class EngineClient implements GossipClient
     @Override
     public List<Member> members()
     {
-        return attachment().current().view.members(MemberDirectory.ALL);
+        return attachment().current().view.members(EngineView.ALL_MEMBERS);
     }
 
     @Override

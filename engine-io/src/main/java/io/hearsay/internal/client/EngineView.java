@@ -25,6 +25,9 @@ import org.agrona.CloseHelper;
  */
 final class EngineView implements AutoCloseable
 {
+    /** A wildcard node ID that selects all members. */
+    static final long ALL_MEMBERS = 0;
+
     private final Path directory;
     private final EngineFile engine;
     private final UseCount uses;
@@ -67,7 +70,7 @@ final class EngineView implements AutoCloseable
     }
 
     /**
-     * Returns the member with the given node ID, or all members for {@link MemberDirectory#ALL}. The list is empty if
+     * Returns the member with the given node ID, or all members for {@link #ALL_MEMBERS}. The list is empty if
      * the engine is not connected.
      */
     synchronized List<Member> members(final long nodeId)

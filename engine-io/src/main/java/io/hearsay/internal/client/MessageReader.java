@@ -1,5 +1,9 @@
 package io.hearsay.internal.client;
 
+import java.util.List;
+import java.util.function.LongFunction;
+
+import io.hearsay.Member;
 import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.ControlledMessageHandler;
 import io.hearsay.internal.core.rings.MessageAssembler;
@@ -33,11 +37,16 @@ final class MessageReader implements AutoCloseable
         final ReplayReassembly reassembly = replay == null ? null : replay.reassembly;
         final MessageAssembler assembler = replay != null ? reassembly.assembler :
             DeliveryWalker.newAssembler(context.gapHandler(), reassemblyBudget::tryReserve, connector.host);
-        final MemberDirectory members = new MemberDirectory(connector.memberHandler, view::members);
+        final MemberMap members = connector.members;
+        final LongFunction<List<Member>> engineMembers = view::members;
+        final DeliveryWalker.MemberRecordHandler memberRecords = (buffer, offset, length) ->
+            // The responses of a departed member precede this record, so its remaining requests could only time out.
+            members.onRecord(buffer, offset, length, engineMembers, connector.requests::onUndeliverable);
         deliveryWalker = new DeliveryWalker(
-            file.delivery(), context.gapHandler(), connector.requests, assembler, reassembly, members);
+            file.delivery(), context.gapHandler(), connector.requests, assembler, reassembly, memberRecords);
         walker = replay == null ? deliveryWalker : replay.walker;
-        walker.header.members = members;
+        deliveryWalker.header.senders = nodeId -> members.sender(nodeId, engineMembers);
+        walker.header.senders = deliveryWalker.header.senders;
     }
 
     int poll(final ControlledMessageHandler handler, final int limit)

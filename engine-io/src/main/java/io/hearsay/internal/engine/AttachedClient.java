@@ -89,12 +89,6 @@ final class AttachedClient implements ClientPort
     }
 
     @Override
-    public boolean isReattaching()
-    {
-        return file.has(ClientFileDescriptor.FLAG_REATTACHING);
-    }
-
-    @Override
     public boolean follows()
     {
         return file.has(ClientFileDescriptor.FLAG_FOLLOWS);

@@ -29,7 +29,7 @@ public record MemberSnapshot(
     long lastSeenMs) implements Member
 {
     /** Orders the members that share a name. The last member in this order holds the name. */
-    static final Comparator<Member> NAME_PRECEDENCE =
+    public static final Comparator<Member> NAME_PRECEDENCE =
         Comparator.comparing((Member member) -> member.state() == State.ALIVE)
         .thenComparing(Member::startedAt).thenComparingLong(Member::nodeId);
 

@@ -19,6 +19,7 @@ import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.client.Attachment;
 import io.hearsay.internal.client.EngineClient;
+import io.hearsay.internal.client.MemberMap;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.host.HeapExhaustion;
@@ -66,6 +67,7 @@ final class Conductor
     final Queue<LongPredicate> timerTasks = new ConcurrentLinkedQueue<>();
 
     private final NodeOptions options;
+    private final MemberMap memberMap = new MemberMap(this::onMember);
     private final Host host;
     private final Workers workers;
 
@@ -126,7 +128,7 @@ final class Conductor
         executors = new ExecutorMailboxes(dispatcher, backlogCapacity, TIMER_INTERVAL_NS);
         completer = new FutureCompleter(callbackHost, nowNs);
         registrations = new Registrations(host, dispatcher, executors, completer, client::wakePoller);
-        members = new MemberListeners(registrations);
+        members = new MemberListeners(registrations, memberMap);
         gaps = new GapListeners(registrations, errors, nowNs);
         states = new StateListeners(registrations);
         subscriptions = new Subscriptions(registrations, gaps);
@@ -195,7 +197,7 @@ final class Conductor
     {
         if (options.engine() == null)
         {
-            client.start(new Attachment(options.attachedDirectory(), clientOptions(), host, true), null);
+            client.start(new Attachment(options.attachedDirectory(), clientOptions(), memberMap, host, true), null);
             return;
         }
 
@@ -205,8 +207,8 @@ final class Conductor
         {
             engine = new EngineLauncher(options.engine(), errors, resources ->
             {
-                attachment[0] =
-                    new Attachment(resources.directory().path(), clientOptions().connectTimeoutNs(0), host, false);
+                attachment[0] = new Attachment(
+                    resources.directory().path(), clientOptions().connectTimeoutNs(0), memberMap, host, false);
                 generation[0] = resources.table().generation();
             }).launch();
         }
@@ -316,7 +318,6 @@ final class Conductor
             .deliverLocal(true)
             .errorHandler(errors)
             .gapHandler(gaps)
-            .memberHandler(this::onMember)
             .requestHandler(responders);
     }
 
@@ -464,7 +465,7 @@ final class Conductor
             errors.checkProgress(nowNs);
             subscriptions.onTimer();
             operations.onTimer(nowNs);
-            members.reconcile();
+            members.submitDeferred();
             gaps.onTimer(nowNs);
             if (!isClosing())
             {

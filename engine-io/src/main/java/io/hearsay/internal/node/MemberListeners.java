@@ -1,95 +1,130 @@
 package io.hearsay.internal.node;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 import io.hearsay.Member;
 import io.hearsay.MemberHandler;
 import io.hearsay.Subscription;
-import io.hearsay.internal.member.MemberView;
+import io.hearsay.internal.client.MemberMap;
 import io.hearsay.internal.node.Registrations.Registration;
 
 /**
- * Delivers membership events to a node's listeners. A listener misses events while its queue is full. Once the queue
- * has space again, the listener receives the events needed to catch up with the current membership. This class is
- * thread-safe.
+ * Passes the events of the client's {@link MemberMap} to a node's listeners. While a listener's queue is full, its
+ * events are deferred and merged. This class is thread-safe. It uses the lock of the map, so that a new listener
+ * neither misses nor repeats an event.
  */
 final class MemberListeners implements MemberHandler
 {
     private final Registrations registrations;
-    private final Map<Long, Member> present = new LinkedHashMap<>();
+    private final MemberMap members;
     private final List<Listener> listeners = new ArrayList<>();
 
     private final class Listener
     {
         private final Registration registration = registrations.create("a member listener", null);
-        private final MemberView view;
-        private boolean isStale = true;
+        private final MemberHandler handler;
+
+        /** The deferred event of each present member that has one, by node ID. */
+        private final Map<Long, Member.Event> deferred = new HashMap<>();
 
         Listener(final MemberHandler handler)
         {
-            view = new MemberView((event, member) ->
-                registration.submit(member.metadata().length(), () -> handler.onMember(event, member)));
+            this.handler = handler;
+        }
+
+        void onMember(final Member.Event event, final Member member)
+        {
+            if (!member.isPresent())
+            {
+                // Report a member's departure even if the listener's event queue is full. The queue still cannot grow
+                // without limit, because at most one departure is added for each member that the listener knows.
+                if (deferred.remove(member.nodeId()) != Member.Event.JOINED)
+                {
+                    submit(event, member);
+                }
+            }
+            else if (!deferred.isEmpty() || registration.mailbox().isBacklogFull())
+            {
+                deferred.putIfAbsent(member.nodeId(), event);
+            }
+            else
+            {
+                submit(event, member);
+            }
+        }
+
+        void submitDeferred()
+        {
+            if (!deferred.isEmpty() && !registration.mailbox().isBacklogFull())
+            {
+                members.present().stream().filter(member -> deferred.containsKey(member.nodeId()))
+                    .forEach(member -> submit(deferred.remove(member.nodeId()), member));
+            }
+        }
+
+        private void submit(final Member.Event event, final Member member)
+        {
+            registration.submit(member.metadata().length(), () -> handler.onMember(event, member));
         }
     }
 
-    MemberListeners(final Registrations registrations)
+    MemberListeners(final Registrations registrations, final MemberMap members)
     {
         this.registrations = registrations;
+        this.members = members;
     }
 
-    synchronized Subscription add(final MemberHandler handler)
+    /** Adds a listener, which first receives a join event for each present member. */
+    Subscription add(final MemberHandler handler)
     {
-        final Listener listener = new Listener(handler);
-        listeners.add(listener);
-        reconcile();
-        return listener.registration.onClose(() -> remove(listener));
+        synchronized (members)
+        {
+            final Listener listener = new Listener(handler);
+            listeners.add(listener);
+            members.present().forEach(member -> listener.deferred.put(member.nodeId(), Member.Event.JOINED));
+            listener.submitDeferred();
+            return listener.registration.onClose(() -> remove(listener));
+        }
     }
 
-    private synchronized void remove(final Listener listener)
+    private void remove(final Listener listener)
     {
-        listeners.remove(listener);
+        synchronized (members)
+        {
+            listeners.remove(listener);
+        }
     }
 
     /** Returns the members whose join events the client has polled. This is much cheaper than asking the engine. */
-    synchronized List<Member> present()
+    List<Member> present()
     {
-        return new ArrayList<>(present.values());
+        return new ArrayList<>(members.present());
     }
 
     @Override
-    public synchronized void onMember(final Member.Event event, final Member member)
+    public void onMember(final Member.Event event, final Member member)
     {
-        present.compute(member.nodeId(), (nodeId, previous) -> member.isPresent() ? member : null);
-        for (final Listener listener : listeners)
+        assert Thread.holdsLock(members);
+        listeners.forEach(listener -> listener.onMember(event, member));
+    }
+
+    /** Delivers the deferred events of the listeners whose queues have space again. */
+    void submitDeferred()
+    {
+        synchronized (members)
         {
-            listener.isStale |= listener.registration.mailbox().isBacklogFull();
-            // Report a member's departure even if the listener's event queue is full. The queue still cannot grow
-            // without limit, because at most one departure is added for each member that the listener knows.
-            if (!listener.isStale || !member.isPresent())
-            {
-                listener.view.onMember(event, member);
-            }
+            listeners.forEach(Listener::submitDeferred);
         }
     }
 
-    /** Sends a join event for each current member to the listeners that were just added or have missed events. */
-    synchronized void reconcile()
+    void clear()
     {
-        for (final Listener listener : listeners)
+        synchronized (members)
         {
-            if (listener.isStale && !listener.registration.mailbox().isBacklogFull())
-            {
-                listener.isStale = false;
-                present.values().forEach(member -> listener.view.onMember(Member.Event.JOINED, member));
-            }
+            listeners.clear();
         }
-    }
-
-    synchronized void clear()
-    {
-        listeners.clear();
     }
 }

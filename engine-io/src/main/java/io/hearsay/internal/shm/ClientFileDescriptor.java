@@ -158,9 +158,6 @@ public final class ClientFileDescriptor
     /** The flag that a client sets if it has a handler for incoming requests. */
     public static final int FLAG_RESPONDS = 64;
 
-    /** The flag that a client sets when it reconnects to the engine after losing its previous connection. */
-    public static final int FLAG_REATTACHING = 128;
-
     /** The state of a client whose attach command the engine has not yet processed. */
     public static final int STATE_NEW = 0;
     public static final int STATE_ATTACHED = 1;

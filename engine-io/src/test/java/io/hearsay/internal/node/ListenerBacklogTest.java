@@ -2,19 +2,20 @@ package io.hearsay.internal.node;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 import io.hearsay.GapCause;
 import io.hearsay.HearsayFixture;
-import io.hearsay.Member;
+import io.hearsay.internal.client.MemberMap;
+import io.hearsay.internal.client.MemberRecords;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.host.Host;
-import io.hearsay.internal.member.MemberSnapshot;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_FAILED;
+import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_JOINED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -78,19 +79,24 @@ class ListenerBacklogTest extends HearsayFixture
     @Test
     void shouldReconcileMemberListener()
     {
-        final MemberListeners members = new MemberListeners(registrations);
-        members.add((event, member) -> record(event + " " + member.nodeId()));
-        members.onMember(Member.Event.JOINED, member(1));
-        members.onMember(Member.Event.JOINED, member(2));
+        final MemberListeners[] listeners = new MemberListeners[1];
+        final MemberMap members = new MemberMap((event, member) -> listeners[0].onMember(event, member));
+        final MemberRecords engine = new MemberRecords(members);
+        listeners[0] = new MemberListeners(registrations, members);
+        engine.apply(MEMBER_JOINED, 1);
+        listeners[0].add((event, member) -> record(event + " " + member.nodeId()));
+        engine.apply(MEMBER_JOINED, 2);
         stall();
 
-        members.onMember(Member.Event.JOINED, member(3));
-        members.onMember(Member.Event.FAILED, MemberSnapshot.withState(member(3), Member.State.FAILED));
-        members.onMember(Member.Event.FAILED, MemberSnapshot.withState(member(1), Member.State.FAILED));
-        members.onMember(Member.Event.JOINED, member(4));
-        resume(members::reconcile);
+        engine.apply(MEMBER_JOINED, 3);
+        engine.apply(MEMBER_FAILED, 3);
+        engine.apply(MEMBER_FAILED, 1);
+        engine.apply(MEMBER_JOINED, 4);
+        engine.apply(MEMBER_JOINED, 4, "renamed");
+        engine.apply(MEMBER_JOINED, 2, "updated");
+        resume(listeners[0]::submitDeferred);
 
-        assertEquals(List.of("JOINED 1", "JOINED 2", "FAILED 1", "JOINED 4"), List.copyOf(events));
+        assertEquals(List.of("JOINED 1", "JOINED 2", "FAILED 1", "UPDATED 2", "JOINED 4"), List.copyOf(events));
     }
 
     @Test
@@ -163,10 +169,5 @@ class ListenerBacklogTest extends HearsayFixture
         timer.run();
         dispatcher.flush();
         Await.until(dispatcher::isIdle, "the backlog to drain");
-    }
-
-    private static Member member(final long nodeId)
-    {
-        return new MemberSnapshot(nodeId, "node-" + nodeId, "", "", "", "", "", Map.of(), 0, Member.State.ALIVE, 0);
     }
 }

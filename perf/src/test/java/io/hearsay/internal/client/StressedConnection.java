@@ -53,7 +53,8 @@ final class StressedConnection implements ControlledMessageHandler
                 NEXT_ID.getAndIncrement(), ProcessHandle.current().pid(), RING_LENGTH, RING_LENGTH, 0, null));
             engineEnd = ClientFile.open(DIRECTORY, file.id());
             connection = new ClientConnection(
-                new Connector(DIRECTORY, new ClientContext(), Host.REAL, true), file, EngineFile.open(DIRECTORY), null);
+                new Connector(DIRECTORY, new ClientContext(), new MemberMap(null), Host.REAL, true),
+                file, EngineFile.open(DIRECTORY), null);
         }
         catch (final IOException ex)
         {

@@ -488,8 +488,7 @@ final class ClientSession
     private void openRing()
     {
         ring = new DeliveryRing(port.delivery());
-        memberFeed = new MemberFeed(
-            clock, localNode, store, peers, settings, members, ring, port.replays() || port.isReattaching());
+        memberFeed = new MemberFeed(clock, localNode, store, peers, settings, members, ring);
         // Report the current cluster members immediately, so that the client's first poll returns them.
         memberFeed.writeUpTo(0, true);
     }

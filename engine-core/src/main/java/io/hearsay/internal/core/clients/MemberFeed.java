@@ -21,6 +21,7 @@ import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_EXPIRED;
 import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_FAILED;
 import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_JOINED;
 import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_LEFT;
+import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_SNAPSHOT_BEGIN;
 import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_SNAPSHOT_END;
 import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_UPDATED;
 
@@ -52,7 +53,6 @@ final class MemberFeed
     private final Long2ObjectHashMap<Reported> reportedById = new Long2ObjectHashMap<>();
     /** The members reported to the client, in the round-robin order in which {@link #reconcile} checks them. */
     private final ArrayDeque<Reported> rotation = new ArrayDeque<>();
-    private final boolean marksSnapshotEnd;
     private Reported lastPublisher;
     private long nextPosition;
     private int backlogLimit;
@@ -69,8 +69,7 @@ final class MemberFeed
         final PeerTable peers,
         final Settings settings,
         final MemberSource members,
-        final DeliveryRing ring,
-        final boolean marksSnapshotEnd)
+        final DeliveryRing ring)
     {
         this.clock = clock;
         this.localNode = localNode;
@@ -80,7 +79,6 @@ final class MemberFeed
         this.peers = peers;
         this.members = members;
         this.ring = ring;
-        this.marksSnapshotEnd = marksSnapshotEnd;
         entryTimeoutNs = settings.get(EngineOption.ACK_TIMEOUT);
         peerTimeoutNs = settings.get(EngineOption.PEER_TIMEOUT);
         takeSnapshot();
@@ -98,20 +96,18 @@ final class MemberFeed
 
     /**
      * Replaces all queued events with one join event per current member. If this discards a leave or failure event,
-     * {@link #reconcile} later detects the departure and reports it.
+     * the client detects the departure at the end of the snapshot.
      */
     private void takeSnapshot()
     {
         backlog.clear();
+        backlog.add(new MemberChange(0, MEMBER_SNAPSHOT_BEGIN, MemberEntry.UNKNOWN, 0, 0));
         for (final long id : members.presentIds())
         {
             final MemberChange join = members.newChange(id, MEMBER_JOINED);
             backlog.add(new MemberChange(id, MEMBER_JOINED, join.entry(), join.lastSeenMs(), 0));
         }
-        if (marksSnapshotEnd)
-        {
-            backlog.add(new MemberChange(0, MEMBER_SNAPSHOT_END, MemberEntry.UNKNOWN, 0, 0));
-        }
+        backlog.add(new MemberChange(0, MEMBER_SNAPSHOT_END, MemberEntry.UNKNOWN, 0, 0));
         backlogLimit = backlog.size() + MAX_BACKLOG;
         nextPosition = 0;
     }
@@ -132,7 +128,8 @@ final class MemberFeed
     {
         while (!backlog.isEmpty() && backlog.peek().position() <= position)
         {
-            if (!isDrained && backlog.peek().event() != MEMBER_JOINED || !write(backlog.peek()))
+            final int event = backlog.peek().event();
+            if (!isDrained && event != MEMBER_JOINED && event != MEMBER_SNAPSHOT_BEGIN || !write(backlog.peek()))
             {
                 return false;
             }
@@ -276,9 +273,17 @@ final class MemberFeed
      */
     private boolean write(final MemberChange change)
     {
-        if (change.event() == MEMBER_SNAPSHOT_END)
+        if (change.event() == MEMBER_SNAPSHOT_BEGIN)
         {
-            return ring.writeMember(0, MEMBER_SNAPSHOT_END, MemberEntry.UNKNOWN, 0);
+            // The client forgets every member that the snapshot does not mention, so all must be reported again.
+            reportedById.clear();
+            rotation.clear();
+            lastPublisher = null;
+            uncheckedCount = 0;
+        }
+        if (change.event() == MEMBER_SNAPSHOT_BEGIN || change.event() == MEMBER_SNAPSHOT_END)
+        {
+            return ring.writeMember(0, change.event(), MemberEntry.UNKNOWN, 0);
         }
 
         Reported member = reportedById.get(SecretHash.mix(change.nodeId()));

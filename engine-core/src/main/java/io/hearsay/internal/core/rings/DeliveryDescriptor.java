@@ -135,10 +135,16 @@ public final class DeliveryDescriptor
     public static final int MEMBER_EXPIRED = 5;
 
     /**
-     * The membership event that marks the end of the initial list of members that the engine sends to a client. The
-     * event's node ID field is 0. A client receives this event only if it is reattaching or if it replays the journal.
+     * The membership event that ends a snapshot. Members that the snapshot has not mentioned have gone. The event's
+     * node ID field is 0.
      */
     public static final int MEMBER_SNAPSHOT_END = 6;
+
+    /**
+     * The membership event that begins a snapshot, which is a series of events that describes all members. A client
+     * receives a snapshot when it attaches, and again if it has missed events. The event's node ID field is 0.
+     */
+    public static final int MEMBER_SNAPSHOT_BEGIN = 7;
 
     private DeliveryDescriptor()
     {

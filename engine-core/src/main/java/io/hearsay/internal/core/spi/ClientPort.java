@@ -105,15 +105,6 @@ public interface ClientPort
     }
 
     /**
-     * Returns true if the client is reconnecting. A reconnecting client already has a list of cluster members, which
-     * must be brought up to date.
-     */
-    default boolean isReattaching()
-    {
-        return false;
-    }
-
-    /**
      * Returns true if the client keeps reading messages from the journal instead of switching to live delivery. The
      * engine then sends it no messages, but still reports message loss.
      */

@@ -24,7 +24,7 @@ class MemberFeedTest
     private final FakeMembers members = new FakeMembers();
     private final ManyToOneRingBuffer ring = TestPort.newRing(4_096);
     private final MemberFeed feed = new MemberFeed(
-        node.clock, node.localNode, node.store, node.peers, node.settings, members, new DeliveryRing(ring), false);
+        node.clock, node.localNode, node.store, node.peers, node.settings, members, new DeliveryRing(ring));
     private final Map<Long, Integer> lastEvents = new HashMap<>();
     private int eventCount;
 
@@ -45,6 +45,7 @@ class MemberFeedTest
 
         assertTrue(eventCount < MemberFeed.MAX_BACKLOG, "events: " + eventCount);
         assertEquals(DeliveryDescriptor.MEMBER_JOINED, lastEvents.remove(last));
+        assertEquals(DeliveryDescriptor.MEMBER_SNAPSHOT_END, lastEvents.remove(0L));
         assertEquals(Set.of(DeliveryDescriptor.MEMBER_EXPIRED), Set.copyOf(lastEvents.values()));
     }
 
@@ -56,8 +57,9 @@ class MemberFeedTest
         assertFalse(feed.writeUpTo(0, true));
         poll();
 
+        assertEquals(DeliveryDescriptor.MEMBER_SNAPSHOT_END, lastEvents.remove(0L));
         assertEquals(members.present, lastEvents.keySet());
-        assertEquals(500, eventCount);
+        assertEquals(502, eventCount);
     }
 
     private void join(final long id)
@@ -73,9 +75,15 @@ class MemberFeedTest
             node.onCycle(node.clock.nowNs() + CycleClock.MS_NS, 0);
             feed.reconcile();
             feed.writeUpTo(0, true);
-            eventCount += ring.read((type, buffer, index, length) -> lastEvents.put(
-                buffer.getLong(index + DeliveryDescriptor.MEMBER_ID_OFFSET),
-                buffer.getInt(index + DeliveryDescriptor.MEMBER_EVENT_OFFSET)));
+            eventCount += ring.read((type, buffer, index, length) ->
+            {
+                final int event = buffer.getInt(index + DeliveryDescriptor.MEMBER_EVENT_OFFSET);
+                if (event == DeliveryDescriptor.MEMBER_SNAPSHOT_BEGIN)
+                {
+                    lastEvents.clear();
+                }
+                lastEvents.put(buffer.getLong(index + DeliveryDescriptor.MEMBER_ID_OFFSET), event);
+            });
         }
     }
 }

@@ -40,6 +40,15 @@ final class MemberHistory
     {
         final long id = buffer.getLong(offset + DeliveryDescriptor.MEMBER_ID_OFFSET);
         final int event = buffer.getInt(offset + DeliveryDescriptor.MEMBER_EVENT_OFFSET);
+        if (event == DeliveryDescriptor.MEMBER_SNAPSHOT_BEGIN)
+        {
+            present.clear();
+        }
+        if (event == DeliveryDescriptor.MEMBER_SNAPSHOT_BEGIN || event == DeliveryDescriptor.MEMBER_SNAPSHOT_END)
+        {
+            return;
+        }
+
         final boolean isValid = switch (event)
         {
             case DeliveryDescriptor.MEMBER_JOINED -> present.add(id);
