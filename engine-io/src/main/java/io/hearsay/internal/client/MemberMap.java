@@ -29,6 +29,8 @@ public final class MemberMap
     /** The maximum number of senders that are cached although the engine has not reported them. */
     static final int MAX_UNKNOWN = 4_096;
 
+    private static final int EMPTY_ENTRY_LENGTH = MemberEntry.UNKNOWN.value().length;
+
     /** The application's membership handler, or null if none is set. */
     private final MemberHandler handler;
     private final Long2ObjectHashMap<Entry> entries = new Long2ObjectHashMap<>();
@@ -162,7 +164,12 @@ public final class MemberMap
     {
         final int entryLength = length - DeliveryDescriptor.MEMBER_ENTRY_OFFSET;
         final Entry known = entries.get(nodeId);
-        return entryLength == 0 && known != null ? MemberSnapshot.withState(known.member, state) : MemberSnapshot.of(
+        if (known != null && entryLength <= EMPTY_ENTRY_LENGTH)
+        {
+            return MemberSnapshot.withState(known.member, state);
+        }
+
+        return MemberSnapshot.of(
             nodeId,
             MemberEntry.read(buffer, offset + DeliveryDescriptor.MEMBER_ENTRY_OFFSET, entryLength),
             state,

@@ -28,7 +28,8 @@ public final class MemberRecords
     /** Applies a record, which has no attributes if the name is null. */
     public void apply(final int event, final long nodeId, final String name)
     {
-        final byte[] value = name == null ? new byte[0] : MemberEntry.UNKNOWN.with(MemberEntry.NAME, name).value();
+        final byte[] value =
+            (name == null ? MemberEntry.UNKNOWN : MemberEntry.UNKNOWN.with(MemberEntry.NAME, name)).value();
         final UnsafeBuffer record = new UnsafeBuffer(new byte[DeliveryDescriptor.MEMBER_ENTRY_OFFSET + value.length]);
         record.putLong(DeliveryDescriptor.MEMBER_ID_OFFSET, nodeId);
         record.putInt(DeliveryDescriptor.MEMBER_EVENT_OFFSET, event);
