@@ -73,11 +73,11 @@ public final class PriceFeed
 
     private static void publish(final Path directory)
     {
-        final MessageClaim claim = client.newClaim();
         final IdleStrategy idleStrategy = new YieldingIdleStrategy();
         final int length = PRICES.prefixLength() + Long.BYTES;
         try (GossipClient client = GossipClient.connect(directory, new ClientContext().publishOnly(true)))
         {
+            final MessageClaim claim = client.newClaim();
             for (long price = 1; price <= COUNT; price++)
             {
                 long result = client.tryClaim(length, PRICES.number(), GossipClient.RELIABLE, claim);

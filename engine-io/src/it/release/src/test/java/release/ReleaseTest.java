@@ -3,6 +3,7 @@ package release;
 import io.aeron.Aeron;
 import io.hearsay.Hearsay;
 import io.hearsay.aeron.AeronBridge;
+import io.hearsay.engine.GossipEngine;
 import io.hearsay.test.TestCluster;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
