@@ -1,5 +1,6 @@
 package io.hearsay.perf.baselines;
 
+import io.hearsay.Hearsay;
 import java.util.List;
 import java.util.Map;
 
@@ -35,18 +36,40 @@ public final class Baselines
     }
 
     /** Starts the nodes that are assigned to this process, and waits until they are connected to all other nodes. */
-    public static LoadSystem start(
+    public static Product start(
         final LoadSpec spec, final ProcessLayout layout, final DeliveryHandler deliveryHandler)
     {
         return switch (spec.system())
         {
-            case HEARSAY -> new HearsaySystem(spec, layout, deliveryHandler);
-            case "aeron-mdc" -> new AeronSystem(spec, layout, deliveryHandler);
-            case "jgroups" -> new JGroupsSystem(spec, layout, deliveryHandler);
-            case "scalecube" -> new ScalecubeSystem(spec, layout, deliveryHandler);
-            case NIO -> new NioSystem(spec, layout, deliveryHandler);
+            case HEARSAY -> new HearsayProduct(spec, layout, deliveryHandler);
+            case "aeron-mdc" -> new AeronProduct(spec, layout, deliveryHandler);
+            case "jgroups" -> new JGroupsProduct(spec, layout, deliveryHandler);
+            case "scalecube" -> new ScalecubeProduct(spec, layout, deliveryHandler);
+            case NIO -> new NioProduct(spec, layout, deliveryHandler);
             default -> throw new IllegalArgumentException(
                 "Unknown system " + spec.system() + ". Use one of " + VARIANTS.keySet() + ".");
+        };
+    }
+
+    /** Starts a single node that runs on its own threads. */
+    public static Product start(final String system, final NodeSpec spec, final DeliveryHandler handler)
+        throws Exception
+    {
+        return switch (system)
+        {
+            case HEARSAY -> new TypedHearsayProduct(spec, Hearsay.builder(), handler);
+            case "hearsay-engine-thread" ->
+                new TypedHearsayProduct(spec, Hearsay.builder().callbacksOnEngineThread(true), handler);
+            case "hearsay-no-warm-up" ->
+                new TypedHearsayProduct(spec, Hearsay.builder().option("hearsay.warmUp", "false"), handler);
+            case "hearsay-polling" -> new HearsayProduct(spec, handler);
+            case "aeron-mdc" -> new AeronProduct(spec, handler);
+            case "hazelcast" -> new HazelcastProduct(spec, handler);
+            case "jgroups" -> new JGroupsProduct(spec, handler);
+            case NIO -> new BlockingNioProduct(spec, handler);
+            default -> throw new IllegalArgumentException(
+                "Unknown system " + system +
+                ". Use hearsay, hearsay-engine-thread, hearsay-no-warm-up, hazelcast, jgroups or nio.");
         };
     }
 

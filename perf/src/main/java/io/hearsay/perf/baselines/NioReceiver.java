@@ -95,7 +95,7 @@ final class NioReceiver implements Agent, AutoCloseable
     {
         for (int offset = NioSender.HEADER_LENGTH; offset + size <= length; offset += NioSender.ENTRY_LENGTH + size)
         {
-            deliveryHandler.onMessage(node, buffer, offset + NioSender.ENTRY_LENGTH);
+            deliveryHandler.onMessage(node, buffer, offset + NioSender.ENTRY_LENGTH, size);
         }
         final Position read = reads.get(buffer.getInt(NioSender.PUBLISHER_OFFSET));
         read.setRelease(read.get() + 1);

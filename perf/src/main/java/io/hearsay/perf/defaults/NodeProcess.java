@@ -1,6 +1,8 @@
 package io.hearsay.perf.defaults;
 
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,8 +17,11 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
-import io.hearsay.Hearsay;
+import io.hearsay.perf.baselines.Baselines;
+import io.hearsay.perf.baselines.NodeSpec;
+import io.hearsay.perf.baselines.Product;
 import io.hearsay.perf.rig.ChildJvm;
+import org.agrona.DirectBuffer;
 
 /**
  * Runs one node of {@link DefaultsRig}, and executes its commands. A message starts with the time at which it was sent,
@@ -33,6 +38,7 @@ public final class NodeProcess
     private volatile boolean isFlooding;
     private Future<Long> flood;
     private Product product;
+    private Product.Channel channel;
 
     private NodeProcess()
     {
@@ -42,11 +48,14 @@ public final class NodeProcess
     public static void main(final String[] args) throws Exception
     {
         final NodeProcess process = new NodeProcess();
-        final List<Integer> ports = Arrays.stream(args).skip(3).map(Integer::valueOf).toList();
-        try (Product product = start(
-            args[0], new Product.Setup(Integer.parseInt(args[1]), ports, Path.of(args[2]), process::onMessage)))
+        final int index = Integer.parseInt(args[1]);
+        final List<InetSocketAddress> addresses = Arrays.stream(args).skip(3)
+            .map(port -> new InetSocketAddress("127.0.0.1", Integer.parseInt(port))).toList();
+        try (Product product = Baselines.start(
+            args[0], new NodeSpec(index, addresses, index > 0, "", Path.of(args[2])), process::onMessage))
         {
             process.product = product;
+            process.channel = product.openChannel();
             ChildJvm.serve(process::serve);
         }
         finally
@@ -55,25 +64,9 @@ public final class NodeProcess
         }
     }
 
-    private static Product start(final String name, final Product.Setup setup) throws Exception
+    private void onMessage(final int node, final DirectBuffer buffer, final int offset, final int length)
     {
-        return switch (name)
-        {
-            case "hearsay" -> new HearsayProduct(setup, Hearsay.builder());
-            case "hearsay-engine-thread" -> new HearsayProduct(setup, Hearsay.builder().callbacksOnEngineThread(true));
-            case "hearsay-no-warm-up" -> new HearsayProduct(setup, Hearsay.builder().option("hearsay.warmUp", "false"));
-            case "hazelcast" -> new HazelcastProduct(setup);
-            case "jgroups" -> new JGroupsProduct(setup);
-            case "nio" -> new NioProduct(setup);
-            default -> throw new IllegalArgumentException(
-                "Unknown system " + name +
-                ". Use hearsay, hearsay-engine-thread, hearsay-no-warm-up, hazelcast, jgroups or nio.");
-        };
-    }
-
-    private void onMessage(final byte[] message)
-    {
-        final long sentNs = ByteBuffer.wrap(message).getLong();
+        final long sentNs = buffer.getLong(offset, ByteOrder.BIG_ENDIAN);
         if (sentNs != 0)
         {
             record(sentNs);
@@ -128,7 +121,7 @@ public final class NodeProcess
             ByteBuffer.wrap(message).putLong(System.nanoTime());
             switch (operation)
             {
-                case "publish" -> product.publish(message);
+                case "publish" -> channel.send(message);
                 case "put" -> product.put(key, message);
                 case "request" -> record(ByteBuffer.wrap(product.request(message)).getLong());
                 default -> throw new IllegalArgumentException("Unknown command " + operation + ".");
@@ -145,7 +138,7 @@ public final class NodeProcess
             long count = 0;
             for (; isFlooding; count++)
             {
-                product.publish(new byte[MESSAGE_LENGTH]);
+                channel.send(new byte[MESSAGE_LENGTH]);
             }
             return count;
         });

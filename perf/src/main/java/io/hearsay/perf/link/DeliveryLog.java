@@ -1,5 +1,6 @@
 package io.hearsay.perf.link;
 
+import io.hearsay.perf.baselines.DeliveryHandler;
 import java.util.stream.Collectors;
 
 import org.agrona.DirectBuffer;
@@ -8,7 +9,7 @@ import org.agrona.collections.LongArrayList;
 /**
  * Checks the order of received messages, counts them, and records the latency of small messages. Thread-safe.
  */
-final class DeliveryLog
+final class DeliveryLog implements DeliveryHandler
 {
     private final long[] nextSequences = new long[LinkMessage.SMALL_STREAM + 1];
     private final LongArrayList latenciesNs = new LongArrayList();
@@ -17,7 +18,8 @@ final class DeliveryLog
     private long misordered;
     private long gaps;
 
-    synchronized void onMessage(final DirectBuffer buffer, final int offset, final int length)
+    @Override
+    public synchronized void onMessage(final int node, final DirectBuffer buffer, final int offset, final int length)
     {
         final int stream = buffer.getInt(offset + LinkMessage.STREAM_OFFSET);
         final long sequence = buffer.getLong(offset + LinkMessage.SEQUENCE_OFFSET);
@@ -43,7 +45,8 @@ final class DeliveryLog
         }
     }
 
-    synchronized void onGap()
+    @Override
+    public synchronized void onGap()
     {
         gaps++;
     }

@@ -1,5 +1,8 @@
 package io.hearsay.perf.link;
 
+import io.hearsay.perf.baselines.Product;
+import io.hearsay.perf.baselines.Background;
+import io.hearsay.perf.baselines.Baselines;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.locks.LockSupport;
@@ -26,25 +29,29 @@ final class Endpoint
     }
 
     private final DeliveryLog log = new DeliveryLog();
-    private final Transport transport;
+    private final Product product;
 
     private Endpoint(final EndpointSpec spec) throws Exception
     {
-        transport = switch (spec.protocol())
+        product = switch (spec.protocol())
         {
-            case HEARSAY -> new HearsayTransport(spec, log);
-            case TCP -> new TcpTransport(spec.address(), log);
-            case AERON -> new AeronTransport(spec, log);
-            case JGROUPS -> new JGroupsTransport(spec, log);
+            case HEARSAY -> Baselines.start("hearsay-polling", spec.node(), log);
+            case TCP -> new TcpProduct(spec.address(), log);
+            case AERON -> Baselines.start("aeron-mdc", spec.node(), log);
+            case JGROUPS -> Baselines.start("jgroups", spec.node(), log);
         };
     }
 
     /** Runs an endpoint. The arguments are an {@link EndpointSpec}. */
     public static void main(final String[] args) throws Exception
     {
-        final Endpoint endpoint = new Endpoint(EndpointSpec.parse(args));
-        // The hook removes the engine directory after Ctrl-C too.
-        Runtime.getRuntime().addShutdownHook(new Thread(endpoint.transport::close));
+        final EndpointSpec spec = EndpointSpec.parse(args);
+        final Endpoint endpoint = new Endpoint(spec);
+        // The hook removes the product's files after Ctrl-C too. JGroups has none, and would wait for queued messages.
+        if (spec.protocol() != Protocol.JGROUPS)
+        {
+            Runtime.getRuntime().addShutdownHook(new Thread(endpoint.product::close));
+        }
         ChildJvm.serve(endpoint::respond);
         System.exit(0);
     }
@@ -76,7 +83,7 @@ final class Endpoint
 
     private String await(final int count)
     {
-        transport.awaitEndpoints(count);
+        product.awaitMembers(count);
         return "";
     }
 
@@ -87,7 +94,7 @@ final class Endpoint
         message.putInt(LinkMessage.LENGTH_OFFSET, length);
         try
         {
-            final Transport.Channel channel = transport.openChannel();
+            final Product.Channel channel = product.openChannel();
             final long startNs = System.nanoTime();
             Background.start("stream-" + stream, () -> send(channel, message, count, startNs, intervalNs));
             return Long.toString(startNs);
@@ -100,7 +107,7 @@ final class Endpoint
 
     /** Sends on a fixed schedule, so that back pressure counts as latency and does not reduce the offered load. */
     private static void send(
-        final Transport.Channel channel, final UnsafeBuffer message, final long count, final long startNs,
+        final Product.Channel channel, final UnsafeBuffer message, final long count, final long startNs,
         final long intervalNs) throws IOException
     {
         for (long sequence = 0; sequence < count; sequence++)
@@ -109,7 +116,7 @@ final class Endpoint
             sleepUntil(scheduledNs);
             message.putLong(LinkMessage.SEQUENCE_OFFSET, sequence);
             message.putLong(LinkMessage.SCHEDULED_NS_OFFSET, scheduledNs);
-            channel.send(message);
+            channel.send(message.byteArray());
         }
     }
 }

@@ -35,7 +35,7 @@ final class DeliveryTracker implements DeliveryHandler
     }
 
     @Override
-    public void onMessage(final int node, final DirectBuffer buffer, final int offset)
+    public void onMessage(final int node, final DirectBuffer buffer, final int offset, final int length)
     {
         final long identity = MessageHeader.identity(buffer, offset);
         final int publisher = MessageHeader.publisher(identity);

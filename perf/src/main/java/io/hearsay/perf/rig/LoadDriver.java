@@ -7,7 +7,7 @@ import java.util.concurrent.locks.LockSupport;
 
 import io.hearsay.perf.baselines.Baselines;
 import io.hearsay.perf.baselines.LoadSpec;
-import io.hearsay.perf.baselines.LoadSystem;
+import io.hearsay.perf.baselines.Product;
 import io.hearsay.perf.baselines.ProcessLayout;
 import org.agrona.concurrent.Agent;
 
@@ -25,7 +25,7 @@ final class LoadDriver implements AutoCloseable
     private final LoadSpec spec;
     private final ProcessLayout layout;
     private final DeliveryTracker tracker;
-    private final LoadSystem system;
+    private final Product system;
     private final List<Publisher> publishers = new ArrayList<>();
     private final DutyThreads threads;
     private int measurement;

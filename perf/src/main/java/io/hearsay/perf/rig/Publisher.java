@@ -1,6 +1,6 @@
 package io.hearsay.perf.rig;
 
-import io.hearsay.perf.baselines.LoadSystem;
+import io.hearsay.perf.baselines.Product;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -15,7 +15,7 @@ final class Publisher implements Agent
 
     private static final int BURST = 64;
 
-    private final LoadSystem system;
+    private final Product system;
     private final DeliveryTracker tracker;
     private final int node;
     private final UnsafeBuffer message;
@@ -23,7 +23,7 @@ final class Publisher implements Agent
     private Job current;
     private long sequence;
 
-    Publisher(final LoadSystem system, final DeliveryTracker tracker, final int node, final int size)
+    Publisher(final Product system, final DeliveryTracker tracker, final int node, final int size)
     {
         this.system = system;
         this.tracker = tracker;

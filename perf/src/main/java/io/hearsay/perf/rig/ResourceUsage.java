@@ -6,7 +6,7 @@ import java.util.Map;
 
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.ThreadMXBean;
-import io.hearsay.perf.baselines.LoadSystem;
+import io.hearsay.perf.baselines.Product;
 
 /**
  * A snapshot of the cumulative resource usage of this process.
@@ -23,7 +23,7 @@ record ResourceUsage(long wallNs, long cpuNs, Map<Long, Long> allocated, double 
         ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
     private static final ThreadMXBean THREADS = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
 
-    static ResourceUsage now(final LoadSystem system)
+    static ResourceUsage now(final Product system)
     {
         final long[] ids = THREADS.getAllThreadIds();
         final long[] bytes = THREADS.getThreadAllocatedBytes(ids);

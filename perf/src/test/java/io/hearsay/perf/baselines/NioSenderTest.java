@@ -23,7 +23,8 @@ class NioSenderTest
     private final AtomicInteger received = new AtomicInteger();
     private final Position read = new AtomicLongPosition();
     private final NioReceiver receiver =
-        new NioReceiver(1, Loopback.any(), SIZE, List.of(read), (node, buffer, offset) -> received.incrementAndGet());
+        new NioReceiver(
+            1, Loopback.any(), SIZE, List.of(read), (node, buffer, offset, length) -> received.incrementAndGet());
     private final NioSender sender = new NioSender(
         0, SIZE, NioSender.MAX_DATAGRAM_LENGTH, List.of(new NioSender.Target(receiver.address(), read)));
 

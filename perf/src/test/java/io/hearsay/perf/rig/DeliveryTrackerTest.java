@@ -34,7 +34,7 @@ class DeliveryTrackerTest
     private void deliver(final int number, final int node, final int publisher, final long sequence)
     {
         MessageHeader.write(message, 0, MessageHeader.identity(number, publisher, sequence));
-        tracker.onMessage(node, buffer, OFFSET);
+        tracker.onMessage(node, buffer, OFFSET, LoadSpec.MIN_SIZE);
     }
 
     private void deliverAllBut(final int lostNode, final long lostSequence)

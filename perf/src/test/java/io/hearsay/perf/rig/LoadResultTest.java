@@ -38,7 +38,7 @@ class LoadResultTest
                 if (publisher != 0 || sequence != lostSequence)
                 {
                     MessageHeader.write(message, 0, MessageHeader.identity(MEASUREMENT, publisher, sequence));
-                    tracker.onMessage(node, message, 0);
+                    tracker.onMessage(node, message, 0, message.capacity());
                 }
             }
         }

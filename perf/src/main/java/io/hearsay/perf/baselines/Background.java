@@ -1,17 +1,17 @@
-package io.hearsay.perf.link;
+package io.hearsay.perf.baselines;
 
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Runs the sending and receiving threads of an {@link Endpoint} process, and records their first failure.
+ * Runs the sending and receiving threads of a process, and records their first failure.
  */
-final class Background
+public final class Background
 {
     private static final AtomicReference<Exception> FAILURE = new AtomicReference<>();
 
     /** The body of a thread. */
-    interface Task
+    public interface Task
     {
         void run() throws IOException;
     }
@@ -20,14 +20,14 @@ final class Background
     {
     }
 
-    static void start(final String name, final Task task)
+    public static void start(final String name, final Task task)
     {
         final Thread thread = new Thread(() -> run(task), name);
         thread.setDaemon(true);
         thread.start();
     }
 
-    static void throwIfFailed()
+    public static void throwIfFailed()
     {
         if (FAILURE.get() != null)
         {

@@ -11,7 +11,6 @@ import io.scalecube.cluster.ClusterMessageHandler;
 import io.scalecube.cluster.transport.api.Message;
 import io.scalecube.transport.netty.tcp.TcpTransportFactory;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -20,7 +19,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * allows at most {@value #WINDOW} messages in flight to the slowest node. They are considered lost if that node
  * receives nothing for {@value #LOSS_TIMEOUT_MS} ms.
  */
-final class ScalecubeSystem implements LoadSystem
+final class ScalecubeProduct implements Product
 {
     /** The maximum number of messages in flight. A larger window reduces scalecube's throughput. */
     static final int WINDOW = 1_024;
@@ -35,7 +34,7 @@ final class ScalecubeSystem implements LoadSystem
     private long sinceNs;
     private long lastReceived;
 
-    ScalecubeSystem(final LoadSpec spec, final ProcessLayout layout, final DeliveryHandler deliveryHandler)
+    ScalecubeProduct(final LoadSpec spec, final ProcessLayout layout, final DeliveryHandler deliveryHandler)
     {
         if (!layout.isOneProcess())
         {
@@ -101,15 +100,9 @@ final class ScalecubeSystem implements LoadSystem
         {
             final byte[] payload = gossip.data();
             buffer.wrap(payload);
-            deliveryHandler.onMessage(number, buffer, 0);
+            deliveryHandler.onMessage(number, buffer, 0, payload.length);
             received.incrementAndGet();
         }
-    }
-
-    @Override
-    public Agent engine(final int node)
-    {
-        return null;
     }
 
     @Override

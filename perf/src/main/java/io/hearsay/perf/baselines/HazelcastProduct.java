@@ -1,4 +1,4 @@
-package io.hearsay.perf.defaults;
+package io.hearsay.perf.baselines;
 
 import java.io.Serializable;
 import java.util.List;
@@ -14,7 +14,6 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.IExecutorService;
 import com.hazelcast.replicatedmap.ReplicatedMap;
 import com.hazelcast.topic.ITopic;
-import org.openjdk.jmh.annotations.Setup;
 
 /** Hazelcast with a topic, a replicated map and an executor service. It joins through TCP. */
 final class HazelcastProduct implements Product
@@ -34,26 +33,26 @@ final class HazelcastProduct implements Product
         }
     }
 
-    HazelcastProduct(final Setup setup)
+    HazelcastProduct(final NodeSpec spec, final DeliveryHandler handler)
     {
         final Config config = new Config()
             .setProperty("hazelcast.phone.home.enabled", "false").setProperty("hazelcast.logging.type", "none");
-        config.getNetworkConfig().setPort(setup.port()).setPortAutoIncrement(false)
-            .getJoin().getTcpIpConfig().setEnabled(true).addMember("127.0.0.1:" + setup.ports().get(0));
+        config.getNetworkConfig().setPort(spec.address().getPort()).setPortAutoIncrement(false)
+            .getJoin().getTcpIpConfig().setEnabled(true).addMember(NodeSpec.text(spec.seed()));
         config.getNetworkConfig().getInterfaces().setEnabled(true).addInterface("127.0.0.1");
         node = Hazelcast.newHazelcastInstance(config);
         topic = node.getTopic("events");
         map = node.getReplicatedMap("values");
         executor = node.getExecutorService("echo");
-        if (setup.index() > 0)
+        if (spec.isReceiver())
         {
-            topic.addMessageListener(message -> setup.receiver().accept(message.getMessageObject()));
+            topic.addMessageListener(message -> handler.onMessage(spec.index(), message.getMessageObject()));
             map.addEntryListener(new EntryAdapter<>()
             {
                 @Override
                 public void onEntryEvent(final EntryEvent<String, byte[]> event)
                 {
-                    setup.receiver().accept(event.getValue());
+                    handler.onMessage(spec.index(), event.getValue());
                 }
             });
         }
@@ -66,9 +65,9 @@ final class HazelcastProduct implements Product
     }
 
     @Override
-    public void publish(final byte[] message)
+    public Channel openChannel()
     {
-        topic.publish(message);
+        return topic::publish;
     }
 
     @Override

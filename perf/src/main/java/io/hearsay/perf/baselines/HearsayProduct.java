@@ -1,5 +1,15 @@
 package io.hearsay.perf.baselines;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
 import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.GossipEngine;
@@ -13,18 +23,12 @@ import org.agrona.DirectBuffer;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
-
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetSocketAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.List;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Runs one Hearsay engine and one client per node. The variant specifies the cipher (<code>OCB</code> or
+ * Runs Hearsay through its polling API. A single node is encrypted, and has default options and one seed.
+ * <p>
+ * Under a {@link LoadSpec}, each node has one client. The variant specifies the cipher (<code>OCB</code> or
  * <code>NONE</code>) and the maximum datagram length, optionally followed by one of these words:
  * <ul>
  * <li><code>journal</code> enables a journal in the temporary directory;</li>
@@ -34,40 +38,36 @@ import java.util.List;
  * </ul>
  * All other options have their defaults unless <code>hearsay.*</code> system properties override them.
  */
-final class HearsaySystem implements LoadSystem
+final class HearsayProduct implements Product
 {
     private static final long JOURNAL_LENGTH = 512L * 1024 * 1024;
     private static final int POLL_LIMIT = 256;
     private static final int KEEP_ALIVE_MASK = 63;
+    private static final int JOIN_TIMEOUT_S = 60;
+    private static final long RETRY_NS = TimeUnit.MICROSECONDS.toNanos(500);
+    private static final long WAIT_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final String PASSPHRASE = "shared passphrase for loopback benchmarks";
 
     private final List<Node> localNodes = new ArrayList<>();
     private final Node[] nodes;
-    private final ProcessLayout layout;
     private final MemoryDirectory directory = MemoryDirectory.create();
-    private final boolean isEncrypted;
-    private final boolean hasThreads;
-    private final int maxDatagramLength;
     /** The parent directory of the journals, or null if journaling is disabled. */
     private final Path journals;
-    /** The directory with the certificate that all nodes share, or null if they use a cluster key. */
-    private final Path certificates;
-    private final String group;
+    /** The engine of a single node, or null under a {@link LoadSpec}. */
+    private final GossipEngine singleEngine;
 
-    HearsaySystem(final LoadSpec spec, final ProcessLayout layout, final DeliveryHandler deliveryHandler)
+    HearsayProduct(final LoadSpec spec, final ProcessLayout layout, final DeliveryHandler deliveryHandler)
     {
-        this.layout = layout;
         nodes = new Node[spec.nodes()];
+        singleEngine = null;
         final String[] words = spec.variant().split(" ");
-        isEncrypted = !"NONE".equals(words[0]);
-        maxDatagramLength = Integer.parseInt(words[1]);
         final String extra = words.length > 2 ? words[2] : "";
-        hasThreads = extra.equals("thread");
+        final boolean hasThreads = extra.equals("thread");
         journals = extra.equals("journal") ? newJournals() : null;
         final TestCa ca = new TestCa("benchmark");
-        certificates =
+        final Path certificates =
             extra.equals("certificates") ? ca.issue("node").writeTo(directory.path().resolve("tls"), ca) : null;
-        final InetSocketAddress address = Loopback.group(layout);
-        group = extra.equals(Loopback.MULTICAST) ? address.getHostString() + ':' + address.getPort() : "";
+        final String group = extra.equals(Loopback.MULTICAST) ? NodeSpec.text(Loopback.group(layout)) : "";
         try
         {
             for (int i = 0; i < spec.nodes(); i++)
@@ -75,7 +75,11 @@ final class HearsaySystem implements LoadSystem
                 if (layout.isLocal(i))
                 {
                     final boolean isReceiver = i >= spec.publishers() || spec.publishers() > 1;
-                    nodes[i] = new Node(i, isReceiver, deliveryHandler);
+                    final GossipEngine.Context context = context(i, layout, !"NONE".equals(words[0]), certificates)
+                        .maxDatagramLength(Integer.parseInt(words[1]))
+                        .externalAgent(!hasThreads)
+                        .option(EngineProperty.MULTICAST.key(), group);
+                    nodes[i] = new Node(i, context, hasThreads, isReceiver, deliveryHandler);
                     localNodes.add(nodes[i]);
                 }
             }
@@ -89,16 +93,49 @@ final class HearsaySystem implements LoadSystem
         }
     }
 
-    private GossipEngine.Context context(final int number)
+    HearsayProduct(final NodeSpec spec, final DeliveryHandler deliveryHandler)
+    {
+        nodes = new Node[0];
+        journals = null;
+        singleEngine = GossipEngine.launch(new GossipEngine.Context()
+            .bind(NodeSpec.text(spec.address()))
+            .option("hearsay.zone", spec.zone())
+            .directory(directory.path().resolve("node"))
+            .discovery(NodeSpec.text(spec.seed()))
+            .passphrase(PASSPHRASE));
+        if (spec.isReceiver())
+        {
+            final GossipClient client = singleEngine.newClient(
+                new ClientContext().gapHandler((origin, first, last, cause) -> deliveryHandler.onGap()));
+            Background.start("receiver", () -> receive(client, handler(spec.index(), deliveryHandler)));
+        }
+    }
+
+    private static MessageHandler handler(final int number, final DeliveryHandler deliveryHandler)
+    {
+        return (payload, offset, length, header) -> deliveryHandler.onMessage(number, payload, offset, length);
+    }
+
+    private static void receive(final GossipClient client, final MessageHandler handler) throws IOException
+    {
+        while (!client.isClosed())
+        {
+            if (client.poll(handler, POLL_LIMIT) == 0)
+            {
+                client.awaitDelivery(WAIT_NS);
+            }
+        }
+        throw new IOException("The receiving client was closed: " + client.closeReason());
+    }
+
+    private GossipEngine.Context context(
+        final int number, final ProcessLayout layout, final boolean isEncrypted, final Path certificates)
     {
         final GossipEngine.Context context = new GossipEngine.Context()
             .bind(Loopback.HOST + ':' + layout.port(number))
             .directory(directory.path().resolve("node-" + number))
-            .discovery(() -> List.of(addresses()))
-            .maxDatagramLength(maxDatagramLength)
-            .errorHandler(Throwable::printStackTrace)
-            .externalAgent(!hasThreads)
-            .option(EngineProperty.MULTICAST.key(), group);
+            .discovery(() -> List.of(addresses(layout)))
+            .errorHandler(Throwable::printStackTrace);
         if (journals != null)
         {
             context.journal(journals.resolve("node-" + number))
@@ -108,7 +145,7 @@ final class HearsaySystem implements LoadSystem
         {
             return context.certificates(certificates);
         }
-        return isEncrypted ? context.passphrase("shared passphrase for loopback benchmarks") : context.insecure(true);
+        return isEncrypted ? context.passphrase(PASSPHRASE) : context.insecure(true);
     }
 
     private static Path newJournals()
@@ -123,7 +160,7 @@ final class HearsaySystem implements LoadSystem
         }
     }
 
-    private String[] addresses()
+    private String[] addresses(final ProcessLayout layout)
     {
         return layout.isOneProcess() ?
             localNodes.stream().map((node) -> node.engine.localAddress()).toArray(String[]::new) :
@@ -147,9 +184,14 @@ final class HearsaySystem implements LoadSystem
         private final MessageHandler handler;
         private int cycle;
 
-        Node(final int number, final boolean isReceiver, final DeliveryHandler deliveryHandler)
+        Node(
+            final int number,
+            final GossipEngine.Context options,
+            final boolean hasThreads,
+            final boolean isReceiver,
+            final DeliveryHandler deliveryHandler)
         {
-            engine = GossipEngine.launch(context(number));
+            engine = GossipEngine.launch(options);
             final ClientContext context = new ClientContext().manualKeepAlive(true);
             invoker = hasThreads ? null : new AgentInvoker(Throwable::printStackTrace, null, engine.agent());
             if (!hasThreads)
@@ -158,14 +200,15 @@ final class HearsaySystem implements LoadSystem
                 context.engineInvoker(invoker);
             }
             client = GossipClient.connect(engine.directory(), isReceiver ? context : context.publishOnly(true));
-            handler = (payload, offset, length, header) -> deliveryHandler.onMessage(number, payload, offset);
+            handler = handler(number, deliveryHandler);
         }
 
         @Override
         public int doWork()
         {
             // Send client heartbeats from this thread, so that no background thread disturbs the measurement.
-            return (hasThreads ? 0 : invoker.invoke()) + ((cycle++ & KEEP_ALIVE_MASK) == 0 ? client.keepAlive() : 0);
+            return (invoker == null ? 0 : invoker.invoke()) +
+                ((cycle++ & KEEP_ALIVE_MASK) == 0 ? client.keepAlive() : 0);
         }
 
         @Override
@@ -190,12 +233,41 @@ final class HearsaySystem implements LoadSystem
     @Override
     public boolean offer(final int publisher, final DirectBuffer buffer, final int length)
     {
-        final long result = nodes[publisher].client.offer(buffer, 0, length);
+        return offer(nodes[publisher].client, buffer, length);
+    }
+
+    @Override
+    public void awaitMembers(final int count)
+    {
+        if (!singleEngine.awaitMembers(count, TimeUnit.SECONDS.toNanos(JOIN_TIMEOUT_S)))
+        {
+            throw new IllegalStateException(
+                "Expected " + count + " members within " + JOIN_TIMEOUT_S + " s, but found " + singleEngine.members());
+        }
+    }
+
+    @Override
+    public Channel openChannel()
+    {
+        final GossipClient client = singleEngine.newClient(new ClientContext().publishOnly(true));
+        final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
+        return (message) ->
+        {
+            buffer.wrap(message);
+            while (!offer(client, buffer, message.length))
+            {
+                LockSupport.parkNanos(RETRY_NS);
+            }
+        };
+    }
+
+    private static boolean offer(final GossipClient client, final DirectBuffer buffer, final int length)
+    {
+        final long result = client.offer(buffer, 0, length);
         if (result == GossipClient.CLOSED || result == GossipClient.TOO_LONG)
         {
             throw new IllegalStateException(
-                "The Hearsay offer failed with result " + result + ", close reason " +
-                nodes[publisher].client.closeReason());
+                "The Hearsay offer failed with result " + result + ", close reason " + client.closeReason());
         }
 
         return result > 0;
@@ -229,6 +301,7 @@ final class HearsaySystem implements LoadSystem
     public void close()
     {
         CloseHelper.closeAll(localNodes);
+        CloseHelper.close(singleEngine);
         if (journals != null)
         {
             IoUtil.delete(journals.toFile(), true);

@@ -1,5 +1,9 @@
 package io.hearsay.perf.baselines;
 
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.concurrent.SleepingIdleStrategy;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,13 +32,25 @@ import org.agrona.concurrent.Agent;
  * <p>
  * The variant specifies the MTU, as in <code>MTU 8192</code>. Append <code>multicast</code> to use IP multicast, and
  * then <code>each</code> to run one media driver per node regardless of the placement.
+ * <p>
+ * A single node has a media driver with one thread. Its threads sleep when idle, because all nodes share the machine's
+ * processors.
  */
-final class AeronSystem implements LoadSystem
+final class AeronProduct implements Product
 {
     private static final int STREAM_ID = 1_001;
     private static final int TERM_LENGTH = 16 * 1024 * 1024;
     private static final int HEADER_LENGTH = 32;
     private static final int POLL_LIMIT = 256;
+    private static final long IDLE_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final int SINGLE_TERM_LENGTH = 4 * 1024 * 1024;
+
+    /**
+     * On a shaped link, the send buffer must hold one window for each destination. With the default window of 128 KiB
+     * it overflows, and retransmissions then fill the uplink.
+     */
+    private static final int SINGLE_WINDOW_LENGTH = 16 * 1024;
+    private static final int SINGLE_SOCKET_BUFFER_LENGTH = 1024 * 1024;
 
     private final List<Driver> drivers = new ArrayList<>();
     private final Agent[] engines;
@@ -43,12 +59,15 @@ final class AeronSystem implements LoadSystem
     private final FragmentHandler[] handlers;
     private final InetSocketAddress group;
     private final boolean isMulticast;
+    /** The configuration of a single node, or null under a {@link LoadSpec}. */
+    private final NodeSpec single;
 
-    AeronSystem(final LoadSpec spec, final ProcessLayout layout, final DeliveryHandler deliveryHandler)
+    AeronProduct(final LoadSpec spec, final ProcessLayout layout, final DeliveryHandler deliveryHandler)
     {
         final int mtu = Integer.parseInt(spec.variant().split(" ")[1]);
         isMulticast = spec.variant().contains(Loopback.MULTICAST);
         group = Loopback.group(layout);
+        single = null;
         engines = new Agent[spec.nodes()];
         publications = new ExclusivePublication[spec.publishers()];
         handlers = new FragmentHandler[spec.nodes()];
@@ -79,6 +98,32 @@ final class AeronSystem implements LoadSystem
         }
     }
 
+    AeronProduct(final NodeSpec spec, final DeliveryHandler deliveryHandler)
+    {
+        single = spec;
+        isMulticast = false;
+        group = null;
+        engines = new Agent[1];
+        publications = new ExclusivePublication[1];
+        handlers = new FragmentHandler[]{handler(spec.index(), true, deliveryHandler)};
+        final Driver driver = new Driver();
+        if (spec.isReceiver())
+        {
+            subscriptions.add(List.of(driver.aeron.addSubscription(
+                channel(NodeSpec.text(spec.seed())).endpoint(NodeSpec.text(spec.address())).build(), STREAM_ID)));
+            Background.start("receiver", () ->
+            {
+                while (!driver.aeron.isClosed())
+                {
+                    if (poll(0) == 0)
+                    {
+                        LockSupport.parkNanos(IDLE_NS);
+                    }
+                }
+            });
+        }
+    }
+
     private static int firstWithSameDriver(final LoadSpec spec, final int node)
     {
         if (spec.variant().endsWith(" each"))
@@ -98,7 +143,7 @@ final class AeronSystem implements LoadSystem
         final int node, final boolean isFragmented, final DeliveryHandler deliveryHandler)
     {
         final FragmentHandler handler = (buffer, offset, length, header) ->
-            deliveryHandler.onMessage(node, buffer, offset);
+            deliveryHandler.onMessage(node, buffer, offset, length);
         return isFragmented ? new FragmentAssembler(handler) : handler;
     }
 
@@ -161,6 +206,18 @@ final class AeronSystem implements LoadSystem
         private final MediaDriver driver;
         private final Aeron aeron;
 
+        Driver()
+        {
+            driver = MediaDriver.launch(new MediaDriver.Context()
+                .aeronDirectoryName(directory.path().resolve("driver").toString())
+                .threadingMode(ThreadingMode.SHARED)
+                .initialWindowLength(SINGLE_WINDOW_LENGTH)
+                .socketSndbufLength(SINGLE_SOCKET_BUFFER_LENGTH)
+                .sharedIdleStrategy(new SleepingIdleStrategy(IDLE_NS)));
+            aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(driver.aeronDirectoryName()));
+            drivers.add(this);
+        }
+
         Driver(final int mtu)
         {
             driver = MediaDriver.launch(new MediaDriver.Context()
@@ -201,7 +258,8 @@ final class AeronSystem implements LoadSystem
         @Override
         public void close()
         {
-            CloseHelper.closeAll(aeron, driver, directory);
+            // A single node's client stays open, because closing it would unmap buffers that other threads are using.
+            CloseHelper.closeAll(single == null ? List.of(aeron, driver, directory) : List.of(directory));
         }
     }
 
@@ -221,6 +279,33 @@ final class AeronSystem implements LoadSystem
         }
 
         return result > 0;
+    }
+
+    @Override
+    public void awaitMembers(final int count)
+    {
+        if (!single.isReceiver())
+        {
+            publications[0] = drivers.get(0).aeron.addExclusivePublication(
+                channel(NodeSpec.text(single.seed()))
+                    .flowControl("min,g:/" + (count - 1)).termLength(SINGLE_TERM_LENGTH).build(),
+                STREAM_ID);
+            StartupWait.await(publications[0]::isConnected, "all subscribers are connected");
+        }
+    }
+
+    @Override
+    public Channel openChannel()
+    {
+        final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
+        return (message) ->
+        {
+            buffer.wrap(message);
+            while (!offer(0, buffer, message.length))
+            {
+                LockSupport.parkNanos(IDLE_NS);
+            }
+        };
     }
 
     @Override

@@ -20,7 +20,7 @@ import org.agrona.concurrent.status.Position;
  * The variant specifies the maximum datagram length, such as <code>8192</code>. Append <code>multicast</code> to use IP
  * multicast, which supports only one publisher.
  */
-final class NioSystem implements LoadSystem
+final class NioProduct implements Product
 {
     private final NioReceiver[] receivers;
     private final NioSender[] senders;
@@ -28,7 +28,7 @@ final class NioSystem implements LoadSystem
     /** The multicast address, or null for unicast. */
     private final InetSocketAddress group;
 
-    NioSystem(final LoadSpec spec, final ProcessLayout layout, final DeliveryHandler deliveryHandler)
+    NioProduct(final LoadSpec spec, final ProcessLayout layout, final DeliveryHandler deliveryHandler)
     {
         receivers = new NioReceiver[spec.nodes()];
         senders = new NioSender[spec.publishers()];

@@ -1,4 +1,4 @@
-package io.hearsay.perf.defaults;
+package io.hearsay.perf.baselines;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -13,10 +13,9 @@ import io.hearsay.Message;
 import io.hearsay.Table;
 import io.hearsay.Topic;
 import io.hearsay.internal.crypto.keys.KeyFile;
-import org.openjdk.jmh.annotations.Setup;
 
-/** Hearsay with a cluster key, which makes it the only product that encrypts. */
-final class HearsayProduct implements Product
+/** The typed API of Hearsay with a cluster key, which makes it the only product that encrypts. */
+final class TypedHearsayProduct implements Product
 {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -26,26 +25,27 @@ final class HearsayProduct implements Product
     private final Endpoint<byte[], byte[]> echo;
     private Member server;
 
-    HearsayProduct(final Setup setup, final HearsayBuilder builder) throws IOException
+    TypedHearsayProduct(final NodeSpec spec, final HearsayBuilder builder, final DeliveryHandler handler)
+        throws IOException
     {
-        final Path keyFile = setup.directory().resolve("cluster.key");
-        if (setup.index() == 0)
+        final Path keyFile = spec.directory().resolve("cluster.key");
+        if (spec.index() == 0)
         {
             KeyFile.generate(keyFile);
         }
-        node = builder.name("node-" + setup.index()).bind("127.0.0.1:" + setup.port())
-            .seeds("127.0.0.1:" + setup.ports().get(0)).keyFile(keyFile)
-            .directory(setup.directory().resolve("node-" + setup.index())).build();
+        node = builder.name("node-" + spec.index()).bind(NodeSpec.text(spec.address()))
+            .seeds(NodeSpec.text(spec.seed())).keyFile(keyFile)
+            .directory(spec.directory().resolve("node-" + spec.index())).build();
         topic = node.topic("events", Codec.bytes());
         table = node.table("values", Codec.bytes());
         echo = node.endpoint("echo", Codec.bytes(), Codec.bytes());
-        if (setup.index() > 0)
+        if (spec.isReceiver())
         {
-            topic.subscribe(message -> setup.receiver().accept(message.value()));
-            table.watch(change -> setup.receiver().accept(change.newValue()));
+            topic.subscribe(message -> handler.onMessage(spec.index(), message.value()));
+            table.watch(change -> handler.onMessage(spec.index(), change.newValue()));
             echo.serveSync(Message::value);
         }
-        if (!node.start().awaitMembers(setup.index() + 1, TIMEOUT))
+        if (!node.start().awaitMembers(spec.index() + 1, TIMEOUT))
         {
             throw new IllegalStateException("The node has not found the other nodes.");
         }
@@ -58,9 +58,9 @@ final class HearsayProduct implements Product
     }
 
     @Override
-    public void publish(final byte[] message)
+    public Channel openChannel()
     {
-        topic.publish(message);
+        return topic::publish;
     }
 
     @Override

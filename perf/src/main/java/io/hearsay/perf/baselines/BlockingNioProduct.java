@@ -1,4 +1,4 @@
-package io.hearsay.perf.defaults;
+package io.hearsay.perf.baselines;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,10 +11,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 import org.agrona.CloseHelper;
-import org.openjdk.jmh.annotations.Setup;
 
 /** A blocking <code>DatagramChannel</code> without reliability, which shows the lowest latency that sleeping allows. */
-final class NioProduct implements Product
+final class BlockingNioProduct implements Product
 {
     private static final byte MESSAGE = 0;
     private static final byte REQUEST = 1;
@@ -24,13 +23,13 @@ final class NioProduct implements Product
     private final DatagramChannel channel;
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(MAX_LENGTH);
 
-    NioProduct(final Setup setup) throws IOException
+    BlockingNioProduct(final NodeSpec spec, final DeliveryHandler handler) throws IOException
     {
-        addresses = setup.ports().stream().map(port -> new InetSocketAddress("127.0.0.1", port)).toList();
-        channel = DatagramChannel.open().bind(addresses.get(setup.index()));
-        if (setup.index() > 0)
+        addresses = spec.addresses();
+        channel = DatagramChannel.open().bind(addresses.get(spec.index()));
+        if (spec.isReceiver())
         {
-            new Thread(() -> serve(setup.receiver()), "receiver").start();
+            new Thread(() -> serve(message -> handler.onMessage(spec.index(), message)), "receiver").start();
         }
     }
 
@@ -81,7 +80,12 @@ final class NioProduct implements Product
     }
 
     @Override
-    public void publish(final byte[] message) throws IOException
+    public Channel openChannel()
+    {
+        return this::publish;
+    }
+
+    private void publish(final byte[] message) throws IOException
     {
         for (int i = 1; i < addresses.size(); i++)
         {

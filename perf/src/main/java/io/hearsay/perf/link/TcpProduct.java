@@ -1,5 +1,7 @@
 package io.hearsay.perf.link;
 
+import io.hearsay.perf.baselines.Product;
+import io.hearsay.perf.baselines.Background;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -13,22 +15,21 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Unencrypted TCP with one connection per stream. The kernel tunes the socket buffers, and closes the sockets when the
  * process exits.
  */
-final class TcpTransport implements Transport
+final class TcpProduct implements Product
 {
-    private static final int PORT = 7400;
     private static final int READ_BUFFER_LENGTH = 64 * 1024;
 
-    TcpTransport(final String address, final DeliveryLog log) throws IOException
+    TcpProduct(final String address, final DeliveryLog log) throws IOException
     {
         if (address.equals(ShapedNetwork.RECEIVER_ADDRESS))
         {
-            final ServerSocket server = new ServerSocket(PORT);
+            final ServerSocket server = new ServerSocket(EndpointSpec.PORT);
             Background.start("acceptor", () -> accept(server, log));
         }
     }
 
     @Override
-    public void awaitEndpoints(final int count)
+    public void awaitMembers(final int count)
     {
     }
 
@@ -37,8 +38,8 @@ final class TcpTransport implements Transport
     {
         // Nagle's algorithm stays enabled so that bulk streams fill their segments. It does not delay a small message
         // when the previous one has been acknowledged.
-        final OutputStream out = new Socket(ShapedNetwork.RECEIVER_ADDRESS, PORT).getOutputStream();
-        return (message) -> out.write(message.byteArray());
+        final OutputStream out = new Socket(ShapedNetwork.RECEIVER_ADDRESS, EndpointSpec.PORT).getOutputStream();
+        return out::write;
     }
 
     @Override
@@ -65,7 +66,7 @@ final class TcpTransport implements Transport
         {
             final int length = message.getInt(LinkMessage.LENGTH_OFFSET);
             in.readFully(bytes, LinkMessage.HEADER_LENGTH, length - LinkMessage.HEADER_LENGTH);
-            log.onMessage(message, 0, length);
+            log.onMessage(0, message, 0, length);
         }
     }
 }

@@ -1,0 +1,103 @@
+package io.hearsay.perf.baselines;
+
+import java.io.IOException;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.Agent;
+
+/**
+ * Adapts a messaging product to the benchmarks. An instance manages the nodes in this process, and its methods accept
+ * only the indexes of those nodes. Publishers broadcast to all other nodes. One thread creates and closes the instance.
+ * <p>
+ * A product that is started from a {@link LoadSpec} is driven by the benchmark's threads through {@link #engine},
+ * {@link #offer} and {@link #poll}. A product that is started from a {@link NodeSpec} is a single node with its own
+ * threads, which sends through a {@link Channel}. An adapter implements the operations on which it is compared.
+ */
+public interface Product extends AutoCloseable
+{
+    /** Broadcasts the messages of one stream. Calls must not be concurrent. */
+    interface Channel
+    {
+        /** Sends a message, and blocks during back pressure. The caller may reuse the array afterward. */
+        void send(byte[] message) throws IOException;
+    }
+
+    /**
+     * Returns the started agent that performs a node's protocol work. {@link #close()} closes the agent. Returns null
+     * if the system uses internal threads or the node shares another node's agent.
+     */
+    default Agent engine(final int node)
+    {
+        return null;
+    }
+
+    /** Publishes a message, or returns false under back pressure. Called on the node's application thread. */
+    default boolean offer(final int publisher, final DirectBuffer buffer, final int length)
+    {
+        throw new UnsupportedOperationException();
+    }
+
+    /**
+     * Sends a partially filled datagram, or returns false under back pressure. Called on the node's application thread.
+     */
+    default boolean flush(final int publisher)
+    {
+        return true;
+    }
+
+    /** Delivers received messages and returns their number. Called on the node's application thread. */
+    default int poll(final int node)
+    {
+        return 0;
+    }
+
+    /** Returns the number of datagrams that the local nodes have sent, or NaN if the system does not report it. */
+    default double datagrams()
+    {
+        return Double.NaN;
+    }
+
+    /** Returns the UDP payload bytes that the local nodes have sent, or NaN if the system does not report them. */
+    default double bytes()
+    {
+        return Double.NaN;
+    }
+
+    /** Returns the number of nodes that a single node knows, including itself. */
+    default int memberCount()
+    {
+        throw new UnsupportedOperationException();
+    }
+
+    /** Blocks until the given number of nodes, including this one, can communicate. */
+    default void awaitMembers(final int count)
+    {
+        StartupWait.await(() -> memberCount() == count, "all nodes are members");
+    }
+
+    /** Returns false if messages can be lost, which makes the throughput meaningless. */
+    default boolean isReliable()
+    {
+        return true;
+    }
+
+    /** Opens a stream, which has its own client or connection if the product has such a concept. */
+    default Channel openChannel() throws IOException
+    {
+        throw new UnsupportedOperationException();
+    }
+
+    /** Writes a value to a replicated map that the other nodes listen to. */
+    default void put(final String key, final byte[] value) throws IOException
+    {
+        throw new UnsupportedOperationException();
+    }
+
+    /** Sends a request from node 0 to node 1, which echoes it, and returns the response. */
+    default byte[] request(final byte[] request) throws Exception
+    {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    void close();
+}
