@@ -11,5 +11,5 @@ module io.hearsay.crypto
     exports io.hearsay.internal.crypto.cipher to io.hearsay, io.hearsay.cli;
     exports io.hearsay.internal.crypto.identity to io.hearsay;
     exports io.hearsay.internal.crypto.keys to io.hearsay, io.hearsay.cli;
-    exports io.hearsay.internal.crypto.protection to io.hearsay;
+    exports io.hearsay.internal.crypto.protection to io.hearsay, io.hearsay.cli;
 }

@@ -12,7 +12,6 @@ import io.hearsay.engine.MessageHeader;
 import io.hearsay.internal.client.DeliveredHeader;
 import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.host.Host;
-import io.hearsay.internal.launch.EmbeddedEngine;
 import io.hearsay.internal.launch.EngineInputs;
 import io.hearsay.internal.launch.EngineLauncher;
 import io.hearsay.internal.options.EngineFactory;
@@ -71,11 +70,5 @@ public final class DefaultFactory
     public MessageHeader newHeader(final long nodeId, final long sequence, final int topic)
     {
         return new DeliveredHeader(nodeId, sequence, topic);
-    }
-
-    @Override
-    public Host host(final GossipEngine engine)
-    {
-        return ((EmbeddedEngine)engine).host();
     }
 }

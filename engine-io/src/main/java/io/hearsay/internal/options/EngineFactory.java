@@ -5,7 +5,6 @@ import java.util.function.Function;
 
 import io.hearsay.Hearsay;
 import io.hearsay.HearsayBuilder;
-import io.hearsay.internal.host.Host;
 
 /**
  * Creates engines and clients.
@@ -30,6 +29,4 @@ public interface EngineFactory<E, C, X, H>
     C connect(Path directory, X context);
 
     H newHeader(long nodeId, long sequence, int topic);
-
-    Host host(E engine);
 }
