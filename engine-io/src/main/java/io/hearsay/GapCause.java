@@ -16,13 +16,6 @@ public enum GapCause
     LOST("no peer could supply the messages"),
 
     /**
-     * Indicates that the node had received the messages, but evicted them from its log before this client attached.
-     * That includes messages that were waiting for an earlier message when a node with a journal restarted.
-     * This cause applies only to clients that require in-order delivery.
-     */
-    ORDER("the node received the messages before it restarted or the client attached"),
-
-    /**
      * The gap cause for messages that are missing from the journal because the disk was full. In
      * {@link GapHandler#onGap}, <code>nodeId</code> is 0 and <code>last</code> is the number of missing messages.
      */
@@ -58,8 +51,8 @@ public enum GapCause
 
     /**
      * Gap cause: this client could not reassemble a fragmented message, because it reached a memory limit, the
-     * fragments were inconsistent, or its node restarted after journaling some of them. The {@link GapHandler} receives
-     * the sequence number range of the fragments that arrived.
+     * fragments were inconsistent, or the journal no longer had those from before a restart. The {@link GapHandler}
+     * receives sequence numbers of the message.
      */
     INCOMPLETE("a fragmented message could not be reassembled"),
 

@@ -28,7 +28,6 @@ public final class ClientContext
 
     private static final long DEFAULT_CONNECT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
 
-    private boolean isUnordered;
     private boolean deliversLocal;
     private boolean isObserver;
     private boolean isPublishOnly;
@@ -54,19 +53,6 @@ public final class ClientContext
     }
 
     /**
-     * Delivers messages in arrival order. By default, each publisher's messages are delivered in publication order, so
-     * a lost message delays later messages until it has been retransmitted.
-     *
-     * @param isUnordered true for arrival order. The default is false.
-     * @return this context.
-     */
-    public ClientContext unordered(final boolean isUnordered)
-    {
-        this.isUnordered = isUnordered;
-        return this;
-    }
-
-    /**
      * Sets whether the client also receives locally published messages.
      *
      * @param deliversLocal true to receive messages from all clients of the same engine, including this client. The
@@ -83,20 +69,14 @@ public final class ClientContext
      * Makes the client receive history first: messages that the engine accepted before this client attached. These
      * messages are marked by {@link MessageHeader#isHistory()}.
      * <p>
-     * If the history comes from the on-disk journal, <code>poll</code> reads the journal files directly. It then
-     * switches to live messages without skipping or repeating a message. All messages arrive in the order in which the
-     * engine accepted them, which can differ from publication order. Messages that the engine published before a
-     * restart still count as locally published.
+     * If the history comes from the on-disk journal, <code>poll</code> reads all broadcasts from the journal's files,
+     * including new ones. Each publisher's messages are in order, and messages that the engine published before a
+     * restart still count as locally published. Membership events and point-to-point messages are not journaled, so
+     * they are delivered as they occur. The engine deletes old journal files without waiting for the client, which is
+     * notified if it had not read them.
      * <p>
-     * If journal history is combined with {@link #reattach}, the client keeps reading the journal instead of switching
-     * to live messages:
-     * <ul>
-     * <li>The client receives each message once, even across engine restarts. A restarted engine asks its peers for the
-     * messages that it missed.</li>
-     * <li>The engine deletes old journal files without waiting for the client. If unread messages are deleted, the
-     * client is notified of the loss.</li>
-     * <li>Reattachment fails if the restarted engine has a different journal or no journal.</li>
-     * </ul>
+     * With {@link #reattach}, such a client receives each message once, even across engine restarts. Reattachment fails
+     * if the restarted engine has a different journal or no journal.
      *
      * @param source the source and starting point of the history.
      * @return this context.
@@ -292,8 +272,8 @@ public final class ClientContext
 
     /**
      * Sets the handler for membership events. The handler first receives the current members and then each change.
-     * Events about a member are delivered in order with that member's messages. If the client loses its engine
-     * connection and reattaches, the handler receives only the changes that it missed while disconnected.
+     * Events about a member are delivered in order with that member's messages, unless those are read from the journal.
+     * If the client reattaches, the handler receives only the changes that it missed while disconnected.
      *
      * @param handler the handler, which is called from <code>poll</code>.
      * @return this context.
@@ -338,16 +318,6 @@ public final class ClientContext
     public boolean isManualKeepAlive()
     {
         return isManualKeepAlive;
-    }
-
-    /**
-     * Returns the value of the {@link #unordered} option.
-     *
-     * @return true for arrival order.
-     */
-    public boolean isUnordered()
-    {
-        return isUnordered;
     }
 
     /**

@@ -457,8 +457,7 @@ public interface GossipClient extends AutoCloseable
 
     /**
      * Returns the journal position from which {@link History#inJournalFrom} resumes with the next message, without
-     * skipping or repeating any. The position stops advancing once {@link #isReplaying()} is false, so resuming then
-     * repeats the live messages. Only the polling thread may call this method. Within a handler, the position does not
+     * skipping or repeating any. Only the polling thread may call this method. Within a handler, the position does not
      * yet reflect the current poll.
      *
      * @return the journal position, or -1 if the client does not read a journal.
@@ -466,10 +465,10 @@ public interface GossipClient extends AutoCloseable
     long replayedPosition();
 
     /**
-     * Returns whether {@link #poll} is reading from the journal. Only the polling thread may call this method.
+     * Returns whether the client is still reading the history that the journal had when the client connected. Only the
+     * polling thread may call this method.
      *
-     * @return true until the client has caught up and switched to live delivery. With {@link ClientContext#reattach}, a
-     *     replaying client never switches and keeps reading from the journal.
+     * @return false once the client has caught up, or if it does not read a journal.
      */
     boolean isReplaying();
 

@@ -67,7 +67,7 @@ class FragmentationTest
         assertEquals(position, from.confirmedPosition());
     }
 
-    /** Covers the switch from journal replay to live delivery in the middle of a fragmented message. */
+    /** Covers a replay that reaches the end of the journal in the middle of a fragmented message. */
     @Test
     void shouldReplayFragmentedMessages()
     {

@@ -127,12 +127,10 @@ class GossipEngineTest
             offer(sender, "old");
             await(() -> !received.isEmpty(), () -> poll(first));
             received.clear();
-            try (GossipClient late = there.newClient(new ClientContext().history(History.inMemory()));
-                GossipClient unordered =
-                    there.newClient(new ClientContext().history(History.inMemory()).unordered(true)))
+            try (GossipClient late = there.newClient(new ClientContext().history(History.inMemory())))
             {
                 offer(sender, "new");
-                await(() -> received.size() == 6, () -> List.of(sender, late, unordered).forEach(client -> client.poll(
+                await(() -> received.size() == 4, () -> List.of(sender, late).forEach(client -> client.poll(
                     (payload, at, length, header) -> received.add(
                         payload.getStringWithoutLengthAscii(at, length) + header.hops() +
                             (header.isLocal() ? " local" : "") + (header.isHistory() ? " history" : "") +
@@ -142,9 +140,7 @@ class GossipEngineTest
         }
 
         assertEquals(
-            List.of(
-                "new0 local from here", "new1 from here", "new1 from here",
-                "old0 local from here", "old1 history from here", "old1 history from here"),
+            List.of("new0 local from here", "new1 from here", "old0 local from here", "old1 history from here"),
             received.stream().sorted().toList());
     }
 

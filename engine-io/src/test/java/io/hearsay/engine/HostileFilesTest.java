@@ -126,7 +126,7 @@ class HostileFilesTest
     {
         final long id = 1_000_000 + random.nextInt(1 << 30);
         try (ClientFile file = ClientFile.create(
-            engine.directory(), new ClientInfo(id, 1, RING_LENGTH, RING_LENGTH, random.nextInt(8), null)))
+            engine.directory(), new ClientInfo(id, 1, RING_LENGTH, RING_LENGTH, random.nextInt(4), null)))
         {
             final boolean isBefore = random.nextBoolean();
             if (isBefore)

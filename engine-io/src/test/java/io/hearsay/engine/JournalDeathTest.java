@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.core.testing.Seeded;
 import io.hearsay.internal.core.wire.BatchFlyweight;
@@ -124,12 +125,11 @@ class JournalDeathTest
                 try (Journal journal = JournalProcess.context(journal()).errorHandler(errors::add).open())
                 {
                     assertEquals(0, journal.damageCount());
-                    final long[] last = new long[1];
-                    journal.restore((origin, first, end) -> last[0] = end);
-                    assertTrue(last[0] == accepted || last[0] == accepted + 1, () -> last[0] + " of " + accepted);
+                    final long last = journal.restore().get(0).delivered();
+                    assertTrue(last == accepted || last == accepted + 1, () -> last + " of " + accepted);
                     removed[0] = journal.storedFrom(JournalProcess.ORIGIN);
-                    assertEquals(last[0] + 1, readFrom(removed[0]));
-                    next[0] = last[0] + 1;
+                    assertEquals(last + 1, readFrom(removed[0]));
+                    next[0] = last + 1;
                 }
                 catch (final IOException ex)
                 {
@@ -173,17 +173,11 @@ class JournalDeathTest
     {
         try (Journal journal = JournalProcess.context(journal()).errorHandler(errors::add).open())
         {
-            final long[] last = new long[1];
-            journal.restore((origin, first, end) ->
-            {
-                assertEquals(JournalProcess.ORIGIN, origin);
-                assertEquals(1, first);
-                last[0] = end;
-            });
-            assertTrue(last[0] == accepted || last[0] == accepted + 1, () -> last[0] + " of " + accepted);
+            final long last = journal.restore().stream().mapToLong(MessageJournal.StreamPosition::delivered).sum();
+            assertTrue(last == accepted || last == accepted + 1, () -> last + " of " + accepted);
             assertTrue(journal.position() >= position, () -> journal.position() + " of " + position);
             assertEquals(1, journal.storedFrom(JournalProcess.ORIGIN));
-            final long sequence = last[0] + 1;
+            final long sequence = last + 1;
             Await.until(
                 () -> journal.append(batch, 0, JournalProcess.putBatch(batch, sequence), true, 0) > 0, "free capacity");
             return sequence + 1;

@@ -1,14 +1,16 @@
 package io.hearsay.engine;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.LongStream;
 
 import io.hearsay.GapCause;
-import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.FragmentFlyweight;
@@ -46,13 +48,12 @@ class ReplayResumeTest
     private Path directory;
     private Journal journal;
     private GossipEngine engine;
-    private GossipEngine peer;
     private long fillerSequence;
 
     @AfterEach
     void close()
     {
-        CloseHelper.closeAll(engine, peer, journal);
+        CloseHelper.closeAll(engine, journal);
     }
 
     @ParameterizedTest
@@ -68,21 +69,12 @@ class ReplayResumeTest
             records.add(new int[]{first, count});
             first += count;
         }
-        Collections.shuffle(records, random);
-        final int[] storedCounts = new int[messageCount];
-        final List<Long> expected = new ArrayList<>();
+        final List<Long> expected = LongStream.range(0, messageCount).boxed().toList();
         openJournal(Long.MAX_VALUE);
-        for (final int[] record : records.subList(2, records.size())) // Two records never arrive.
+        for (final int[] record : records)
         {
             appendFragments(record[0], record[1]);
             fill(random.nextInt(SEGMENT_LENGTH / 3));
-            for (int i = record[0]; i < record[0] + record[1]; i++)
-            {
-                if (++storedCounts[i / FRAGMENTS] == FRAGMENTS)
-                {
-                    expected.add((long)i / FRAGMENTS);
-                }
-            }
         }
         launch();
 
@@ -97,17 +89,17 @@ class ReplayResumeTest
     }
 
     @Test
-    void shouldDeliverMessageWhoseFirstFragmentArrivesLongAfterTheOthers() throws IOException
+    void shouldDeliverMessageWhoseLastFragmentArrivesManySegmentsLaterAfterRestart() throws IOException
     {
         openJournal(Long.MAX_VALUE);
-        appendFragments(1, 2);
-        fill(130 * SEGMENT_LENGTH);
+        appendFragments(0, 2);
+        fill(13 * SEGMENT_LENGTH);
         final long end = journal.position();
         launch();
         final long position = replay(History.inJournal(), 1);
         engine.close();
         openJournal(Long.MAX_VALUE);
-        appendFragments(0, 1);
+        appendFragments(2, 1);
         launch();
 
         replay(History.inJournalFrom(position), 2);
@@ -157,10 +149,9 @@ class ReplayResumeTest
         openJournal(4 * SEGMENT_LENGTH);
         appendFragments(0, 1);
         fill(6 * SEGMENT_LENGTH);
-        appendFragments(3, 1);
         final long position = journal.position();
         appendFragments(1, 2);
-        appendFragments(4, 2);
+        appendFragments(3, 3);
         Await.until(() -> journal.removedSegmentCount() > 0, "the first segment to be removed");
         launch();
 
@@ -184,33 +175,41 @@ class ReplayResumeTest
         assertEquals(List.of(GapCause.JOURNAL_REMOVED), gaps, "The same removal must not be reported twice");
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void shouldReportLostMessagesOnceToEachClientThatReadsTheJournal(final boolean reattaches) throws IOException
+    @Test
+    void shouldReportOnlyTheLossOfMessageWithLostFragments() throws IOException
     {
         openJournal(Long.MAX_VALUE);
         appendFragments(0, 4);
+        assertTrue(journal.appendLost(99, 5, 6, true, 0));
         appendFragments(6, 3);
-        journal.close();
-        peer = GossipEngine.launch(TestEngines.context(directory.resolve("peer")));
-        engine = GossipEngine.launch(TestEngines.context(directory.resolve("node")).discovery(peer.localAddress())
-            .journal(directory.resolve("journal")).option(EngineOption.GAP_TIMEOUT.key(), "500ms"));
-        final List<String> reports = new ArrayList<>();
-        final ClientContext context = new ClientContext().history(History.inJournal()).reattach(reattaches)
-            .gapHandler((origin, first, last, cause) -> reports.add(cause + " " + origin + ":" + first + "-" + last));
+        launch();
 
-        // The first client attaches right after the start, and the second one after the loss.
-        for (int i = 0; i < 2; i++)
+        replay(History.inJournal(), 3);
+
+        assertEquals(List.of(0L, 2L), received);
+        assertEquals(List.of(GapCause.LOST), gaps);
+    }
+
+    @Test
+    void shouldReportCorruptFragmentThatPrecedesTheStart() throws IOException
+    {
+        openJournal(Long.MAX_VALUE);
+        appendFragments(0, 1);
+        final long corrupt = journal.position();
+        appendFragments(1, 1);
+        final long position = journal.position();
+        appendFragments(2, 4);
+        launch();
+        try (FileChannel channel =
+            FileChannel.open(directory.resolve("journal/0000000000000000.journal"), StandardOpenOption.WRITE))
         {
-            try (GossipClient client = engine.newClient(context))
-            {
-                Await.until(() -> engine.counter("gaps-declared") > 0, "the loss to be declared");
-                Await.until(() -> client.poll(this::onMessage, 9) == 0 && !reports.isEmpty(), "the gap");
-                client.poll(this::onMessage, 9);
-            }
-            assertEquals(List.of("LOST 99:5-6"), reports);
-            reports.clear();
+            channel.write(ByteBuffer.wrap(new byte[]{-1}), corrupt + Long.BYTES);
         }
+
+        replay(History.inJournalFrom(position), 2);
+
+        assertEquals(List.of(1L), received);
+        assertEquals(List.of(GapCause.JOURNAL_CORRUPT), gaps);
     }
 
     private long replay(final History history, final int limit)

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -15,6 +16,7 @@ import io.hearsay.GapCause;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.core.testing.Seeded;
 import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.host.Disk;
 import io.hearsay.internal.journal.Journal;
 import io.hearsay.internal.journal.JournalBuilder;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -28,7 +30,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Tests clients that replay the journal before receiving live messages.
+ * Tests clients that replay the journal and then follow its files.
  */
 @Timeout(120)
 class ReplayTest
@@ -73,7 +75,7 @@ class ReplayTest
     }
 
     @Test
-    void shouldSwitchToLiveWithoutLossOrDuplicatesUnderLoad() throws InterruptedException
+    void shouldCatchUpWithoutLossOrDuplicatesUnderLoad() throws InterruptedException
     {
         launch();
         publish(COUNT);
@@ -116,18 +118,21 @@ class ReplayTest
         Await.until(
             () -> first.poll(this::onMessage, 1) == 0 && first.replayedPosition() == position(),
             "the replay to catch up");
+        final long position = first.replayedPosition();
         publish(COUNT);
         receive(first, 2 * COUNT);
 
         received = COUNT;
         final GossipClient second = connect(
-            new ClientContext().history(History.inJournalFrom(first.replayedPosition())).deliverLocal(true));
+            new ClientContext().history(History.inJournalFrom(position)).deliverLocal(true));
         receive(second, 2 * COUNT);
         received = 0;
         receive(connect(new ClientContext().history(History.inJournalSince(0)).deliverLocal(true)), 2 * COUNT);
         received = 2 * COUNT;
+        final long sinceMs = System.currentTimeMillis() + 1;
+        Await.until(() -> System.currentTimeMillis() > sinceMs, "the start time to pass");
         final GossipClient last = connect(
-            new ClientContext().history(History.inJournalSince(Long.MAX_VALUE)).deliverLocal(true));
+            new ClientContext().history(History.inJournalSince(sinceMs)).deliverLocal(true));
         Await.until(
             () -> last.poll(this::onMessage, 1) == 0 && last.replayedPosition() == position(),
             "the replay to reach the end");
@@ -199,7 +204,7 @@ class ReplayTest
         publish(COUNT);
         awaitJournaled(COUNT);
         final GossipClient client = connect(new ClientContext().history(History.inJournal()).deliverLocal(true));
-        Await.until(() -> client.poll(this::onMessage, 100) == 0 && !client.isReplaying(), "live delivery");
+        Await.until(() -> client.poll(this::onMessage, 100) == 0 && !client.isReplaying(), "the end of the history");
         final long end = client.replayedPosition();
         connect(new ClientContext().history(History.inJournalFrom(end)));
         final String message = assertThrows(
@@ -216,6 +221,7 @@ class ReplayTest
         final int count = Seeded.count(200, COUNT);
         launch();
         publish(count);
+        awaitJournaled(count);
         final GossipClient client = connect(new ClientContext().history(History.inJournal()).deliverLocal(true));
         long lastPosition = 0;
         while (received < count)
@@ -237,7 +243,7 @@ class ReplayTest
             }
             assertTrue(values.isEmpty() ? received == count : values.get(0) == received, values + " after " + received);
         }
-        Await.until(() -> client.poll(this::onMessage, 7) == 0 && !client.isReplaying(), "live delivery");
+        Await.until(() -> client.poll(this::onMessage, 7) == 0 && !client.isReplaying(), "the end of the history");
     }
 
     @Test
@@ -262,14 +268,13 @@ class ReplayTest
             awaitJournaled(COUNT + 1);
         }
         receive(client, published.get());
-        assertTrue(client.isReplaying());
         Await.until(() -> client.replayedPosition() == position(), "the replay to catch up");
         client.poll(this::onMessage, 1);
         assertEquals(published.get(), received, "No message may be delivered twice");
         assertEquals(List.of(), gaps);
     }
 
-    /** Verifies that records appended to the current segment are delivered without a heartbeat or directory scan. */
+    /** Verifies that appended records are delivered without a heartbeat. */
     @Test
     void shouldTailJournalAcrossSegments() throws IOException
     {
@@ -290,6 +295,45 @@ class ReplayTest
             receive(client, i * COUNT);
         }
         assertEquals(List.of(), gaps);
+    }
+
+    @Test
+    void shouldFollowJournalIntoNewSegmentWhileBlocked()
+    {
+        launch();
+        final GossipClient client = connect(new ClientContext().history(History.inJournal()).deliverLocal(true));
+        final UnsafeBuffer message = new UnsafeBuffer(new byte[1 << 16]);
+        for (int i = 0; position() < Disk.REAL.segmentLength() + (1 << 20); i++)
+        {
+            message.putLong(0, i);
+            Await.until(() -> client.offer(message, 0, message.capacity()) > 0, "free capacity");
+            while (received == i)
+            {
+                assertTrue(client.awaitDelivery(TimeUnit.SECONDS.toNanos(30)));
+                client.poll(this::onMessage, 1);
+            }
+        }
+    }
+
+    @Test
+    void shouldDeliverMemberEventsAndPointToPointMessagesWhileFollowing()
+    {
+        launch();
+        final List<String> events = new ArrayList<>();
+        final GossipClient client = connect(tailingContext().memberHandler((event, member) -> events.add("" + event)));
+        final GossipEngine peer =
+            GossipEngine.launch(context().directory(directory.resolve("peer")).discovery(engine.localAddress()));
+        open.add(peer);
+        assertTrue(peer.awaitMembers(2, TimeUnit.SECONDS.toNanos(30)));
+        final GossipClient sender = peer.newClient();
+        open.add(sender);
+
+        assertTrue(sender.offer(message(0), 0, Long.BYTES) > 0);
+        receive(client, 1);
+        assertTrue(sender.offerTo(engine.nodeId(), message(1), 0, Long.BYTES, 0) > 0);
+        receive(client, 2);
+
+        assertTrue(events.contains("JOINED"), events::toString);
     }
 
     @Test

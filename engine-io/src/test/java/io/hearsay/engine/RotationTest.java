@@ -33,7 +33,7 @@ class RotationTest
 {
     private static final List<CounterDescriptor> LOSSES = List.of(
         CounterDescriptor.REJECTED_UNKNOWN_KEY, CounterDescriptor.REJECTED_ALGORITHM,
-        CounterDescriptor.REJECTED_NOT_AUTHENTIC, CounterDescriptor.GAPS_DECLARED, CounterDescriptor.GAPS_ORDER,
+        CounterDescriptor.REJECTED_NOT_AUTHENTIC, CounterDescriptor.GAPS_DECLARED,
         CounterDescriptor.DELIVERY_TIMEOUTS);
 
     @TempDir

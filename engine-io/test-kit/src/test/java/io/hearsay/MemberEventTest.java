@@ -123,7 +123,7 @@ class MemberEventTest extends PollingFixture
     }
 
     @Test
-    void shouldReportJoinBeforeRetainedMessagesOfFailedMember()
+    void shouldDeliverRetainedMessagesOfFailedMemberWithoutEvents()
     {
         final Hearsay a = join("a");
         final Hearsay b = join("b");
@@ -134,9 +134,8 @@ class MemberEventTest extends PollingFixture
 
         final Client client = attach(a, new ClientContext().history(History.inMemory()));
 
-        await(() -> client.changesOf(publisherId).size() > 1 && !client.received.isEmpty(), "the failure");
-        assertEquals(JOINED_FIRST, client.changesOf(publisherId).get(0));
-        assertEquals(Member.Event.FAILED, client.changesOf(publisherId).get(1).event());
+        await(() -> !client.received.isEmpty(), "the retained message");
+        assertEquals(List.of(), client.changesOf(publisherId));
     }
 
     @Test

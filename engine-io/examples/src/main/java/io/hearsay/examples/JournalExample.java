@@ -28,7 +28,7 @@ final class JournalExample
             final int result = client.poll(
                 (payload, offset, length, header) ->
                     System.out.println(payload.getStringWithoutLengthUtf8(offset, length)),
-                64); // Delivers the stored messages first, then live messages.
+                64); // Delivers the stored messages first, then new messages.
             return result;
         }
         // end

@@ -31,20 +31,16 @@ final class AttachOptions
 
     static int flags(final ClientContext context)
     {
-        return (context.isUnordered() || replays(context) || context.isPublishOnly() ?
-            0 : ClientFileDescriptor.FLAG_ORDERED) |
-            (context.deliversLocal() ? ClientFileDescriptor.FLAG_LOCAL : 0) |
+        return (context.deliversLocal() ? ClientFileDescriptor.FLAG_LOCAL : 0) |
             (context.history() != null && !replays(context) ? ClientFileDescriptor.FLAG_RETAINED : 0) |
             (replays(context) ? ClientFileDescriptor.FLAG_REPLAYS : 0) |
-            (tailsJournal(context) ? ClientFileDescriptor.FLAG_FOLLOWS : 0) |
-            (context.requestHandler() != null && !tailsJournal(context) ? ClientFileDescriptor.FLAG_RESPONDS : 0) |
+            (context.requestHandler() != null ? ClientFileDescriptor.FLAG_RESPONDS : 0) |
             (context.isObserver() ? ClientFileDescriptor.FLAG_OBSERVES : 0);
     }
 
     static void validate(final ClientContext context)
     {
         final String ignored =
-            context.isUnordered() ? "unordered" :
             context.deliversLocal() ? "deliverLocal" :
             context.history() != null ? "history" :
             context.isObserver() ? "observer" :
@@ -52,12 +48,6 @@ final class AttachOptions
             context.memberHandler() != null ? "memberHandler" :
             context.deliveryRingLength() != 0 ? "deliveryRingLength" :
             context.requestHandler() != null ? "requestHandler" : null;
-        if (context.memberHandler() != null && tailsJournal(context))
-        {
-            throw new IllegalArgumentException(
-                "Option memberHandler cannot be combined with both journal history and reattach. Use a separate " +
-                "client for membership events.");
-        }
         if (context.isPublishOnly() && ignored != null)
         {
             throw new IllegalArgumentException(
@@ -65,16 +55,7 @@ final class AttachOptions
         }
     }
 
-    /**
-     * Returns true if the client always reads messages from the on-disk journal and never switches to live delivery.
-     * Such a client keeps its read position across engine restarts.
-     */
-    static boolean tailsJournal(final ClientContext context)
-    {
-        return replays(context) && context.reattaches();
-    }
-
-    /** Returns true if the client starts by replaying the engine's journal. */
+    /** Returns true if the client reads broadcasts from the engine's journal. */
     static boolean replays(final ClientContext context)
     {
         return context.history() != null && context.history().kind() != History.Kind.IN_MEMORY;

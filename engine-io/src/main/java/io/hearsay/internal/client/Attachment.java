@@ -246,7 +246,7 @@ public final class Attachment implements AutoCloseable
     private void reconcile(final ClientConnection previous, final ClientConnection next)
     {
         final ClientContext context = connector.context;
-        if (gapReportedFor != next && !AttachOptions.tailsJournal(context))
+        if (gapReportedFor != next && !AttachOptions.replays(context))
         {
             gapReportedFor = next;
             if (context.gapHandler() != null)

@@ -434,12 +434,7 @@ final class ClientConnection
 
         try
         {
-            final int count = read(handler, limit);
-            if (reader.isReplaying() && file.isLiveRequested() && file.livePosition() < 0)
-            {
-                link.wakeEngine();
-            }
-            return count;
+            return read(handler, limit);
         }
         finally
         {
@@ -513,7 +508,6 @@ final class ClientConnection
         try
         {
             file.heartbeatMs(host.time());
-            reader.onHeartbeat();
             if (isAttached())
             {
                 link.doorbell().onAttached();

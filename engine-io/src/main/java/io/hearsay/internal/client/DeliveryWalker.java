@@ -1,5 +1,6 @@
 package io.hearsay.internal.client;
 
+import java.util.Arrays;
 import java.util.function.IntPredicate;
 
 import io.hearsay.GapCause;
@@ -37,12 +38,11 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
     /** The handler for requests and responses, or null if the ring never contains them. */
     private final Requests requests;
     private final MessageAssembler assembler;
-    /** The source of the fragments that precede a replay, or null if the client does not read the journal. */
-    private final ReplayReassembly replay;
     /** Is null if this reader replays the journal, which contains no membership records. */
     private final MemberRecordHandler members;
     final DeliveredHeader header = new DeliveredHeader();
     private ControlledMessageHandler handler;
+    private int[] topics;
     private Throwable thrown;
     private boolean isPolling;
     private boolean isStopped;
@@ -60,19 +60,14 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
     /** Creates a delivery ring reader for tests, without a reassembly memory limit or a clock. */
     DeliveryWalker(final RingBuffer ring, final GapHandler gapHandler)
     {
-        this(ring, gapHandler, null, newAssembler(gapHandler, length -> true, () -> 0), null, null);
+        this(ring, gapHandler, null, newAssembler(gapHandler, length -> true, () -> 0), null);
     }
 
-    /**
-     * Creates a reader that can share its fragment assembler with another reader. Sharing allows a message to be
-     * reassembled when its first fragments come from the journal and the rest arrive live.
-     */
     DeliveryWalker(
         final RingBuffer ring,
         final GapHandler gapHandler,
         final Requests requests,
         final MessageAssembler assembler,
-        final ReplayReassembly replay,
         final MemberRecordHandler members)
     {
         this.members = members;
@@ -80,7 +75,6 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
         this.gapHandler = gapHandler;
         this.requests = requests;
         this.assembler = assembler;
-        this.replay = replay;
     }
 
     static MessageAssembler newAssembler(final GapHandler gapHandler, final IntPredicate budget, final NanoClock clock)
@@ -113,10 +107,27 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
         return true;
     }
 
+    /** Skips the messages of all but the given sorted topics, for a ring that the engine does not filter. */
+    void filterTopics(final int[] sortedTopics)
+    {
+        topics = sortedTopics;
+    }
+
     /** Returns true if the message handler aborted the last poll. */
     boolean isAborted()
     {
         return isAborted;
+    }
+
+    /** Returns true if the message handler ended the last poll, with or without consuming its message. */
+    boolean isStopped()
+    {
+        return isStopped;
+    }
+
+    boolean isPolling()
+    {
+        return isPolling;
     }
 
     /** Returns the number of entries that completed polls have consumed from the batch at the head of the ring. */
@@ -211,7 +222,7 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
 
         final long firstSequence = BatchFlyweight.firstSequence(buffer, index);
         header.origin = BatchFlyweight.origin(buffer, index);
-        header.topic = BatchFlyweight.topic(buffer, index);
+        final int batchTopic = BatchFlyweight.topic(buffer, index);
         header.publishedMs = BatchFlyweight.publishedMs(buffer, index);
         header.hops = BatchFlyweight.hops(buffer, index);
         final int count = BatchFlyweight.count(buffer, index);
@@ -226,20 +237,18 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
                 final int payloadOffset = entryOffset + BatchFlyweight.ENTRY_HEADER_LENGTH;
                 // Read the length only once, because another process could change it after the bounds check.
                 final int payloadLength = payloadOffset > end ? -1 : BatchFlyweight.entryLength(buffer, entryOffset);
-                if (payloadLength < 0 || payloadLength > end - payloadOffset)
+                final int topicLength = payloadLength >= 0 && BatchFlyweight.hasTopic(buffer, entryOffset) ?
+                    BatchFlyweight.TOPIC_LENGTH : 0;
+                if (payloadLength < topicLength || payloadLength > end - payloadOffset)
                 {
                     return corrupt();
                 }
 
                 final boolean isFragment = BatchFlyweight.isFragment(buffer, entryOffset);
-                if (isFragment && replay != null &&
-                    !replay.loadEarlier(header.origin, firstSequence + i, buffer, payloadOffset, payloadLength))
-                {
-                    break;
-                }
-                final boolean isComplete =
-                    !isFragment ||
-                    assembler.add(header.origin, firstSequence + i, buffer, payloadOffset, payloadLength);
+                header.topic = topicLength == 0 ? batchTopic : BatchFlyweight.ownTopic(buffer, entryOffset);
+                final boolean isComplete = (topics == null || Arrays.binarySearch(topics, header.topic) >= 0) &&
+                    (!isFragment ||
+                    assembler.add(header.origin, firstSequence + i, buffer, payloadOffset, payloadLength));
                 entryOffset = payloadOffset + payloadLength;
                 i++;
                 if (!isComplete)
@@ -249,7 +258,8 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
 
                 remaining--;
                 header.sequence = isFragment ? assembler.sequence() : firstSequence + i - 1;
-                if (isFragment ? !deliverAssembled() : !deliver(buffer, payloadOffset, payloadLength))
+                if (isFragment ?
+                    !deliverAssembled() : !deliver(buffer, payloadOffset + topicLength, payloadLength - topicLength))
                 {
                     entryOffset = start;
                     i--;
@@ -316,11 +326,6 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
         final int cause = buffer.getInt(index + GAP_CAUSE_OFFSET);
         try
         {
-            if (cause == DeliveryDescriptor.GAP_CAUSE_INCOMPLETE &&
-                (replay != null || !assembler.onInterrupted(origin, first)))
-            {
-                return Action.CONTINUE; // This client reads the journaled fragments, or has reported the gap.
-            }
             if (cause == GAP_CAUSE_UNDELIVERABLE && requests != null)
             {
                 requests.onUndeliverable(origin);
@@ -374,7 +379,6 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
         return switch (code)
         {
             case DeliveryDescriptor.GAP_CAUSE_LOST -> GapCause.LOST;
-            case DeliveryDescriptor.GAP_CAUSE_ORDER -> GapCause.ORDER;
             case DeliveryDescriptor.GAP_CAUSE_JOURNAL_FULL -> GapCause.JOURNAL_FULL;
             case DeliveryDescriptor.GAP_CAUSE_JOURNAL_REMOVED -> GapCause.JOURNAL_REMOVED;
             case DeliveryDescriptor.GAP_CAUSE_JOURNAL_CORRUPT -> GapCause.JOURNAL_CORRUPT;

@@ -382,9 +382,7 @@ public final class EngineClient implements GossipClient
             {
                 return attachment().hasDeliveries(); // The engine may have delivered more just before it closed.
             }
-            // A client that reads the journal looks for a new segment after each of its heartbeats.
-            final long idleNs = Math.min(attachment().requests().idleNs(),
-                isReplaying() ? attachment().current().heartbeatIntervalNs : HeartbeatTiming.MAX_SLEEP_NS);
+            final long idleNs = Math.min(attachment().requests().idleNs(), HeartbeatTiming.MAX_SLEEP_NS);
             final long result = deliveryWait.pause(token, startNs, Math.min(timeoutNs, elapsedNs + idleNs));
             final boolean isOver = elapsedNs >= timeoutNs || Thread.currentThread().isInterrupted();
             token = result == Wait.EXPIRED && !isOver ? Wait.FIRST : result;

@@ -3,15 +3,15 @@ package io.hearsay.internal.client;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.util.Arrays;
 
 import io.hearsay.engine.ClientContext;
+import io.hearsay.engine.ControlledMessageHandler;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.journal.JournalHandler;
 import io.hearsay.internal.journal.JournalReader;
+import io.hearsay.internal.journal.ResumingReader;
 import io.hearsay.internal.journal.SkipCause;
-import io.hearsay.internal.shm.ClientFile;
 import io.hearsay.internal.shm.FileFailure;
 import org.agrona.BitUtil;
 import org.agrona.BufferUtil;
@@ -22,14 +22,8 @@ import org.agrona.concurrent.ringbuffer.OneToOneRingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 
 /**
- * Replays the messages in the journal to a client. Records are copied into a private ring buffer in the same format as
- * live messages, so that {@link DeliveryWalker} can decode them.
- * <p>
- * At the end of the journal, this class asks the engine to start delivering live messages. The engine responds with the
- * journal position at which live delivery starts, and the replay continues up to that position.
- * <p>
- * A client that is configured to reconnect automatically never switches to live delivery. It keeps reading from the
- * journal, even after reconnecting.
+ * Reads the journal for a client, and follows its files as they grow, even across engine restarts. Records are copied
+ * into a private ring buffer in the format of the delivery ring, so that {@link DeliveryWalker} can decode them.
  * <p>
  * Only the client's polling thread may use this class, except where noted.
  */
@@ -42,7 +36,6 @@ final class JournalReplay implements JournalHandler, AutoCloseable
      * client's topics.
      */
     private static final int MAX_READS_PER_POLL = 64;
-    private static final long UNDECIDED = -1;
 
     /**
      * The maximum number of buffered records whose journal positions are tracked individually. The limit covers the
@@ -55,11 +48,9 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     private final OneToOneRingBuffer ring = new OneToOneRingBuffer(new UnsafeBuffer(BufferUtil.allocateDirectAligned(
         RING_LENGTH + RingBufferDescriptor.TRAILER_LENGTH, BitUtil.CACHE_LINE_LENGTH)));
     final DeliveryWalker walker;
-    final ReplayReassembly reassembly;
-    private final JournalReader reader;
-    private final int[] topics;
+    private final ReassemblyBudget reassemblyBudget = new ReassemblyBudget();
+    private final ResumingReader reader;
     private final boolean deliversLocal;
-    final boolean isTailing;
     /**
      * The end position of the journal when the client connected. Messages before this position are delivered with the
      * history flag, which distinguishes them from new messages.
@@ -74,29 +65,28 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     private int writtenCount;
     /** The position at the start of the latest poll. During a poll, the ring does not show what has been consumed. */
     private long pollPosition;
-    private long livePosition = UNDECIDED;
-    private boolean isLiveRequested;
-    private boolean isFinished;
-    private boolean isCatchingUp;
-    private volatile boolean isScanDue = true;
+    /** The reader's position before the latest read. */
+    private long readPosition;
+    /** The end of the journal that the engine had announced when a read last found nothing, or -1. */
+    private long exhaustedEnd = -1;
     private int referenceCount = 1;
 
     JournalReplay(final Path journal, final ClientContext context, final NanoClock clock) throws IOException
     {
-        reassembly = new ReplayReassembly(journal, context.gapHandler(), clock);
-        walker = new DeliveryWalker(ring, context.gapHandler(), null, reassembly.assembler, reassembly, null);
-        topics = context.topicFilter();
+        walker = new DeliveryWalker(ring, context.gapHandler(), null,
+            DeliveryWalker.newAssembler(context.gapHandler(), reassemblyBudget::tryReserve, clock), null);
+        walker.filterTopics(context.topicFilter());
         deliversLocal = context.deliversLocal();
-        isTailing = AttachOptions.tailsJournal(context);
-        reader = JournalReader.open(journal);
+        final JournalReader files = JournalReader.open(journal);
+        reader = new ResumingReader(files);
         try
         {
-            historyEnd = reader.endPosition();
+            historyEnd = files.endPosition();
             switch (context.history().kind())
             {
-                case FROM_POSITION -> reader.seekWithin(context.history().start());
-                case SINCE_TIME -> reader.seekToTime(context.history().start());
-                default -> reader.seekToBeginning();
+                case FROM_POSITION -> files.seekWithin(context.history().start());
+                case SINCE_TIME -> files.seekToTime(context.history().start());
+                default -> files.seekToBeginning();
             }
         }
         catch (final IOException | RuntimeException ex)
@@ -118,92 +108,46 @@ final class JournalReplay implements JournalHandler, AutoCloseable
             }
         }
 
-        return livePosition == UNDECIDED ? reader.position() : Math.min(reader.position(), livePosition);
+        return reader.position();
+    }
+
+    /** Returns true until the client has consumed the records that the journal had when it connected. */
+    boolean isReplaying()
+    {
+        return exhaustedEnd < 0 && position() < historyEnd;
     }
 
     /**
-     * Reads more journal records if the replay buffer is empty. Returns false once the replay has finished and the
-     * client must switch to live delivery.
+     * Delivers up to {@code limit} messages, and returns their number.
+     *
+     * @param journalEnd the end of the journal according to the engine, which may lag behind the files.
      */
-    boolean read(final ClientFile file)
+    int poll(final ControlledMessageHandler handler, final int limit, final long journalEnd)
     {
         pollPosition = position();
-        for (int i = 0; i < MAX_READS_PER_POLL && ring.consumerPosition() == ring.producerPosition(); i++)
+        for (int i = 0; i < MAX_READS_PER_POLL && ring.size() == 0 && hasRecords(journalEnd); i++)
         {
-            if (isFinished || !readNext(file))
-            {
-                return !isFinished;
-            }
+            writtenCount = 0;
+            readPosition = reader.position();
+            exhaustedEnd = read() == 0 ? journalEnd : exhaustedEnd;
         }
 
-        return true;
+        return walker.poll(handler, limit);
     }
 
-    /** Returns true if {@link #read} or the walker can make progress. */
-    boolean hasWork(final ClientFile file)
+    /** Returns true if {@link #poll} can make progress. */
+    boolean hasWork(final long journalEnd)
     {
-        return ring.consumerPosition() != ring.producerPosition() || (isTailing ?
-            isScanDue || isCatchingUp || reader.hasNext() : !isLiveRequested || file.livePosition() != UNDECIDED);
+        return ring.size() > 0 || hasRecords(journalEnd);
     }
 
-    private boolean readNext(final ClientFile file)
+    /** Searching for the next segment is slow and allocates, so it requires evidence that the journal continues. */
+    private boolean hasRecords(final long journalEnd)
     {
-        writtenCount = 0;
-        if (isTailing)
-        {
-            return tail();
-        }
-        if (isLiveRequested && livePosition == UNDECIDED)
-        {
-            livePosition = file.livePosition();
-            if (livePosition == UNDECIDED)
-            {
-                return false;
-            }
-        }
-
-        // If the poll returns no records, the replay has reached the end of the journal and can switch to live
-        // delivery. The switch loses no messages, because the engine writes all earlier messages to the journal before
-        // it starts live delivery.
-        if (poll() == 0 || isLiveRequested && reader.position() >= livePosition)
-        {
-            if (isLiveRequested)
-            {
-                isFinished = true;
-                reassembly.startAt(livePosition);
-            }
-            else
-            {
-                isLiveRequested = true;
-                file.requestLive();
-            }
-        }
-        return true;
+        return reader.hasNext() || journalEnd != exhaustedEnd && reader.position() < Math.max(journalEnd, historyEnd);
     }
 
-    /**
-     * Reads newly appended journal records. While no records are arriving, the directory is checked for a new segment
-     * file only once per client heartbeat, because the check is slow and allocates memory.
-     */
-    private boolean tail()
-    {
-        if (!isScanDue && !isCatchingUp && !reader.hasNext())
-        {
-            return false;
-        }
-
-        isScanDue = false;
-        isCatchingUp = poll() > 0;
-        return isCatchingUp;
-    }
-
-    /** Schedules a scan for new journal segments. Any thread may call this method. */
-    void onHeartbeat()
-    {
-        isScanDue = true;
-    }
-
-    private int poll()
+    private int read()
     {
         try
         {
@@ -224,11 +168,7 @@ final class JournalReplay implements JournalHandler, AutoCloseable
         final int offset,
         final int length)
     {
-        reassembly.startAt(isDeliveredLive(position) ? livePosition : position);
-        final int topic = BatchFlyweight.topic(buffer, offset);
-        final boolean isWanted = (deliversLocal || !isLocal) && !BatchFlyweight.isInternalTopic(topic) &&
-            (topics == null || Arrays.binarySearch(topics, topic) >= 0);
-        if (isWanted && !isDeliveredLive(position))
+        if ((deliversLocal || !isLocal) && !BatchFlyweight.isInternalTopic(BatchFlyweight.topic(buffer, offset)))
         {
             write(
                 position,
@@ -243,39 +183,21 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     @Override
     public void onGap(final long position, final long count, final long timeMs)
     {
-        if (!isDeliveredLive(position))
-        {
-            writeGap(position, 0, 1, count, DeliveryDescriptor.GAP_CAUSE_JOURNAL_FULL);
-        }
+        writeGap(position, 0, 1, count, DeliveryDescriptor.GAP_CAUSE_JOURNAL_FULL);
     }
 
     @Override
     public void onLost(final long position, final long origin, final long first, final long last, final long timeMs)
     {
-        if (!isDeliveredLive(position))
-        {
-            writeGap(position, origin, first, last, DeliveryDescriptor.GAP_CAUSE_LOST);
-        }
+        writeGap(position, origin, first, last, DeliveryDescriptor.GAP_CAUSE_LOST);
     }
 
     @Override
     public void onSkip(final long position, final long nextPosition, final SkipCause cause)
     {
-        if (!isDeliveredLive(position))
-        {
-            reassembly.onSkipReported(nextPosition);
-            writeGap(position, 0, position, nextPosition - 1, cause == SkipCause.REMOVED ?
-                DeliveryDescriptor.GAP_CAUSE_JOURNAL_REMOVED : DeliveryDescriptor.GAP_CAUSE_JOURNAL_CORRUPT);
-        }
-    }
-
-    /**
-     * Returns true if the client receives the record at the given journal position directly from the engine. The
-     * journal replay must skip that record to avoid delivering it twice.
-     */
-    private boolean isDeliveredLive(final long position)
-    {
-        return livePosition != UNDECIDED && position >= livePosition;
+        // The range precedes the read position if it may have had the earlier fragments of a message.
+        writeGap(Math.max(position, readPosition), 0, position, nextPosition - 1, cause == SkipCause.REMOVED ?
+            DeliveryDescriptor.GAP_CAUSE_JOURNAL_REMOVED : DeliveryDescriptor.GAP_CAUSE_JOURNAL_CORRUPT);
     }
 
     private void writeGap(final long position, final long origin, final long first, final long last, final int cause)
@@ -331,7 +253,7 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     {
         if (--referenceCount == 0)
         {
-            reassembly.close();
+            reassemblyBudget.close();
             reader.close();
         }
     }

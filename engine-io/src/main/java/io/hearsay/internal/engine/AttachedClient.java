@@ -23,10 +23,10 @@ final class AttachedClient implements ClientPort
     private boolean isAbandoned;
     private boolean isClosed;
     private boolean hasDoorbell;
-    private boolean isReplaying;
 
     // The state about which the client has been notified.
     private long deliveryPosition;
+    private long journalPosition;
     private long publicationPosition;
     private long tableVersion;
     private long memberCount;
@@ -36,7 +36,6 @@ final class AttachedClient implements ClientPort
     {
         this.wakeups = wakeups;
         this.file = file;
-        isReplaying = file.has(ClientFileDescriptor.FLAG_REPLAYS);
         heartbeat = new HeartbeatMonitor(livenessTimeoutNs, file.heartbeatMs(), nowNs);
     }
 
@@ -56,12 +55,6 @@ final class AttachedClient implements ClientPort
     public RingBuffer delivery()
     {
         return file.delivery();
-    }
-
-    @Override
-    public boolean isOrdered()
-    {
-        return file.has(ClientFileDescriptor.FLAG_ORDERED);
     }
 
     @Override
@@ -89,26 +82,6 @@ final class AttachedClient implements ClientPort
     }
 
     @Override
-    public boolean follows()
-    {
-        return file.has(ClientFileDescriptor.FLAG_FOLLOWS);
-    }
-
-    @Override
-    public boolean isLiveRequested()
-    {
-        return file.isLiveRequested();
-    }
-
-    @Override
-    public void onLive(final long journalPosition)
-    {
-        file.livePosition(journalPosition);
-        isReplaying = false;
-        wake(ClientEvents.DELIVERY);
-    }
-
-    @Override
     public void onSettled(final long confirmed, final long unconfirmed, final int memberCount)
     {
         file.receipts().onSettled(confirmed, unconfirmed, memberCount);
@@ -118,8 +91,10 @@ final class AttachedClient implements ClientPort
     @Override
     public void flush()
     {
+        announceJournal();
+
         // Both positions only grow, so their sum changes whenever either does.
-        final long delivered = file.delivery().producerPosition() + (isReplaying ? wakeups.journalPosition() : 0);
+        final long delivered = file.delivery().producerPosition() + journalPosition;
         final long published = file.publication().consumerPosition();
         final long version = wakeups.tableVersion();
         final long members = wakeups.memberCount();
@@ -136,6 +111,16 @@ final class AttachedClient implements ClientPort
             memberCount = members;
             hasNewReceipts = false;
             wake(events);
+        }
+    }
+
+    /** Tells a client that follows the journal how far it extends, because that may be in the next segment. */
+    private void announceJournal()
+    {
+        if (replays() && journalPosition != wakeups.journalPosition())
+        {
+            journalPosition = wakeups.journalPosition();
+            file.journalPosition(journalPosition);
         }
     }
 
@@ -189,6 +174,7 @@ final class AttachedClient implements ClientPort
     public void onClosed(final int reason)
     {
         isClosed = true;
+        announceJournal();
         // The final reason must be visible to a client that sees the end of the draining.
         file.state(ClientFileDescriptor.STATE_CLOSED, isAbandoned ? ClientPort.CLOSED_TIMED_OUT : reason);
         file.draining(false);

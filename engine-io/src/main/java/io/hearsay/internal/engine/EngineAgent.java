@@ -269,7 +269,6 @@ public final class EngineAgent implements Agent
             counters.set(CounterDescriptor.JOURNAL_SYNC_FAILURES, journal.syncFailureCount());
             counters.set(CounterDescriptor.JOURNAL_SEGMENTS_REMOVED, journal.removedSegmentCount());
             counters.set(CounterDescriptor.JOURNAL_ORIGINS_EVICTED, journal.evictedOriginCount());
-            counters.set(CounterDescriptor.JOURNAL_HOLES_CLOSED, journal.closedHoleCount());
         }
     }
 

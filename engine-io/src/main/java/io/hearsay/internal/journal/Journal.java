@@ -1,13 +1,12 @@
 package io.hearsay.internal.journal;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 import io.hearsay.internal.core.spi.MessageJournal;
-import io.hearsay.internal.core.spi.MessageJournal.RangeHandler;
 import io.hearsay.internal.core.spi.MessageJournal.ReadHandler;
-import io.hearsay.internal.core.spi.MessageJournal.StartHandler;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.host.Disk;
 import io.hearsay.internal.host.Host;
@@ -35,7 +34,7 @@ public final class Journal implements MessageJournal, AutoCloseable
     private final DirectoryLock directory;
     private final Disk disk;
     private final DamageReport damage;
-    private final RangeTable history;
+    private final StreamTable<StreamState> history;
     private final StoredOrigins stored;
     private final RemovalNotices notices;
     private final ReadRequests readRequests = new ReadRequests();
@@ -59,7 +58,7 @@ public final class Journal implements MessageJournal, AutoCloseable
     {
         this.directory = directory;
         damage = new DamageReport(context.errorHandler());
-        history = new RangeTable(context.limits().maxOrigins(), context.limits().maxRanges());
+        history = new StreamTable<>(context.limits().maxOrigins(), StreamState::new);
         stored = new StoredOrigins(context.limits().maxOrigins());
         notices = new RemovalNotices(stored);
         final Recovery recovery = Recovery.run(context, history, damage);
@@ -165,29 +164,9 @@ public final class Journal implements MessageJournal, AutoCloseable
     }
 
     @Override
-    public void restore(final RangeHandler handler)
+    public List<StreamPosition> restore()
     {
-        history.forEach(handler);
-    }
-
-    @Override
-    public void restoreStarts(final StartHandler handler)
-    {
-        history.forEachStart(handler);
-    }
-
-    @Override
-    public long restoreLastAppendMs(final long origin)
-    {
-        final OriginRanges ranges = history.get(origin);
-        return ranges == null ? Long.MAX_VALUE : ranges.lastMs();
-    }
-
-    @Override
-    public long restoreLostUpTo(final long origin)
-    {
-        final OriginRanges ranges = history.get(origin);
-        return ranges == null ? 0 : ranges.lostUpTo();
+        return history.byAge().stream().map(StreamState::position).toList();
     }
 
     @Override
@@ -205,7 +184,7 @@ public final class Journal implements MessageJournal, AutoCloseable
         stream.putLong(RecordDescriptor.LOST_LAST_OFFSET, last);
         final byte flags = isFinal ? RecordDescriptor.FINAL : 0;
         return !isFailed &&
-            writer.append(RecordDescriptor.LOST, flags, timeMs, stream, 0, RecordDescriptor.LOST_LENGTH) != FULL;
+            writer.append(RecordDescriptor.LOST, flags, timeMs, stream, 0, RecordDescriptor.LOST_LENGTH, 0) != FULL;
     }
 
     @Override
@@ -228,7 +207,7 @@ public final class Journal implements MessageJournal, AutoCloseable
 
         stream.putLong(RecordDescriptor.STREAM_ORIGIN_OFFSET, origin);
         stream.putLong(RecordDescriptor.STREAM_SEQUENCE_OFFSET, sequence);
-        return writer.append(kind, (byte)0, timeMs, stream, 0, RecordDescriptor.STREAM_LENGTH) != FULL;
+        return writer.append(kind, (byte)0, timeMs, stream, 0, RecordDescriptor.STREAM_LENGTH, 0) != FULL;
     }
 
     @Override
@@ -247,8 +226,12 @@ public final class Journal implements MessageJournal, AutoCloseable
             return FULL;
         }
 
-        final long position = writer.append(
-            RecordDescriptor.BATCH, isLocal ? RecordDescriptor.LOCAL : 0, timeMs, buffer, offset, length);
+        final long origin = BatchFlyweight.origin(buffer, offset);
+        final long message = BatchFragments.firstMessage(buffer, offset);
+        final int flags = (isLocal ? RecordDescriptor.LOCAL : 0) | (message == 0 ? 0 : RecordDescriptor.FRAGMENTS);
+        final long messagePosition = message == 0 ? 0 : stored.messagePosition(origin, message);
+        final long position =
+            writer.append(RecordDescriptor.BATCH, (byte)flags, timeMs, buffer, offset, length, messagePosition);
         if (isSyncedPerBatch || writer.wantsNext())
         {
             signal.signal();
@@ -256,8 +239,12 @@ public final class Journal implements MessageJournal, AutoCloseable
         if (position != FULL)
         {
             final long first = BatchFlyweight.firstSequence(buffer, offset);
-            stored.onStored(
-                BatchFlyweight.origin(buffer, offset), first, first + BatchFlyweight.count(buffer, offset) - 1);
+            stored.onStored(origin, first, first + BatchFlyweight.count(buffer, offset) - 1);
+            final long lastMessage = message == 0 ? 0 : BatchFragments.lastMessage(buffer, offset);
+            if (lastMessage >= first)
+            {
+                stored.onMessageBegun(origin, lastMessage, writer.recordPosition());
+            }
         }
 
         return position;
@@ -272,7 +259,7 @@ public final class Journal implements MessageJournal, AutoCloseable
         }
 
         gap.putLong(0, count);
-        return writer.append(RecordDescriptor.GAP, (byte)0, timeMs, gap, 0, RecordDescriptor.GAP_LENGTH);
+        return writer.append(RecordDescriptor.GAP, (byte)0, timeMs, gap, 0, RecordDescriptor.GAP_LENGTH, 0);
     }
 
     /** Returns true if an error has terminated the maintenance thread. Thread-safe. */
@@ -353,22 +340,12 @@ public final class Journal implements MessageJournal, AutoCloseable
     }
 
     /**
-     * Returns the number of origins (publishing nodes) that have been evicted from the deduplication history since
-     * startup. That history is used to recognize duplicate messages after a restart. Thread-safe.
+     * Returns the number of origins (publishing nodes) whose stream positions have been evicted since startup.
+     * Thread-safe.
      */
     public long evictedOriginCount()
     {
         return history.evictedCount();
-    }
-
-    /**
-     * Returns how many times the journal has merged two ranges of received sequence numbers to stay within
-     * {@link JournalContext#maxRanges}. After a merge, the journal treats the missing messages between the two ranges
-     * as received. Thread-safe.
-     */
-    public long closedHoleCount()
-    {
-        return history.closedHoleCount();
     }
 
     /**

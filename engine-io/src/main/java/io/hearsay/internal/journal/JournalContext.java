@@ -3,7 +3,6 @@ package io.hearsay.internal.journal;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
-import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.host.Disk;
 import io.hearsay.internal.host.Host;
 import org.agrona.ErrorHandler;
@@ -34,17 +33,13 @@ public record JournalContext(
      * @param retainedLength the total length in bytes above which the oldest segment is removed. The active segment
      *     and the preallocated next segment count toward the total, but are never removed.
      * @param retainedMs     how long a segment is retained after its newest record was appended.
-     * @param maxOrigins     the number of origins (publishing nodes) whose received sequence numbers the journal
+     * @param maxOrigins     the number of origins (publishing nodes) whose stream positions the journal
      *     remembers. Beyond this limit, the least recently active origin is evicted. Duplicates of that origin's
      *     messages may then go undetected after a restart.
-     * @param maxRanges      the number of ranges of received sequence numbers per origin. Beyond this limit, the two
-     *     lowest ranges are merged, which marks the missing messages between them as received. The engine keeps fewer
-     *     holes open than {@link MessageJournal#MAX_RESTORED_RANGES}, so those messages have been declared lost.
      */
-    public record Limits(int segmentLength, long retainedLength, long retainedMs, int maxOrigins, int maxRanges)
+    public record Limits(int segmentLength, long retainedLength, long retainedMs, int maxOrigins)
     {
         private static final int MAX_MAX_ORIGINS = 1024 * 1024;
-        private static final int MAX_MAX_RANGES = 64 * 1024;
 
         public Limits
         {
@@ -55,8 +50,6 @@ public record JournalContext(
             require(retainedMs > 0, "retainedMs must be positive, but was " + retainedMs);
             require(maxOrigins >= 1 && maxOrigins <= MAX_MAX_ORIGINS,
                 "maxOrigins must be from 1 to " + MAX_MAX_ORIGINS + ", but was " + maxOrigins);
-            require(maxRanges >= 1 && maxRanges <= MAX_MAX_RANGES,
-                "maxRanges must be from 1 to " + MAX_MAX_RANGES + ", but was " + maxRanges);
         }
     }
 

@@ -88,7 +88,7 @@ public final class JournalInspector
                 final StoredSegment indexed = readIndex(file.getKey());
                 final boolean isScanned = indexed == null || isEachRead;
                 final StoredSegment found = isScanned ? new StoredSegment(
-                    segment.path(), segment.firstPosition(), segment.length(), new RangeTable(MAX_ORIGINS, 1)) :
+                    segment.path(), segment.firstPosition(), segment.length(), MAX_ORIGINS) :
                     indexed;
                 final int end = isScanned ? scan(segment, found) : RecordCursor.END;
                 if (end == RecordCursor.REMOVED)
@@ -159,7 +159,7 @@ public final class JournalInspector
     }
 
     private static SegmentSummary summary(
-        final StoredSegment segment, final long fileLength, final int end, final long damageCount) throws IOException
+        final StoredSegment segment, final long fileLength, final int end, final long damageCount)
     {
         final boolean isOpen = end == RecordCursor.OPEN || end == RecordCursor.TORN;
         return new SegmentSummary(

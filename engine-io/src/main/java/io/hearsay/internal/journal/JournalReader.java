@@ -26,6 +26,7 @@ public final class JournalReader implements AutoCloseable
     private SegmentMemory memory;
     private long position;
     private boolean isAtRecord;
+    private boolean isUnread;
     private long fromMs = Long.MIN_VALUE;
 
     private JournalReader(final Path directory)
@@ -40,6 +41,12 @@ public final class JournalReader implements AutoCloseable
         final JournalReader reader = new JournalReader(directory);
         reader.seekToBeginning();
         return reader;
+    }
+
+    /** Creates another reader of the same journal, at position 0. */
+    JournalReader newReader()
+    {
+        return new JournalReader(directory);
     }
 
     public void seekToBeginning() throws IOException
@@ -213,7 +220,8 @@ public final class JournalReader implements AutoCloseable
     public int poll(final JournalHandler handler, final int limit) throws IOException
     {
         int count = 0;
-        while (count < limit && (memory != null || enter(handler)))
+        isUnread = false;
+        while (count < limit && !isUnread && (memory != null || enter(handler)))
         {
             final int result = cursor.next();
             if (result == RecordCursor.REMOVED)
@@ -230,7 +238,8 @@ public final class JournalReader implements AutoCloseable
             }
             else if (isOpen(result))
             {
-                if (!hasWriterMovedOn())
+                // Listing the directory is slow, so a reader that follows the writer avoids it.
+                if (count > 0 || !hasWriterMovedOn())
                 {
                     return count;
                 }
@@ -254,6 +263,20 @@ public final class JournalReader implements AutoCloseable
         }
 
         return count;
+    }
+
+    /** Returns {@link RecordCursor#messagePosition()} for the batch that is being handled. */
+    long messagePosition()
+    {
+        return cursor.messagePosition();
+    }
+
+    /** Ends the current poll, and lets the next one repeat the batch that is being handled at the given position. */
+    void unread(final long batchPosition)
+    {
+        cursor.moveTo(cursor.offset());
+        position = batchPosition;
+        isUnread = true;
     }
 
     private static boolean isOpen(final int result)

@@ -2,7 +2,6 @@ package io.hearsay.internal.journal;
 
 import java.io.IOException;
 
-import io.hearsay.internal.core.ids.SecretHash;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.MessageHandler;
 import org.agrona.concurrent.ringbuffer.OneToOneRingBuffer;
@@ -10,16 +9,16 @@ import org.agrona.concurrent.ringbuffer.RingBuffer;
 
 /**
  * Serves requests to read a range of one publisher's messages from the journal. The journal's maintenance thread
- * processes one request at a time, in small steps. Each journal segment has an index that shows how many of the
- * requested messages the segment contains. The scan of a segment stops once all of those messages are found.
+ * processes one request at a time, in small steps. The index of a segment shows whether it has requested
+ * messages. A stream is stored in order, so the scan of a segment stops at the end of the range.
  * <p>
- * A peer that has lost packets requests many short ranges, which may be stored in any order. A {@link ZoneMap} for each
- * publisher and segment therefore lets later scans skip most of the records that an earlier scan has read.
+ * A peer that catches up requests many short ranges. Each scan therefore leaves a bookmark at the first batch that it
+ * finds, and a later scan starts at the closest bookmark.
  */
 final class RangeScan
 {
     private static final int MAX_STEP_LENGTH = 1024 * 1024;
-    private static final int MAX_ZONE_MAPS = 1_024;
+    private static final int BOOKMARK_COUNT = 1_024;
     private static final long NONE = -1;
 
     private final OneToOneRingBuffer requestRing;
@@ -28,20 +27,24 @@ final class RangeScan
     private final DamageReport damage;
     private final MessageHandler handler = this::onRequest;
     private final RecordCursor cursor = new RecordCursor();
-    /** A direct-mapped cache, whose entries are created on first use. */
-    private final ZoneMap[] zoneMaps = new ZoneMap[MAX_ZONE_MAPS];
+    private final long[] bookmarkOrigins = new long[BOOKMARK_COUNT];
+    private final long[] bookmarkSequences = new long[BOOKMARK_COUNT];
+    private final long[] bookmarkPositions = new long[BOOKMARK_COUNT];
+    private int nextBookmark;
 
     private boolean isOpen;
     private long token;
     private long origin;
-    private long first;
+    /** The sequence number up to which the request has been answered. */
+    private long sent;
     private long last;
     private long searchedTo;
     private StoredSegment segment;
     private SegmentMemory mapped;
     private StoredSegment mappedSegment;
-    private long missing;
-    private ZoneMap zoneMap;
+    /** The last requested sequence number in the segment. */
+    private long segmentLast;
+    private boolean needsBookmark;
     private boolean isBatchPending;
 
     RangeScan(final ReadRequests requests, final SegmentCatalog catalog, final DamageReport damage)
@@ -68,7 +71,7 @@ final class RangeScan
     {
         token = buffer.getLong(offset + ReadRequests.TOKEN_OFFSET);
         origin = buffer.getLong(offset + ReadRequests.ORIGIN_OFFSET);
-        first = buffer.getLong(offset + ReadRequests.FIRST_OFFSET);
+        sent = buffer.getLong(offset + ReadRequests.FIRST_OFFSET) - 1;
         last = buffer.getLong(offset + ReadRequests.LAST_OFFSET);
         searchedTo = NONE;
         segment = null;
@@ -99,7 +102,7 @@ final class RangeScan
                 return MAX_STEP_LENGTH - budget;
             }
             budget -= cursor.length();
-            if (missing <= 0)
+            if (sent >= segmentLast)
             {
                 leaveSegment();
             }
@@ -115,8 +118,8 @@ final class RangeScan
             if (candidate.firstPosition > searchedTo)
             {
                 searchedTo = candidate.firstPosition;
-                missing = countIn(candidate);
-                if (missing > 0 && enter(candidate))
+                segmentLast = Math.min(last, lastIn(candidate));
+                if (segmentLast > Math.max(0, sent) && enter(candidate))
                 {
                     return true;
                 }
@@ -126,11 +129,11 @@ final class RangeScan
         return false;
     }
 
-    private long countIn(final StoredSegment candidate)
+    private long lastIn(final StoredSegment candidate)
     {
         try
         {
-            return candidate.countWithin(origin, first, last);
+            return candidate.lastIfOverlapping(origin, sent + 1, last);
         }
         catch (final IOException ex)
         {
@@ -148,17 +151,17 @@ final class RangeScan
         }
 
         segment = candidate;
-        final int slot = (int)SecretHash.mix(SecretHash.mix(origin) + candidate.firstPosition) & MAX_ZONE_MAPS - 1;
-        if (zoneMaps[slot] == null)
+        long from = candidate.firstPosition + SegmentDescriptor.HEADER_LENGTH;
+        for (int i = 0; i < BOOKMARK_COUNT; i++)
         {
-            zoneMaps[slot] = new ZoneMap();
+            if (bookmarkOrigins[i] == origin && bookmarkSequences[i] <= sent + 1 &&
+                bookmarkPositions[i] < candidate.endPosition())
+            {
+                from = Math.max(from, bookmarkPositions[i]);
+            }
         }
-        zoneMap = zoneMaps[slot];
-        if (!zoneMap.describes(candidate.firstPosition, origin))
-        {
-            zoneMap.reset(candidate.firstPosition, memory.buffer.capacity(), origin);
-        }
-        cursor.wrap(memory, candidate.firstPosition, SegmentDescriptor.HEADER_LENGTH);
+        needsBookmark = true;
+        cursor.wrap(memory, candidate.firstPosition, (int)(from - candidate.firstPosition));
         return true;
     }
 
@@ -187,26 +190,26 @@ final class RangeScan
         }
     }
 
-    /** Advances to the next record that may have requested messages. Returns false at the end of the segment. */
+    /** Advances to the next record. Returns false at the end of the segment or the range. */
     private boolean find()
     {
-        cursor.moveTo(zoneMap.skip(cursor.nextOffset(), first, last));
         final int result = cursor.nextPosition() < segment.endPosition() ? cursor.next() : RecordCursor.END;
-        if (result != RecordCursor.RECORD && result != RecordCursor.CORRUPT)
+        if (result != RecordCursor.RECORD || cursor.kind() != RecordDescriptor.BATCH || cursor.origin() != origin ||
+            cursor.lastSequence() <= sent)
         {
-            return false;
+            return result == RecordCursor.RECORD || result == RecordCursor.CORRUPT;
         }
 
-        final boolean isFromOrigin =
-            result == RecordCursor.RECORD && cursor.kind() == RecordDescriptor.BATCH && cursor.origin() == origin;
-        final long recordFirst = isFromOrigin ? cursor.firstSequence() : Long.MAX_VALUE;
-        final long recordLast = isFromOrigin ? cursor.lastSequence() : 0;
-        if (cursor.offset() == zoneMap.endOffset())
+        if (needsBookmark)
         {
-            zoneMap.add(cursor.nextOffset(), recordFirst, recordLast);
+            needsBookmark = false;
+            bookmarkOrigins[nextBookmark] = origin;
+            bookmarkSequences[nextBookmark] = Math.min(sent + 1, cursor.firstSequence());
+            bookmarkPositions[nextBookmark] = cursor.position();
+            nextBookmark = (nextBookmark + 1) % BOOKMARK_COUNT;
         }
-        isBatchPending = isFromOrigin && recordFirst <= last && recordLast >= first;
-        return true;
+        isBatchPending = cursor.firstSequence() <= last;
+        return isBatchPending;
     }
 
     private boolean sendBatch()
@@ -221,7 +224,7 @@ final class RangeScan
         responseRing.buffer().putLong(index + ReadRequests.TOKEN_OFFSET, token);
         responseRing.buffer().putBytes(index + ReadRequests.BATCH_OFFSET, cursor.buffer(), cursor.bodyOffset(), length);
         responseRing.commit(index);
-        missing -= Math.min(last, cursor.lastSequence()) - Math.max(first, cursor.firstSequence()) + 1;
+        sent = cursor.lastSequence();
         isBatchPending = false;
         return true;
     }

@@ -140,8 +140,8 @@ final class RecordCursor
     }
 
     /**
-     * Works like {@link #next}, but reads only the headers and skips the checksum. Use this only for records that this
-     * process has written.
+     * Works like {@link #next}, but skips the checksum, and the entries of a batch without fragments. Use this only for
+     * records that this process has written.
      */
     int nextHeader()
     {
@@ -152,15 +152,12 @@ final class RecordCursor
         }
 
         image.copyFrom(segment, offset, Math.min(length, PREFIX_LENGTH));
-        if (kind() == RecordDescriptor.END)
+        if (kind() != RecordDescriptor.BATCH || hasFragments())
         {
-            return END;
+            image.copyFrom(segment, offset, length);
+            return contents();
         }
-        if (isStreamPosition())
-        {
-            return contents(); // The copied prefix includes the whole body of such a record.
-        }
-        return kind() == RecordDescriptor.BATCH && length < PREFIX_LENGTH ? CORRUPT : RECORD;
+        return length < PREFIX_LENGTH ? CORRUPT : RECORD;
     }
 
     /**
@@ -193,8 +190,8 @@ final class RecordCursor
         switch (kind())
         {
             case RecordDescriptor.BATCH:
-                final int end = PacketValidator.endOfBatch(record, RecordDescriptor.BODY_OFFSET, length, length);
-                return end == length ? RECORD : CORRUPT;
+                final int end = bodyOffset() + bodyLength();
+                return PacketValidator.endOfBatch(record, bodyOffset(), end, end) == end ? RECORD : CORRUPT;
 
             case RecordDescriptor.GAP:
                 return bodyLength() == RecordDescriptor.GAP_LENGTH && gapCount() > 0 ? RECORD : CORRUPT;
@@ -217,7 +214,7 @@ final class RecordCursor
 
     /**
      * Returns a copy of the current record that is valid until the cursor advances. After {@link #nextHeader}, the copy
-     * contains only the headers.
+     * may contain only the headers.
      */
     UnsafeBuffer buffer()
     {
@@ -290,9 +287,23 @@ final class RecordCursor
         return record.getLong(RecordDescriptor.TIME_OFFSET);
     }
 
+    /** Returns the length of the body, excluding the position that follows a batch with fragments. */
     int bodyLength()
     {
-        return length - RecordDescriptor.BODY_OFFSET;
+        return length - RecordDescriptor.BODY_OFFSET - (hasFragments() ? Long.BYTES : 0);
+    }
+
+    boolean hasFragments()
+    {
+        return kind() == RecordDescriptor.BATCH &&
+            (record.getByte(RecordDescriptor.FLAGS_OFFSET) & RecordDescriptor.FRAGMENTS) != 0;
+    }
+
+    /** Returns the position of the record that begins the message of a batch's first fragment, or of this record. */
+    long messagePosition()
+    {
+        final long stored = hasFragments() ? record.getLong(length - Long.BYTES) : 0;
+        return stored > 0 && stored < position() && stored % RecordDescriptor.ALIGNMENT == 0 ? stored : position();
     }
 
     /** Returns true if the current record is a batch that has an entry with the given zero-based index. */
@@ -304,6 +315,7 @@ final class RecordCursor
     /** Removes some of the leading entries, and any authenticator, from the copy of the current batch. */
     void removeEntries(final int count)
     {
+        final long messagePosition = messagePosition();
         final int batch = bodyOffset();
         final int entries = batch + BatchFlyweight.HEADER_LENGTH;
         final int remaining = BatchFlyweight.count(record, batch) - count;
@@ -313,6 +325,11 @@ final class RecordCursor
         BatchFlyweight.copyHeader(record, batch, record, batch, origin(), firstSequence() + count, remaining);
         BatchFlyweight.hasAuthenticator(record, batch, false);
         length = entries + remainingLength;
+        if (hasFragments())
+        {
+            record.putLong(length, messagePosition);
+            length += Long.BYTES;
+        }
     }
 
     long gapCount()

@@ -57,6 +57,12 @@ final class RecordDescriptor
     /** Flag of a {@link #LOST} record whose messages the node no longer accepts. */
     static final byte FINAL = 2;
 
+    /**
+     * Flag of a batch that has fragments. The batch is followed by the position of the earlier record that begins the
+     * message of its first fragment, or by 0 if there is no such record.
+     */
+    static final byte FRAGMENTS = 4;
+
     static final int ALIGNMENT = 8;
     static final int LENGTH_OFFSET = 0;
     static final int CRC_OFFSET = LENGTH_OFFSET + Integer.BYTES;
@@ -72,7 +78,7 @@ final class RecordDescriptor
     static final int LOST_LAST_OFFSET = STREAM_LENGTH;
     static final int LOST_LENGTH = LOST_LAST_OFFSET + Long.BYTES;
     static final int MAX_BODY_LENGTH = PacketFlyweight.MAX_PACKET_LENGTH;
-    static final int MAX_LENGTH = BODY_OFFSET + MAX_BODY_LENGTH;
+    static final int MAX_LENGTH = BODY_OFFSET + MAX_BODY_LENGTH + Long.BYTES;
 
     /**
      * The length in bytes of the smallest journal record. If a segment has fewer bytes left, the END record that

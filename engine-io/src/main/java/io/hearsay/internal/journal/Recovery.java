@@ -21,7 +21,7 @@ final class Recovery
 {
     private final DamageReport damage;
     private final SegmentScan scan;
-    private final RangeTable history;
+    private final StreamTable<StreamState> history;
     private final Disk disk;
     private final boolean isForced;
     /** The journal segments found during recovery, oldest first. The last segment may be open for appending. */
@@ -30,7 +30,7 @@ final class Recovery
     private final TreeMap<Long, Path> indexes;
     private long nextFirst;
 
-    private Recovery(final JournalContext context, final RangeTable history, final DamageReport damage)
+    private Recovery(final JournalContext context, final StreamTable<StreamState> history, final DamageReport damage)
         throws IOException
     {
         final Path directory = context.directory();
@@ -44,10 +44,9 @@ final class Recovery
     }
 
     /**
-     * Recovers the journal at startup. Also collects the sequence numbers of the messages journaled before the restart,
-     * so that this node can detect duplicates.
+     * Recovers the journal at startup. Also restores the state of each stream.
      */
-    static Recovery run(final JournalContext context, final RangeTable history, final DamageReport damage)
+    static Recovery run(final JournalContext context, final StreamTable<StreamState> history, final DamageReport damage)
         throws IOException
     {
         final Recovery recovery = new Recovery(context, history, damage);
@@ -61,8 +60,8 @@ final class Recovery
     }
 
     /**
-     * Loads the ranges of previously received sequence numbers from the newest valid index file. Returns the start
-     * position of the segment that this index describes, or -1 if there is no valid index.
+     * Loads the state of each stream from the newest valid index file. Returns the start position of the segment that
+     * this index describes, or -1 if there is no valid index.
      */
     private long readHistory() throws IOException
     {
@@ -72,7 +71,6 @@ final class Recovery
             {
                 final StoredSegment segment = SegmentIndex.read(index.getValue(), index.getKey());
                 segment.index().readHistory(history);
-                history.byAge().forEach(ranges -> ranges.onAppended(segment.lastMs()));
                 nextFirst = segment.nextPosition();
                 return segment.firstPosition;
             }
@@ -146,7 +144,7 @@ final class Recovery
     {
         final long length = Files.isRegularFile(path, NOFOLLOW_LINKS) ? Files.size(path) : 0;
         final StoredSegment segment =
-            new StoredSegment(path, first, (int)Math.min(length, SegmentDescriptor.MAX_LENGTH), history.emptyCopy());
+            new StoredSegment(path, first, (int)Math.min(length, SegmentDescriptor.MAX_LENGTH), history.capacity());
         segment.lastMs(Files.getLastModifiedTime(path, NOFOLLOW_LINKS).toMillis());
         segment.isReadable(false);
         // The length of the unreadable segment is unknown. Assume the maximum length, so that the positions of a new
@@ -188,7 +186,7 @@ final class Recovery
     private void scan(final SegmentFile file, final boolean isAfterHistory) throws IOException
     {
         final StoredSegment segment =
-            new StoredSegment(file.path(), file.firstPosition(), file.length(), history.emptyCopy());
+            new StoredSegment(file.path(), file.firstPosition(), file.length(), history.capacity());
         final int end;
         try (SegmentMemory memory = file.mapReadOnly())
         {

@@ -10,13 +10,13 @@ import java.util.TreeMap;
 
 /**
  * Tracks the journal segments on disk, writes their indexes and applies the retention policy. The index of the most
- * recently removed segment is kept. It tells a reader which messages may have been removed, and it may be the only
- * record of the sequence numbers received so far, which are needed to detect duplicates after a restart.
+ * recently removed segment is kept. It may be the only record of the positions at which the streams resume after a
+ * restart.
  */
 final class SegmentCatalog
 {
     private final JournalContext context;
-    private final RangeTable history;
+    private final StreamTable<StreamState> history;
     final ArrayDeque<StoredSegment> segments;
     /** The newest segments, which are still mapped or not yet synced to disk. */
     final ArrayList<StoredSegment> pending = new ArrayList<>();
@@ -29,7 +29,10 @@ final class SegmentCatalog
     private boolean isIndexFailing;
 
     SegmentCatalog(
-        final JournalContext context, final Recovery recovery, final RangeTable history, final RemovalNotices notices)
+        final JournalContext context,
+        final Recovery recovery,
+        final StreamTable<StreamState> history,
+        final RemovalNotices notices)
     {
         spare = new SpareFile(context.limits().segmentLength());
         this.context = context;
@@ -78,7 +81,7 @@ final class SegmentCatalog
     void add(final ActiveSegment active)
     {
         final StoredSegment segment =
-            new StoredSegment(active.path, active.firstPosition, active.length, history.emptyCopy());
+            new StoredSegment(active.path, active.firstPosition, active.length, history.capacity());
         segment.active(active);
         pending.add(segment);
         segments.addLast(segment);

@@ -16,8 +16,8 @@ final class SegmentScan
     }
 
     /**
-     * Validates the records of a journal segment. If {@code history} is not null, adds the records' sequence number
-     * ranges to it for duplicate detection. The possible results are:
+     * Validates the records of a journal segment. If {@code history} is not null, applies the records to the
+     * state of their streams. The possible results are:
      * <ul>
      * <li>{@link RecordCursor#END}: the segment is complete.</li>
      * <li>{@link RecordCursor#OPEN}: only zeros follow the last record.</li>
@@ -29,7 +29,7 @@ final class SegmentScan
      *
      * @return the result code.
      */
-    int scan(final SegmentMemory memory, final StoredSegment segment, final RangeTable history)
+    int scan(final SegmentMemory memory, final StoredSegment segment, final StreamTable<StreamState> history)
     {
         cursor.wrap(memory, segment.firstPosition, SegmentDescriptor.HEADER_LENGTH);
         try
@@ -69,7 +69,7 @@ final class SegmentScan
         }
     }
 
-    private int walk(final StoredSegment segment, final RangeTable history)
+    private int walk(final StoredSegment segment, final StreamTable<StreamState> history)
     {
         int result = cursor.next();
         while (result == RecordCursor.RECORD || result == RecordCursor.CORRUPT)

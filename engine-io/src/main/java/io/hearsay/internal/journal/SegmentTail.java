@@ -8,12 +8,12 @@ final class SegmentTail
 {
     private static final int MAX_STEP_LENGTH = 16 * 1024 * 1024;
 
-    private final RangeTable history;
+    private final StreamTable<StreamState> history;
     private final DamageReport damage;
     private final RecordCursor cursor = new RecordCursor();
     private StoredSegment segment;
 
-    SegmentTail(final RangeTable history, final DamageReport damage)
+    SegmentTail(final StreamTable<StreamState> history, final DamageReport damage)
     {
         this.history = history;
         this.damage = damage;

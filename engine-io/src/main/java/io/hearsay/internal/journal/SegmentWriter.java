@@ -17,6 +17,7 @@ final class SegmentWriter
     private final RecordImage image = new RecordImage();
     private ActiveSegment active;
     private long position;
+    private long recordPosition;
     private long backPressureCount;
 
     /** Is true once a record did not fit. Accepting smaller ones would make a full disk appear to have recovered. */
@@ -73,15 +74,22 @@ final class SegmentWriter
         return backPressureCount;
     }
 
+    /**
+     * Appends a record, and returns the position after it or {@link MessageJournal#FULL}.
+     *
+     * @param messagePosition follows the body if the flags include {@link RecordDescriptor#FRAGMENTS}.
+     */
     long append(
         final byte kind,
         final byte flags,
         final long timeMs,
         final DirectBuffer body,
         final int bodyOffset,
-        final int bodyLength)
+        final int bodyLength,
+        final long messagePosition)
     {
-        final int length = RecordDescriptor.BODY_OFFSET + bodyLength;
+        final int bodyEnd = RecordDescriptor.BODY_OFFSET + bodyLength;
+        final int length = bodyEnd + ((flags & RecordDescriptor.FRAGMENTS) == 0 ? 0 : Long.BYTES);
         final int alignedLength = RecordDescriptor.align(length);
         if (active != null && active.isLost())
         {
@@ -97,7 +105,15 @@ final class SegmentWriter
         }
 
         image.buffer.putBytes(RecordDescriptor.BODY_OFFSET, body, bodyOffset, bodyLength);
+        image.buffer.putLong(bodyEnd, messagePosition);
+        recordPosition = active.endPosition();
         return commit(length, kind, flags, timeMs);
+    }
+
+    /** Returns the position at which the most recently appended record starts. */
+    long recordPosition()
+    {
+        return recordPosition;
     }
 
     /**

@@ -6,8 +6,8 @@ import io.hearsay.internal.core.ids.SecretHash;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
- * Tracks, for each publisher, the lowest sequence number that is still in the journal. The agent thread can thus check
- * without I/O whether a message is available.
+ * Tracks, for each publisher, the lowest sequence number that is still in the journal, and where its latest fragmented
+ * message begins. The agent thread can thus look up both without I/O.
  * <p>
  * The number of tracked publishers is limited. At the limit, the least recently updated publisher is evicted, and its
  * messages are then reported as unavailable. This class is confined to the agent thread, and does not allocate after
@@ -23,6 +23,8 @@ final class StoredOrigins
     private final long[] lowest;
     private final long[] highest;
     private final long[] removed;
+    private final long[] messages;
+    private final long[] messagePositions;
     private final int[] older;
     private final int[] newer;
     private int count;
@@ -40,6 +42,8 @@ final class StoredOrigins
         lowest = new long[capacity];
         highest = new long[capacity];
         removed = new long[capacity];
+        messages = new long[capacity];
+        messagePositions = new long[capacity];
         older = new int[capacity + 1];
         newer = new int[capacity + 1];
         sentinel = capacity;
@@ -47,45 +51,48 @@ final class StoredOrigins
         newer[sentinel] = sentinel;
     }
 
-    /**
-     * Determines at startup which messages are still in the journal. A message counts as removed if {@code history}
-     * lists it as received but no segment contains it. The segments must be ordered oldest first.
-     */
-    void restore(final Iterable<StoredSegment> segments, final RangeTable history) throws IOException
+    /** Determines at startup which messages of the known streams are still in the journal. */
+    void restore(final Iterable<StoredSegment> segments, final StreamTable<StreamState> history) throws IOException
     {
-        final RangeTable union = history.emptyCopy();
+        history.byAge().forEach(stream ->
+            onMessageBegun(stream.origin, stream.incompleteFrom(), stream.incompletePosition()));
         for (final StoredSegment segment : segments)
         {
-            segment.forEach((origin, first, last) ->
+            segment.forEach(range ->
             {
-                if (history.get(origin) != null)
+                final int slot = (int)slots.get(SecretHash.mix(range.origin));
+                if (slot != NONE)
                 {
-                    union.add(origin, first, last);
+                    include(slot, range.first(), range.last());
                 }
             });
-        }
-        for (final OriginRanges known : history.byAge())
-        {
-            final OriginRanges ranges = union.get(known.origin);
-            if (ranges != null)
-            {
-                onStored(ranges.origin, ranges.first(0), ranges.highest());
-                onRemoved(ranges.origin, known.highestNotIn(ranges));
-            }
         }
     }
 
     void onStored(final long origin, final long first, final long last)
     {
+        include(slotOf(origin), first, last);
+    }
+
+    private void include(final int slot, final long first, final long last)
+    {
+        lowest[slot] = Math.min(lowest[slot], first);
+        highest[slot] = Math.max(highest[slot], last);
+    }
+
+    /** Records the sequence number and the record position of the latest first fragment of a stream. */
+    void onMessageBegun(final long origin, final long sequence, final long position)
+    {
         final int slot = slotOf(origin);
-        if (lowest[slot] > first)
-        {
-            lowest[slot] = first;
-        }
-        if (highest[slot] < last)
-        {
-            highest[slot] = last;
-        }
+        messages[slot] = sequence;
+        messagePositions[slot] = position;
+    }
+
+    /** Returns the position of the record that has a message's first fragment, or 0 if it has not been appended. */
+    long messagePosition(final long origin, final long sequence)
+    {
+        final int slot = (int)slots.get(SecretHash.mix(origin));
+        return slot != NONE && messages[slot] == sequence ? messagePositions[slot] : 0;
     }
 
     /**
@@ -133,6 +140,7 @@ final class StoredOrigins
             lowest[slot] = Long.MAX_VALUE;
             highest[slot] = 0;
             removed[slot] = 0;
+            messages[slot] = 0;
         }
         else
         {

@@ -2,8 +2,7 @@ package io.hearsay.internal.journal;
 
 import java.io.IOException;
 import java.nio.file.Path;
-
-import io.hearsay.internal.core.spi.MessageJournal.RangeHandler;
+import java.util.function.Consumer;
 
 /**
  * The in-memory metadata of a segment on disk. Confined to the maintenance thread.
@@ -17,7 +16,7 @@ final class StoredSegment
      * The sequence number ranges of the messages in this journal segment, or null once the ranges have been written to
      * the segment's index file.
      */
-    private RangeTable ranges;
+    private StreamTable<StoredRange> ranges;
     /** The segment's index, or null until the segment is complete and indexed. */
     private SegmentIndex index;
     /**
@@ -40,20 +39,17 @@ final class StoredSegment
     private long lastMs;
     private long recordCount;
 
-    /**
-     * Creates the metadata of an empty journal segment. Until the segment's index file is written, {@code ranges}
-     * tracks the sequence numbers of the messages in the segment.
-     */
-    StoredSegment(final Path path, final long firstPosition, final int length, final RangeTable ranges)
+    /** Creates the metadata of an empty journal segment, which lists at most {@code maxOrigins} streams. */
+    StoredSegment(final Path path, final long firstPosition, final int length, final int maxOrigins)
     {
         this.path = path;
         this.firstPosition = firstPosition;
         this.length = length;
         endPosition = firstPosition + SegmentDescriptor.HEADER_LENGTH;
-        this.ranges = ranges;
+        ranges = new StreamTable<>(maxOrigins, StoredRange::new);
     }
 
-    RangeTable ranges()
+    StreamTable<StoredRange> ranges()
     {
         return ranges;
     }
@@ -143,34 +139,17 @@ final class StoredSegment
         recordCount = value;
     }
 
-    /**
-     * Adds the journal record at the cursor to this segment's statistics. If the record contains messages, their
-     * sequence numbers are recorded for this segment, and also in <code>history</code> if that argument is not null.
-     * Start positions, skipped messages and losses are recorded only in <code>history</code>.
-     */
-    void onRecord(final RecordCursor cursor, final RangeTable history)
+    /** Adds the record at the cursor to this segment, and applies it to the history unless that is null. */
+    void onRecord(final RecordCursor cursor, final StreamTable<StreamState> history)
     {
-        if (cursor.kind() == RecordDescriptor.BATCH)
+        final boolean isBatch = cursor.kind() == RecordDescriptor.BATCH;
+        if (isBatch)
         {
-            if (history != null)
-            {
-                history.add(cursor.origin(), cursor.firstSequence(), cursor.lastSequence());
-                history.get(cursor.origin()).onAppended(cursor.timeMs());
-            }
-            ranges.add(cursor.origin(), cursor.firstSequence(), cursor.lastSequence());
+            ranges.touch(cursor.origin()).include(cursor.firstSequence(), cursor.lastSequence());
         }
-        else if (cursor.kind() == RecordDescriptor.START && history != null)
+        if (history != null && (isBatch || cursor.isStreamPosition() || cursor.isFinalLoss()))
         {
-            history.start(cursor.streamOrigin(), cursor.streamSequence());
-        }
-        else if (cursor.kind() == RecordDescriptor.SKIPPED && history != null)
-        {
-            history.add(cursor.streamOrigin(), 1, cursor.streamSequence());
-            history.get(cursor.streamOrigin()).onAppended(cursor.timeMs());
-        }
-        else if (cursor.isFinalLoss() && history != null)
-        {
-            history.onLost(cursor.streamOrigin(), cursor.lastLost());
+            history.touch(isBatch ? cursor.origin() : cursor.streamOrigin()).onRecord(cursor);
         }
         final long timeMs = cursor.timeMs();
         firstMs = recordCount == 0 ? timeMs : firstMs;
@@ -184,31 +163,28 @@ final class StoredSegment
         return firstPosition + length;
     }
 
-    /**
-     * Counts a publisher's messages that are known to be in this journal segment, within the given inclusive range of
-     * sequence numbers.
-     */
-    long countWithin(final long origin, final long first, final long last) throws IOException
+    /** Returns a publisher's last sequence number in this segment if that may have messages of a range, or else 0. */
+    long lastIfOverlapping(final long origin, final long first, final long last) throws IOException
     {
         if (index != null)
         {
-            return index.countWithin(origin, first, last);
+            return index.lastIfOverlapping(origin, first, last);
         }
 
-        final OriginRanges found = ranges.get(origin);
-        return found == null ? 0 : found.countWithin(first, last);
+        final StoredRange range = ranges.get(origin);
+        return range != null && range.first() <= last && range.last() >= first ? range.last() : 0;
     }
 
-    int originCount() throws IOException
+    int originCount()
     {
-        return index == null ? ranges.size() : index.originCount();
+        return index == null ? ranges.size() : index.count();
     }
 
-    void forEach(final RangeHandler handler) throws IOException
+    void forEach(final Consumer<StoredRange> handler) throws IOException
     {
         if (index == null)
         {
-            ranges.forEach(handler);
+            ranges.byAge().forEach(handler);
         }
         else
         {
@@ -246,5 +222,4 @@ final class StoredSegment
         index = segmentIndex;
         ranges = null;
     }
-
 }

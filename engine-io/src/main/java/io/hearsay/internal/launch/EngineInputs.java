@@ -20,7 +20,6 @@ import io.hearsay.Discovery;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.EngineProperty;
 import io.hearsay.internal.core.config.Settings;
-import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.crypto.keys.ClusterKey;
@@ -415,8 +414,7 @@ public final class EngineInputs implements EngineOptions
                 host.disk(Path.of(path)).segmentLength(),
                 settings.get(EngineOption.JOURNAL_LENGTH),
                 ageNs == 0 ? Long.MAX_VALUE : Math.max(1, TimeUnit.NANOSECONDS.toMillis(ageNs)),
-                Math.min(MAX_JOURNAL_ORIGINS, settings.getInt(EngineOption.ORIGIN_TOMBSTONES)),
-                MessageJournal.MAX_RESTORED_RANGES),
+                Math.min(MAX_JOURNAL_ORIGINS, settings.getInt(EngineOption.ORIGIN_TOMBSTONES))),
             new JournalContext.Timing(
                 policy,
                 settings.get(EngineOption.JOURNAL_SYNC_INTERVAL),

@@ -21,9 +21,8 @@ import static io.hearsay.internal.shm.ClientFileDescriptor.DELIVERY_RING_LENGTH_
 import static io.hearsay.internal.shm.ClientFileDescriptor.DROPPED_OFFSET;
 import static io.hearsay.internal.shm.ClientFileDescriptor.FLAGS_OFFSET;
 import static io.hearsay.internal.shm.ClientFileDescriptor.HEARTBEAT_OFFSET;
+import static io.hearsay.internal.shm.ClientFileDescriptor.JOURNAL_POSITION_OFFSET;
 import static io.hearsay.internal.shm.ClientFileDescriptor.LAYOUT_VERSION;
-import static io.hearsay.internal.shm.ClientFileDescriptor.LIVE_POSITION_OFFSET;
-import static io.hearsay.internal.shm.ClientFileDescriptor.LIVE_REQUESTED_OFFSET;
 import static io.hearsay.internal.shm.ClientFileDescriptor.MAGIC;
 import static io.hearsay.internal.shm.ClientFileDescriptor.MAX_TOPICS;
 import static io.hearsay.internal.shm.ClientFileDescriptor.MIN_MEMBERS_OFFSET;
@@ -311,29 +310,15 @@ public final class ClientFile implements AutoCloseable
         header.putLongRelease(HEARTBEAT_OFFSET, nowMs);
     }
 
-    /**
-     * Returns the journal position at which the client switches from replay to live delivery, or -1 if the engine has
-     * not chosen it yet.
-     */
-    public long livePosition()
+    /** Returns the end of the engine's journal if the client reads the journal, or else 0. */
+    public long journalPosition()
     {
-        return header.getLongVolatile(LIVE_POSITION_OFFSET) - 1;
+        return header.getLongVolatile(JOURNAL_POSITION_OFFSET);
     }
 
-    public void livePosition(final long position)
+    public void journalPosition(final long position)
     {
-        header.putLongRelease(LIVE_POSITION_OFFSET, position + 1);
-    }
-
-    /** Returns true if the client has finished replaying the journal and is waiting for live delivery. */
-    public boolean isLiveRequested()
-    {
-        return header.getIntVolatile(LIVE_REQUESTED_OFFSET) != 0;
-    }
-
-    public void requestLive()
-    {
-        header.putIntRelease(LIVE_REQUESTED_OFFSET, 1);
+        header.putLongRelease(JOURNAL_POSITION_OFFSET, position);
     }
 
     /** Returns the number of bytes that the client has read, but has not passed to its application yet. */

@@ -17,9 +17,8 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  *  +---------------------------------------------------------------+
  *  |                        layout version                         |
  *  +---------------------------------------------------------------+
- *  |          flags: 1 = ordered, 2 = local, 4 = retained,         |
- *  |    8 = replays, 16 = follows, 32 = observes, 64 = responds,   |
- *  |    128 = reattaching                                          |
+ *  |          flags: 1 = local, 2 = retained, 4 = replays,         |
+ *  |                  8 = observes, 16 = responds                  |
  *  +---------------------------------------------------------------+
  *  |                           client ID                           |
  *  |                                                               |
@@ -39,8 +38,8 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  *  +---------------------------------------------------------------+
  *  |                   rejection or close reason                   |
  *  +---------------------------------------------------------------+
- *  |       1 + journal position at which live delivery starts      |
- *  |                      (0 = not chosen yet)                     |
+ *  |     end of the journal, if the client reads the journal       |
+ *  |                                                               |
  *  +---------------------------------------------------------------+
  *  |    1 = closed, but the engine may still deliver messages      |
  *  +---------------------------------------------------------------+
@@ -55,8 +54,6 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  *  |                                                               |
  *  +---------------------------------------------------------------+
  *  |                              ...  to offset 512               |
- *  +---------------------------------------------------------------+
- *  |          1 = replay finished, live delivery requested         |
  *  +---------------------------------------------------------------+
  *  |              bytes read ahead of the application              |
  *  +---------------------------------------------------------------+
@@ -100,7 +97,7 @@ public final class ClientFileDescriptor
 {
     /** The magic number that identifies a client's shared memory file: "HEARSAYC" in ASCII, as a big-endian long. */
     public static final long MAGIC = 0x4845_4152_5341_5943L;
-    public static final int LAYOUT_VERSION = 11;
+    public static final int LAYOUT_VERSION = 12;
     public static final int MAGIC_OFFSET = 0;
     public static final int VERSION_OFFSET = MAGIC_OFFSET + Long.BYTES;
     public static final int FLAGS_OFFSET = VERSION_OFFSET + Integer.BYTES;
@@ -111,12 +108,11 @@ public final class ClientFileDescriptor
     public static final int TOPIC_COUNT_OFFSET = DELIVERY_RING_LENGTH_OFFSET + Integer.BYTES;
     public static final int STATE_OFFSET = 2 * BitUtil.CACHE_LINE_LENGTH;
     public static final int REASON_OFFSET = STATE_OFFSET + Integer.BYTES;
-    public static final int LIVE_POSITION_OFFSET = REASON_OFFSET + Integer.BYTES;
-    public static final int DRAINING_OFFSET = LIVE_POSITION_OFFSET + Long.BYTES;
+    public static final int JOURNAL_POSITION_OFFSET = REASON_OFFSET + Integer.BYTES;
+    public static final int DRAINING_OFFSET = JOURNAL_POSITION_OFFSET + Long.BYTES;
     public static final int HEARTBEAT_OFFSET = 4 * BitUtil.CACHE_LINE_LENGTH;
     public static final int DROPPED_OFFSET = 6 * BitUtil.CACHE_LINE_LENGTH;
-    public static final int LIVE_REQUESTED_OFFSET = 8 * BitUtil.CACHE_LINE_LENGTH;
-    public static final int READ_AHEAD_OFFSET = LIVE_REQUESTED_OFFSET + Integer.BYTES;
+    public static final int READ_AHEAD_OFFSET = 8 * BitUtil.CACHE_LINE_LENGTH;
     public static final int CONFIRMED_OFFSET = 10 * BitUtil.CACHE_LINE_LENGTH;
     public static final int UNCONFIRMED_OFFSET = CONFIRMED_OFFSET + Long.BYTES;
     public static final int RECEIPT_ENTRY_COUNT_OFFSET = UNCONFIRMED_OFFSET + Long.BYTES;
@@ -131,32 +127,23 @@ public final class ClientFileDescriptor
     public static final int ALL_TOPICS = -1;
     public static final int PUBLICATION_RING_OFFSET = PageAlignment.PAGE_SIZE;
 
-    /** The flag that a client sets to receive each publisher's messages in sequence number order. */
-    public static final int FLAG_ORDERED = 1;
-
     /** The flag that a client sets to also receive messages that were published through its own engine. */
-    public static final int FLAG_LOCAL = 2;
+    public static final int FLAG_LOCAL = 1;
 
     /** Requests that delivery start with the older messages that are still in the engine's in-memory log. */
-    public static final int FLAG_RETAINED = 4;
+    public static final int FLAG_RETAINED = 2;
 
-    /** The flag that is set if the client replays the journal before it receives live messages. */
-    public static final int FLAG_REPLAYS = 8;
-
-    /**
-     * The flag that a client sets if it reads all messages directly from the journal files. The engine then delivers no
-     * messages to the client, but still notifies it of message loss.
-     */
-    public static final int FLAG_FOLLOWS = 16;
+    /** The flag that is set if the client reads all broadcasts from the journal's files. */
+    public static final int FLAG_REPLAYS = 4;
 
     /**
      * The flag that marks a client as an observer. The engine never waits for an observer, and may evict messages
      * before the observer has read them.
      */
-    public static final int FLAG_OBSERVES = 32;
+    public static final int FLAG_OBSERVES = 8;
 
     /** The flag that a client sets if it has a handler for incoming requests. */
-    public static final int FLAG_RESPONDS = 64;
+    public static final int FLAG_RESPONDS = 16;
 
     /** The state of a client whose attach command the engine has not yet processed. */
     public static final int STATE_NEW = 0;

@@ -1,13 +1,11 @@
 package io.hearsay.internal.client;
 
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
 import io.hearsay.engine.ControlledMessageHandler;
 import io.hearsay.engine.ControlledMessageHandler.Action;
-import io.hearsay.engine.GapHandler;
 import io.hearsay.engine.MessageHandler;
 import io.hearsay.engine.MessageHeader;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
@@ -18,7 +16,6 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -197,33 +194,14 @@ class DeliveryWalkerTest
     }
 
     @Test
-    void shouldReassembleInterruptedMessageIfClientReadsTheJournal(@TempDir final Path journal)
-    {
-        final String text = "0123456789".repeat(100);
-        final GapHandler gapHandler = (origin, first, last, cause) -> gaps.add(cause.name());
-        writeFragment(5, 5, 0, text);
-        gap(5, 6, DeliveryDescriptor.GAP_CAUSE_INCOMPLETE);
-        writeFragment(5, 6, 300, text);
-        writeFragment(5, 7, 600, text);
-        try (ReplayReassembly replay = new ReplayReassembly(journal, gapHandler, () -> 0))
-        {
-            replay.startAt(0);
-            assertEquals(1, new DeliveryWalker(ring, gapHandler, null, replay.assembler, replay, null)
-                .poll((payload, offset, length, header) -> ControlledMessageHandler.Action.CONTINUE, 100));
-        }
-
-        assertEquals(List.of(), gaps);
-    }
-
-    @Test
     void shouldDeliverFragmentedMessageOnceComplete()
     {
         final String text = "0123456789".repeat(100);
         writeFragment(5, 5, 0, text);
         writeBatch(6, 0, "short");
-        writeFragment(5, 9, 600, text);
-        assertEquals(1, poll(this::record, 100));
         writeFragment(5, 7, 300, text);
+        assertEquals(1, poll(this::record, 100));
+        writeFragment(5, 9, 600, text);
         writeBatch(10, 0, "next");
 
         assertEquals(

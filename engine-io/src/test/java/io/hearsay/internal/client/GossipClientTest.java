@@ -407,7 +407,6 @@ class GossipClientTest
     void shouldRejectDeliveryOptionsWithPublishOnly()
     {
         for (final ClientContext context : List.of(
-            new ClientContext().publishOnly(true).unordered(true),
             new ClientContext().publishOnly(true).deliverLocal(true),
             new ClientContext().publishOnly(true).history(History.inMemory()),
             new ClientContext().publishOnly(true).observer(true),
@@ -476,13 +475,13 @@ class GossipClientTest
     {
         try (GossipClient plain = connect(new ClientContext());
             GossipClient all = connect(new ClientContext()
-                .unordered(true).deliverLocal(true).history(History.inMemory())
+                .deliverLocal(true).history(History.inMemory())
                 .publicationRingLength(128 * 1024).deliveryRingLength(256 * 1024)))
         {
             final ClientPort first = engine.ports.get(0);
             final ClientPort second = engine.ports.get(1);
-            assertTrue(first.isOrdered() && !first.deliversLocal() && !first.fromRetained());
-            assertTrue(!second.isOrdered() && second.deliversLocal() && second.fromRetained());
+            assertTrue(!first.deliversLocal() && !first.fromRetained());
+            assertTrue(second.deliversLocal() && second.fromRetained());
             assertEquals(64 * 1024, first.publication().capacity());
             assertEquals(128 * 1024, second.publication().capacity());
             assertEquals(256 * 1024, second.delivery().capacity());

@@ -62,7 +62,7 @@ class SharedMemoryGoldenTest
         EngineFile.create(directory, ENGINE).close();
         final Map<String, byte[]> files;
         try (ClientFile file = ClientFile.create(
-            directory, new ClientInfo(7, 1, RING_LENGTH, RING_LENGTH, ClientFileDescriptor.FLAG_ORDERED, TOPICS)))
+            directory, new ClientInfo(7, 1, RING_LENGTH, RING_LENGTH, ClientFileDescriptor.FLAG_LOCAL, TOPICS)))
         {
             files = GoldenFiles.filesOf(directory);
             offer(file);
@@ -88,7 +88,7 @@ class SharedMemoryGoldenTest
 
         assertEquals(1, engine.ports.size(), engine.errors.toString());
         final ClientPort client = engine.ports.get(0);
-        assertTrue(client.isOrdered());
+        assertTrue(client.deliversLocal());
         assertArrayEquals(TOPICS, client.topics());
         client.publication().buffer().putBytes(0, files.get(PUBLICATION));
         engine.doWork();

@@ -190,8 +190,7 @@ class DiskFullTest
             fixture.context().syncIntervalNs(0),
             fixture.context().retryIntervalNs(0),
             fixture.context().maxOrigins(0),
-            fixture.context().maxRanges(0),
-            fixture.context().maxOrigins(1 << 20).maxRanges(1 << 20)))
+            fixture.context().maxOrigins(1 << 21)))
         {
             assertThrows(IllegalArgumentException.class, () -> context.open());
         }

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.host.Disk;
 import io.hearsay.internal.host.Host;
 import org.agrona.ErrorHandler;
@@ -23,7 +22,6 @@ public final class JournalBuilder
     private long retainedLength = EngineOption.JOURNAL_LENGTH.defaultValue();
     private long retainedMs = Long.MAX_VALUE;
     private int maxOrigins = 65_536;
-    private int maxRanges = MessageJournal.MAX_RESTORED_RANGES;
     private long retryIntervalNs = JournalContext.Timing.DEFAULT_RETRY_INTERVAL_NS;
     private EpochClock epochClock = SystemEpochClock.INSTANCE;
     private NanoClock nanoClock = SystemNanoClock.INSTANCE;
@@ -40,7 +38,7 @@ public final class JournalBuilder
     {
         return Journal.open(new JournalContext(
             directory,
-            new JournalContext.Limits(segmentLength, retainedLength, retainedMs, maxOrigins, maxRanges),
+            new JournalContext.Limits(segmentLength, retainedLength, retainedMs, maxOrigins),
             new JournalContext.Timing(syncPolicy, syncIntervalNs, retryIntervalNs, epochClock, nanoClock),
             Host.REAL,
             errorHandler,
@@ -81,12 +79,6 @@ public final class JournalBuilder
     public JournalBuilder maxOrigins(final int value)
     {
         maxOrigins = value;
-        return this;
-    }
-
-    public JournalBuilder maxRanges(final int value)
-    {
-        maxRanges = value;
         return this;
     }
 

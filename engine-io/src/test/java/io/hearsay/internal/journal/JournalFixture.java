@@ -7,13 +7,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.FragmentFlyweight;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -133,6 +135,18 @@ final class JournalFixture implements AutoCloseable
         runMaintenance();
     }
 
+    /** Appends one fragment of a message that has one byte per fragment, and returns the position of its record. */
+    long appendFragment(final long origin, final long sequence, final int distance, final int index, final int count)
+    {
+        final int length = putBatch(origin, sequence, 1, FragmentFlyweight.HEADER_LENGTH + 1);
+        BatchFlyweight.markFragment(batch, BatchFlyweight.HEADER_LENGTH);
+        FragmentFlyweight.putHeader(
+            batch, BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH, distance, index, count);
+        final long end = journal.append(batch, 0, length, false, nowMs);
+        assertTrue(end > 0, "The journal is full.");
+        return end - RecordDescriptor.align(RecordDescriptor.BODY_OFFSET + length + Long.BYTES);
+    }
+
     void reopen()
     {
         journal.close();
@@ -145,18 +159,18 @@ final class JournalFixture implements AutoCloseable
         journal.close();
     }
 
-    /**
-     * Formats the deduplication history as origins with their sequence ranges, such as <code>1:1-5,7-7 2:3-3</code>.
-     */
+    /** Formats each stream's range from its last skipped to its last delivered message, such as <code>1:1-5</code>. */
     String restored()
     {
-        final TreeMap<Long, StringBuilder> origins = new TreeMap<>();
-        journal.restore((origin, first, last) ->
-            origins.computeIfAbsent(origin, key -> new StringBuilder()).append(',').append(first).append('-')
-                .append(last));
-        final StringBuilder text = new StringBuilder();
-        origins.forEach((origin, ranges) -> text.append(' ').append(origin).append(':').append(ranges.substring(1)));
-        return text.toString().trim();
+        return journal.restore().stream()
+            .sorted(Comparator.comparingLong(MessageJournal.StreamPosition::origin))
+            .map(stream -> stream.origin() + ":" + (stream.skipped() + 1) + "-" + stream.delivered())
+            .collect(Collectors.joining(" "));
+    }
+
+    MessageJournal.StreamPosition restored(final long origin)
+    {
+        return journal.restore().stream().filter(stream -> stream.origin() == origin).findFirst().orElseThrow();
     }
 
     /** Executes a read request, verifies each message, and returns the sequence numbers in the response. */
@@ -186,6 +200,10 @@ final class JournalFixture implements AutoCloseable
                         {
                             sequences.add(BatchFlyweight.firstSequence(buffer, offset) + j);
                         }
+                        assertEquals(
+                            sequences.last(),
+                            BatchFlyweight.firstSequence(buffer, offset) + BatchFlyweight.count(buffer, offset) - 1,
+                            "Batches must be in sequence order");
                         return true;
                     }
 

@@ -7,14 +7,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.testing.FuzzBytes;
 import io.hearsay.internal.core.testing.Seeded;
 import io.hearsay.internal.shm.FuzzedFile;
@@ -24,7 +23,6 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
@@ -271,18 +269,16 @@ class JournalFuzzer
         }
     }
 
-    /** Asserts that the recovered sequence ranges contain only messages that were appended. */
+    /** Asserts that the recovered positions cover only messages that were appended. */
     private static void checkRestored(final JournalFixture fixture)
     {
-        final Set<Long> origins = new HashSet<>();
-        fixture.journal.restore((origin, first, last) ->
+        for (final MessageJournal.StreamPosition stream : fixture.journal.restore())
         {
-            origins.add(origin);
-            assertTrue(origin == 2 || origin > 3 && origin <= 3 + SEQUENCES / 10, () -> "origin " + origin);
-            assertTrue(first >= 1 && last >= first && last <= SEQUENCES + 2, () -> first + "-" + last);
-        });
-        assertFalse(origins.size() > 1 + SEQUENCES / 10);
-        fixture.journal.restoreStarts((origin, sequence) -> assertEquals(10 * (origin - 3) - 1, sequence));
+            final long origin = stream.origin();
+            assertTrue(origin == 2 || origin > 3 && origin <= 3 + SEQUENCES / 10, stream::toString);
+            assertTrue(stream.delivered() >= 1 && stream.delivered() <= SEQUENCES + 2, stream::toString);
+            assertTrue(stream.skipped() == 0 || stream.skipped() == 10 * (origin - 3) - 1, stream::toString);
+        }
     }
 
     static List<byte[]> seeds()

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -44,6 +43,8 @@ class JournalGoldenTest
             fixture.journal.appendSkipped(4, 3, fixture.nowMs);
             fixture.journal.appendLost(2, 8, 9, true, fixture.nowMs);
             fixture.fill(3, 1, 131); // This fills the first segment.
+            fixture.appendFragment(5, 1, 0, 0, 3);
+            fixture.appendFragment(5, 2, 1, 1, 3);
         }
 
         GoldenFiles.check(FORMAT, GoldenFiles.filesOf(directory));
@@ -60,18 +61,23 @@ class JournalGoldenTest
         try (JournalFixture fixture = new JournalFixture(directory))
         {
             fixture.open();
-            assertEquals("1:1-2 2:7-7 3:1-131 4:1-3", fixture.restored());
-            final Map<Long, Long> starts = new HashMap<>();
-            fixture.journal.restoreStarts(starts::put);
-            assertEquals(Map.of(2L, 6L), starts);
-            assertEquals(9, fixture.journal.restoreLostUpTo(2));
+            assertEquals("1:1-2 2:10-9 3:1-131 4:1-3 5:1-2", fixture.restored());
+            assertEquals(1, fixture.restored(5).incompleteFrom());
             assertEquals(131, fixture.readRange(3, 1, 200).size());
             fixture.append(1, 3, 1, 5);
 
-            final List<String> found = fixture.readAll();
+            final List<String> found = readAll();
             assertEquals(List.of("1/1+2 local", "2/7+1", "gap of 3", "lost 2/8-9", "3/1+1"), found.subList(0, 5));
-            assertEquals(List.of("3/131+1", "1/3+1 local"), found.subList(134, found.size()));
+            assertEquals(List.of("3/131+1", "5/1+1", "5/2+1", "1/3+1 local"), found.subList(134, found.size()));
             assertEquals(List.of(), fixture.errors);
+        }
+    }
+
+    private List<String> readAll() throws IOException
+    {
+        try (JournalReader reader = JournalReader.open(directory))
+        {
+            return JournalFixture.read(reader, false);
         }
     }
 }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Compares the journal with a model under random out-of-order appends, read requests, segment removals and restarts.
+ * Compares the journal with a model under random appends, read requests, segment removals and restarts.
  */
 @Timeout(120)
 class JournalModelTest
@@ -60,7 +60,7 @@ class JournalModelTest
     private static void open(final JournalFixture fixture, final int segments)
     {
         fixture.open(context -> context
-            .maxOrigins(100).maxRanges(1_000).retainedLength((long)segments * JournalFixture.SEGMENT_LENGTH));
+            .maxOrigins(100).retainedLength((long)segments * JournalFixture.SEGMENT_LENGTH));
     }
 
     private void step(final JournalFixture fixture, final SplittableRandom random, final int segments)
@@ -97,19 +97,7 @@ class JournalModelTest
         final long origin = 1 + random.nextInt(appended.size() == ORIGINS ? ORIGINS - 1 : ORIGINS);
         final TreeSet<Long> known = appended.computeIfAbsent(origin, key -> new TreeSet<>());
         final int count = 1 + random.nextInt(3);
-        long first = next.getOrDefault(origin, 1L) + random.nextInt(3);
-        if (random.nextInt(4) == 0)
-        {
-            // Pick an earlier sequence number, which may fill a hole.
-            first = 1 + random.nextInt((int)first);
-        }
-        for (int i = 0; i < count; i++)
-        {
-            if (known.contains(first + i))
-            {
-                return;
-            }
-        }
+        final long first = next.getOrDefault(origin, 1L) + random.nextInt(3);
         fixture.append(origin, first, count, random.nextInt(2_600));
         for (int i = 0; i < count; i++)
         {
@@ -138,16 +126,7 @@ class JournalModelTest
     {
         fixture.runMaintenance();
         final StringBuilder ranges = new StringBuilder();
-        appended.forEach((origin, known) ->
-        {
-            final OriginRanges expected = new OriginRanges(origin);
-            known.forEach(sequence -> expected.add(sequence, sequence, Integer.MAX_VALUE));
-            ranges.append(' ').append(origin).append(':');
-            for (int i = 0; i < expected.count(); i++)
-            {
-                ranges.append(i == 0 ? "" : ",").append(expected.first(i)).append('-').append(expected.last(i));
-            }
-        });
+        appended.forEach((origin, known) -> ranges.append(' ').append(origin).append(":1-").append(known.last()));
         assertEquals(ranges.toString().trim(), fixture.restored());
         for (long origin = 1; origin <= ORIGINS; origin++)
         {

@@ -3,7 +3,6 @@ package io.hearsay.internal.journal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 
 import org.junit.jupiter.api.AfterEach;
@@ -37,13 +36,13 @@ class JournalStartTest
     }
 
     @Test
-    void shouldRestoreUpperBoundOnTimeOfEachOriginsLastMessage()
+    void shouldRestoreTimeOfEachOriginsLastMessage()
     {
         fixture.nowMs = 1_000;
         fixture.open();
         fixture.append(2, 1, 1, 5);
         fixture.nowMs = 2_000;
-        fixture.fill(3, 1, 200); // The first segment is completed, and its index has only the segment's last time.
+        fixture.fill(3, 1, 200); // The first segment is completed, so its index has the time of origin 2.
         fixture.nowMs = 3_000;
         fixture.append(4, 1, 1, 5);
         fixture.nowMs = 4_000;
@@ -51,10 +50,9 @@ class JournalStartTest
 
         fixture.reopen();
 
-        assertEquals(2_000, fixture.journal.restoreLastAppendMs(2));
-        assertEquals(3_000, fixture.journal.restoreLastAppendMs(4));
-        assertEquals(4_000, fixture.journal.restoreLastAppendMs(3));
-        assertEquals(Long.MAX_VALUE, fixture.journal.restoreLastAppendMs(5));
+        assertEquals(1_000, fixture.restored(2).lastAppendMs());
+        assertEquals(3_000, fixture.restored(4).lastAppendMs());
+        assertEquals(4_000, fixture.restored(3).lastAppendMs());
     }
 
     @Test
@@ -69,7 +67,7 @@ class JournalStartTest
         fixture.reopen();
 
         assertEquals(List.of("2:40", "-3:7"), starts(fixture));
-        assertEquals("-3:10-11 4:1-1", fixture.restored());
+        assertEquals("-3:8-11 2:41-40 4:1-1", fixture.restored());
         assertEquals(JournalFixture.NONE, fixture.journal.storedFrom(2));
         assertEquals(List.of(), fixture.errors);
     }
@@ -105,7 +103,7 @@ class JournalStartTest
         fixture.open();
 
         assertEquals(List.of("10:50", "11:50"), starts(fixture));
-        assertEquals("3:1-1400", fixture.restored());
+        assertEquals(1_400, fixture.restored(3).delivered());
         assertEquals(List.of(), fixture.errors);
     }
 
@@ -215,8 +213,7 @@ class JournalStartTest
 
     private static List<String> starts(final JournalFixture source)
     {
-        final List<String> starts = new ArrayList<>();
-        source.journal.restoreStarts((origin, sequence) -> starts.add(origin + ":" + sequence));
-        return starts;
+        return source.journal.restore().stream().filter(stream -> stream.skipped() > 0)
+            .map(stream -> stream.origin() + ":" + stream.skipped()).toList();
     }
 }

@@ -4,9 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.LongStream;
@@ -78,16 +76,16 @@ class JournalTest
         fixture.open();
         fixture.append(1, 1, 3, 10);
         fixture.append(2, 7, 1, 0);
-        fixture.append(1, 6, 2, 10);
         fixture.append(1, 4, 1, 10);
+        fixture.append(1, 5, 2, 10);
         final long position = fixture.journal.appendGap(12, fixture.nowMs);
         assertEquals(position, fixture.journal.position());
 
-        final List<String> records = List.of("1/1+3 local", "2/7+1", "1/6+2 local", "1/4+1 local", "gap of 12");
+        final List<String> records = List.of("1/1+3 local", "2/7+1", "1/4+1 local", "1/5+2 local", "gap of 12");
         assertEquals(records, fixture.readAll());
         fixture.reopen();
         assertEquals(position, fixture.journal.position());
-        assertEquals("1:1-4,6-7 2:7-7", fixture.restored());
+        assertEquals("1:1-6 2:1-7", fixture.restored());
         assertEquals(records, fixture.readAll());
         assertEquals(1, fixture.journal.storedFrom(1));
         assertEquals(7, fixture.journal.storedFrom(2));
@@ -140,8 +138,7 @@ class JournalTest
         {
             assertEquals(range(sequence, sequence + 9), fixture.readRange(5, sequence, sequence + 9));
         }
-        // Request the ranges in descending order, so that each scan must wrap around from where the previous scan
-        // stopped.
+        // Request the ranges in descending order, so that the latest bookmark is always beyond the range.
         for (int sequence = 391; sequence >= 1; sequence -= 10)
         {
             assertEquals(range(sequence, sequence + 9), fixture.readRange(5, sequence, sequence + 9));
@@ -273,22 +270,6 @@ class JournalTest
     }
 
     @Test
-    void shouldRestoreAllOpenHolesButOnlyTheNewestLostOnes()
-    {
-        fixture.open();
-        for (int i = 0; i < 1_000; i++)
-        {
-            fixture.append(5, 2 * i + 1, 1, 1);
-        }
-        assertTrue(fixture.journal.appendLost(5, 200, 200, true, fixture.nowMs));
-
-        fixture.reopen();
-
-        assertTrue(fixture.restored().startsWith("5:1-73,75-75,"), fixture.restored());
-        assertEquals(64 + 900, fixture.restored().split(",").length);
-    }
-
-    @Test
     void shouldRestoreOnlyFinalLossesEvenAfterTheirSegmentIsRemoved()
     {
         fixture.open(context -> context.retainedLength(3 * JournalFixture.SEGMENT_LENGTH));
@@ -300,10 +281,7 @@ class JournalTest
 
         fixture.reopen();
 
-        final Map<Long, Long> starts = new HashMap<>();
-        fixture.journal.restoreStarts(starts::put);
-        assertEquals(Map.of(6L, 7L), starts);
-        assertEquals(3, fixture.journal.restoreLostUpTo(5));
+        assertEquals("5:4-3 6:8-7 7:1-500", fixture.restored());
     }
 
     @Test
@@ -334,17 +312,15 @@ class JournalTest
         fixture.append(8, 10, 1, 10);
         fixture.fill(5, 1, 150);
         assertEquals(1, fixture.journal.storedFrom(9));
-        // Append out of order. Once sequence 10 is removed, only higher sequence numbers count as stored.
-        fixture.append(8, 3, 1, 10);
         fixture.append(8, 20, 1, 10);
         fixture.fill(5, 151, 300);
         assertEquals(Long.MAX_VALUE, fixture.journal.storedFrom(9));
         assertEquals(11, fixture.journal.storedFrom(8));
         assertEquals(new TreeSet<>(), fixture.readRange(9, 1, 5));
         fixture.reopen();
-        assertTrue(fixture.restored().contains("8:3-3,10-10,20-20 9:1-5"), fixture.restored());
+        assertTrue(fixture.restored().contains("8:1-20 9:1-5"), fixture.restored());
         assertEquals(Long.MAX_VALUE, fixture.journal.storedFrom(9));
-        assertEquals(11, fixture.journal.storedFrom(8));
+        assertEquals(20, fixture.journal.storedFrom(8));
     }
 
     @Test
@@ -374,7 +350,7 @@ class JournalTest
     @Test
     void shouldEvictLeastRecentlyActiveOrigins()
     {
-        fixture.open(context -> context.maxOrigins(3).maxRanges(2));
+        fixture.open(context -> context.maxOrigins(3));
         fixture.append(1, 1, 1, 0);
         fixture.append(2, 1, 1, 0);
         fixture.append(3, 1, 1, 0);
@@ -384,13 +360,12 @@ class JournalTest
         fixture.append(4, 20, 1, 0);
         fixture.append(4, 30, 1, 0);
         fixture.runMaintenance();
-        assertEquals("1:1-2 3:1-1 4:1-20,30-30", fixture.restored());
+        assertEquals("1:1-2 3:1-1 4:1-30", fixture.restored());
         assertEquals(1, fixture.journal.evictedOriginCount());
-        assertEquals(2, fixture.journal.closedHoleCount());
         assertEquals(Long.MAX_VALUE, fixture.journal.storedFrom(2));
         fixture.journal.close();
-        fixture.open(context -> context.maxOrigins(2).maxRanges(2));
-        assertEquals("1:2-2 4:1-20,30-30", fixture.restored());
+        fixture.open(context -> context.maxOrigins(2));
+        assertEquals("1:1-2 4:1-30", fixture.restored());
     }
 
     @Test

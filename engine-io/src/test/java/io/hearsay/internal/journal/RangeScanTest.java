@@ -1,16 +1,12 @@
 package io.hearsay.internal.journal;
 
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.nio.file.Path;
-import java.util.Collections;
-import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
-import java.util.stream.LongStream;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -25,17 +21,16 @@ class RangeScanTest
     Path directory;
 
     @Test
-    void shouldNotScanWholeSegmentForEachMessageThatWasStoredOutOfOrder()
+    void shouldNotScanWholeSegmentForEachRequestOfPeerThatCatchesUp()
     {
         try (JournalFixture fixture = new JournalFixture(directory))
         {
             fixture.open(context -> context.segmentLength(SEGMENT_LENGTH));
-            for (int sequence = 1; sequence < COUNT; sequence += 2)
+            for (int sequence = 1; sequence <= COUNT; sequence++)
             {
-                fixture.append(2, sequence + 1, 1, PAYLOAD_LENGTH);
                 fixture.append(2, sequence, 1, PAYLOAD_LENGTH);
             }
-            assertEquals(Set.of((long)COUNT), fixture.readRange(2, COUNT, COUNT));
+            assertEquals(Set.of(COUNT / 2L), fixture.readRange(2, COUNT / 2, COUNT / 2));
 
             // Each maintenance cycle scans at most 1 MiB.
             final long cyclesBefore = fixture.busyCycles;
@@ -50,20 +45,31 @@ class RangeScanTest
     }
 
     @Test
-    void shouldFindEveryRangeOfShuffledStreamsWhileSegmentsGrow()
+    void shouldIgnoreRecordsThatAreOutOfOrder()
+    {
+        try (JournalFixture fixture = new JournalFixture(directory))
+        {
+            fixture.open();
+            for (final long sequence : new long[]{1, 3, 2, 3, 4, 1})
+            {
+                fixture.append(2, sequence, 1, 1);
+            }
+            fixture.reopen();
+
+            assertEquals(Set.of(1L, 3L, 4L), fixture.readRange(2, 1, 9));
+            assertEquals("2:1-4", fixture.restored());
+        }
+    }
+
+    @Test
+    void shouldFindEveryRangeOfInterleavedStreamsWhileSegmentsGrow()
     {
         final Random random = new Random(1);
-        final List<Long> order = LongStream.rangeClosed(1, 5_000).boxed().collect(Collectors.toList());
-        for (int i = 0; i < order.size(); i++)
-        {
-            Collections.swap(order, i, Math.min(order.size() - 1, i + random.nextInt(50)));
-        }
-
         try (JournalFixture fixture = new JournalFixture(directory))
         {
             fixture.open();
             final TreeSet<Long> stored = new TreeSet<>();
-            for (final long sequence : order)
+            for (long sequence = 1; sequence <= 2_000; sequence += 1 + random.nextInt(2))
             {
                 fixture.append(2, sequence, 1, random.nextInt(PAYLOAD_LENGTH));
                 fixture.append(3, sequence, 1, random.nextInt(PAYLOAD_LENGTH));

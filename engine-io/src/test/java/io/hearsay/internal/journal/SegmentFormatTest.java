@@ -1,5 +1,7 @@
 package io.hearsay.internal.journal;
 
+import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -11,6 +13,7 @@ import java.util.HexFormat;
 import java.util.SplittableRandom;
 import java.util.zip.CRC32C;
 
+import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.host.Disk;
 import io.hearsay.internal.shm.InvalidFileException;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -78,7 +81,7 @@ class SegmentFormatTest
         final byte[] bytes = Files.readAllBytes(directory.resolve("0000000000000000.journal"));
         assertEquals(1 << 20, bytes.length);
         assertEquals(
-            "4a59415352414548" + "06000000" + "00001000" + "0000000000000000" + "0504030201000000" +
+            "4a59415352414548" + "07000000" + "00001000" + "0000000000000000" + "0504030201000000" +
             crc(bytes, 0, 32) + "00".repeat(28),
             hex(bytes, 0, 64));
         assertEquals(
@@ -101,40 +104,34 @@ class SegmentFormatTest
     void shouldWriteSpecifiedIndexLayout() throws IOException
     {
         final StoredSegment segment =
-            new StoredSegment(directory.resolve("0000000000100000.journal"), 1 << 20, 1 << 20, new RangeTable(3, 3));
+            new StoredSegment(directory.resolve("0000000000100000.journal"), 1 << 20, 1 << 20, 3);
         segment.endPosition((1 << 20) + 0x120);
         segment.firstMs(5);
         segment.lastMs(6);
         segment.recordCount(7);
-        segment.ranges().add(2, 4, 5);
-        segment.ranges().add(1, 9, 9);
-        final RangeTable history = new RangeTable(3, 3);
-        history.start(3, 8);
-        history.start(2, 1);
-        history.add(2, 2, 3);
-        history.add(2, 5, 7);
+        segment.ranges().touch(2).include(4, 5);
+        segment.ranges().touch(1).include(9, 9);
+        final String state = "0000000000000007" + "0000000000000001" + "0000000000000006" +
+            "0000000000000004" + "0000000000100040" + "0000000000000005";
+        final StreamTable<StreamState> history = new StreamTable<>(3, StreamState::new);
+        history.touch(2).read(new DataInputStream(new ByteArrayInputStream(HexFormat.of().parseHex(state))));
         SegmentIndex.write(Disk.REAL, segment, history, true);
 
         final byte[] bytes = Files.readAllBytes(directory.resolve("0000000000100000.index"));
         final String expected =
-            "4845415253415949" + "00000005" + "00100000" + "0000000000100000" + "0000000000100120" +
+            "4845415253415949" + "00000006" + "00100000" + "0000000000100000" + "0000000000100120" +
             "0000000000000005" + "0000000000000006" + "0000000000000007" +
-            "00000002" + "00000004" + "00000000" +
+            "00000002" + "00000001" +
             "0000000000000001" + "0000000000000009" + "0000000000000009" +
             "0000000000000002" + "0000000000000004" + "0000000000000005" +
-            "0000000000000003" + "0000000000000000" + "0000000000000008" +
-            "0000000000000002" + "0000000000000000" + "0000000000000001" +
-            "0000000000000002" + "0000000000000002" + "0000000000000003" +
-            "0000000000000002" + "0000000000000005" + "0000000000000007";
+            "0000000000000002" + state;
         assertEquals(expected, hex(bytes, 0, bytes.length - 4));
         final StoredSegment read = SegmentIndex.read(directory.resolve("0000000000100000.index"), 1 << 20);
         assertEquals(7, read.recordCount());
         assertEquals(2, read.originCount());
-        final RangeTable known = new RangeTable(3, 3);
+        final StreamTable<StreamState> known = new StreamTable<>(3, StreamState::new);
         read.index().readHistory(known);
-        assertEquals(7, known.get(2).highest());
-        assertEquals(1, known.get(2).start());
-        assertEquals(8, known.get(3).start());
+        assertEquals(new MessageJournal.StreamPosition(2, 7, 4, 1, 6), known.get(2).position());
         for (int i = 0; i < bytes.length; i++)
         {
             assertRejected(bytes, i);
@@ -156,29 +153,25 @@ class SegmentFormatTest
     void shouldFindEachOriginInAnIndexOfManyBlocks() throws IOException
     {
         final SplittableRandom random = new SplittableRandom(1);
-        final RangeTable ranges = new RangeTable(10_000, 100);
+        final StoredSegment segment =
+            new StoredSegment(directory.resolve("0000000000100000.journal"), 1 << 20, 1 << 20, 10_000);
+        final StreamTable<StoredRange> ranges = segment.ranges();
         for (int i = 0; i < 5_000; i++)
         {
-            // Use positive and negative origin IDs, including origins whose ranges span two index blocks.
-            ranges.add(random.nextInt(200) - 100, 1 + random.nextInt(100), 100);
-            ranges.add(random.nextInt(100) * 1_000_000_007L, 2 * i + 1, 2 * i + 1);
-            ranges.add(random.nextLong(), 1, 1 + random.nextInt(9));
+            ranges.touch(random.nextLong()).include(2 + random.nextInt(9), 20 + i);
         }
-        final StoredSegment segment = new StoredSegment(
-            directory.resolve("0000000000100000.journal"), 1 << 20, 1 << 20, ranges);
-        segment.indexed(SegmentIndex.write(Disk.REAL, segment, ranges, false));
+        segment.indexed(SegmentIndex.write(Disk.REAL, segment, new StreamTable<>(1, StreamState::new), false));
         assertNull(segment.ranges());
         assertEquals(ranges.size(), segment.originCount());
-        for (final OriginRanges expected : ranges.byAge())
+        for (final StoredRange expected : ranges.byAge())
         {
-            final long middle = expected.first(expected.count() / 2);
-            assertEquals(expected.countWithin(1, middle), segment.countWithin(expected.origin, 1, middle));
-            assertEquals(
-                expected.countWithin(middle, 20_000), segment.countWithin(expected.origin, middle, 20_000));
+            assertEquals(expected.last(), segment.lastIfOverlapping(expected.origin, 1, expected.first()));
+            assertEquals(0, segment.lastIfOverlapping(expected.origin, 1, expected.first() - 1));
+            assertEquals(0, segment.lastIfOverlapping(expected.origin, expected.last() + 1, Long.MAX_VALUE));
         }
         for (final long origin : new long[]{Long.MIN_VALUE, 1_000, Long.MAX_VALUE})
         {
-            assertEquals(0, segment.countWithin(origin, 1, Long.MAX_VALUE));
+            assertEquals(0, segment.lastIfOverlapping(origin, 1, Long.MAX_VALUE));
         }
     }
 
@@ -188,12 +181,15 @@ class SegmentFormatTest
     {
         final Path file = directory.resolve("0000000000100000.index");
         final StoredSegment segment = new StoredSegment(
-            directory.resolve("0000000000100000.journal"), 1 << 20, 1 << 20, new RangeTable(100, 100));
+            directory.resolve("0000000000100000.journal"), 1 << 20, 1 << 20, 100);
+        final StreamTable<StreamState> history = new StreamTable<>(100, StreamState::new);
         for (int i = 0; i < 30; i++)
         {
-            segment.ranges().add(i % 5, 1 + 2 * i, 1 + 2 * i);
+            segment.ranges().touch(i).include(1 + 2 * i, 1 + 2 * i);
+            history.touch(i).read(new DataInputStream(
+                new ByteArrayInputStream(ByteBuffer.allocate(StreamState.LENGTH).putLong(1 + 2 * i).array())));
         }
-        SegmentIndex.write(Disk.REAL, segment, segment.ranges(), false);
+        SegmentIndex.write(Disk.REAL, segment, history, false);
         final byte[] bytes = Files.readAllBytes(file);
         int rejectedCount = 0;
         for (int offset = 0; offset < bytes.length - 4; offset += 4)
@@ -214,12 +210,12 @@ class SegmentFormatTest
         try
         {
             final StoredSegment segment = SegmentIndex.read(file, 1 << 20);
-            final RangeTable all = new RangeTable(100, 100);
-            segment.forEach(all::add);
+            final StreamTable<StreamState> all = new StreamTable<>(100, StreamState::new);
+            segment.forEach(range -> assertTrue(range.first() > 0 && range.first() <= range.last()));
             segment.index().readHistory(all);
             for (int origin = -1; origin < 7; origin++)
             {
-                segment.countWithin(origin, 1, Long.MAX_VALUE);
+                segment.lastIfOverlapping(origin, 1, Long.MAX_VALUE);
             }
             assertTrue(segment.originCount() <= 30);
             return false;

@@ -80,7 +80,7 @@ class SpareFileTest
         assertEquals(List.of(), fixture.errors);
         fixture.reopen();
         assertEquals(List.of(), fixture.errors);
-        assertEquals("5:1-651,700-5000", fixture.restored());
+        assertEquals("5:1-5000", fixture.restored());
         final List<String> found = fixture.readAll();
         assertEquals("5/5000+1", found.get(found.size() - 1));
         assertEquals(5_000, fixture.readRange(5, 5_000, 5_000).first());
@@ -216,7 +216,7 @@ class SpareFileTest
         assertEquals(Long.MAX_VALUE, fixture.journal.storedFrom(5));
         fixture.append(5, 101, 1, 10);
         fixture.runMaintenance();
-        assertEquals("5:101-101", fixture.restored());
+        assertEquals("5:1-101", fixture.restored());
     }
 
     @Test

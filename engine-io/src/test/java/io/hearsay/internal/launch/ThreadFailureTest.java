@@ -119,7 +119,7 @@ class ThreadFailureTest
 
         try (GossipEngine engine = launchWithJournal())
         {
-            assertEquals(MESSAGES + TestEngines.STARTUP_MESSAGES, engine.counter("journal-restored"));
+            await(engine, CounterDescriptor.JOURNAL_APPENDED, TestEngines.STARTUP_MESSAGES);
             assertEquals(0, engine.counter("journal-failed"));
         }
         assertEquals(1, errors.size(), errors.toString());

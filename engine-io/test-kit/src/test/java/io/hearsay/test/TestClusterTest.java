@@ -12,7 +12,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 
 import io.hearsay.Hearsay;
-import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.GossipEngine;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -214,7 +213,7 @@ class TestClusterTest
         TestCluster.testSeed(SEED, cluster ->
         {
             final GossipClient a = GossipEngine.of(cluster.join("a")).newClient();
-            final GossipClient b = GossipEngine.of(cluster.join("b")).newClient(new ClientContext().unordered(true));
+            final GossipClient b = GossipEngine.of(cluster.join("b")).newClient();
             assertTrue(a.awaitMembers(2, SECOND.toNanos()));
 
             final long position = a.offer(new UnsafeBuffer(new byte[3]), 0, 3);

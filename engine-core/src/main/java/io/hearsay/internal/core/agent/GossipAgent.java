@@ -1,5 +1,9 @@
 package io.hearsay.internal.core.agent;
 
+import java.util.Objects;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
 import io.hearsay.internal.core.clients.ClientSessions;
 import io.hearsay.internal.core.clients.JournalCursor;
 import io.hearsay.internal.core.counters.CounterDescriptor;
@@ -8,10 +12,10 @@ import io.hearsay.internal.core.handshake.KeyExchange;
 import io.hearsay.internal.core.membership.AddressBook;
 import io.hearsay.internal.core.membership.AdmissionEnforcer;
 import io.hearsay.internal.core.membership.Departure;
-import io.hearsay.internal.core.membership.MemberLookup;
 import io.hearsay.internal.core.membership.Members;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.GossipContext;
+import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.probe.MulticastProber;
 import io.hearsay.internal.core.probe.PathMtuProber;
 import io.hearsay.internal.core.probe.Prober;
@@ -19,6 +23,7 @@ import io.hearsay.internal.core.pull.PeriodicSync;
 import io.hearsay.internal.core.receive.IdRenewal;
 import io.hearsay.internal.core.receive.OriginGate;
 import io.hearsay.internal.core.receive.PacketReceiver;
+import io.hearsay.internal.core.receive.Releaser;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.spi.PacketTransport;
@@ -27,10 +32,6 @@ import io.hearsay.internal.core.table.TableMaintenance;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.EpochMicroClock;
-
-import java.util.Objects;
-import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 
 /**
  * The agent that runs the gossip protocol for one node. Each call to {@link #doWork()} is one duty cycle. A cycle
@@ -56,7 +57,7 @@ public final class GossipAgent implements Agent
     private final NodeComponents node;
     private final AddressBook addressBook;
     private final Members members;
-    private final MemberLookup memberLookup;
+    private final Releaser releaser;
     private final PacketReceiver packetReceiver;
     private final IdRenewal idRenewal;
     private final PullWiring pull;
@@ -114,10 +115,9 @@ public final class GossipAgent implements Agent
         push = new PushWiring(node, pull);
 
         final MembershipWiring membership = new MembershipWiring(
-            node, transport, probes, pull, push, self, this::attachInternal, this::onMemberEvent);
+            node, transport, probes, pull, push, self, this::attachInternal);
         members = membership.members;
         push.monitor.describer(members::describe);
-        memberLookup = membership.memberLookup;
         addressBook = membership.addressBook;
         admissionEnforcer = membership.admissionEnforcer;
 
@@ -128,6 +128,7 @@ public final class GossipAgent implements Agent
             new ReceiveWiring(node, transport, protection, probes, pull, push, membership, clockOffsetUs);
         idRenewal = inbound.idRenewal;
         originGate = inbound.originGate;
+        releaser = inbound.releaser;
         packetReceiver = inbound.packetReceiver;
 
         final PeriodicSync periodicSync = new PeriodicSync(
@@ -137,8 +138,7 @@ public final class GossipAgent implements Agent
             new JournalCursor(node.clock, node.store, node.settings, node.counters);
         clients = new ClientSessions(
             node.clock, node.localNode, node.topology, node.store, node.peers, node.settings, node.counters,
-            node.errorHandler, push.publisher, journalCursor, memberLookup);
-        pull.lifecycle.addHandler(clients);
+            node.errorHandler, push.publisher, journalCursor, members.list());
         departure = new Departure(
             node.clock, node.peers, node.sender, node.settings, node.counters, clients, push.streams, pull.ackSender);
 
@@ -175,6 +175,7 @@ public final class GossipAgent implements Agent
             this::onTimers,
             // A node that is leaving no longer requests missing messages.
             () -> departure.hasStarted() ? 0 : pull.requester.onCycle(),
+            releaser::onCycle,
             membership.memberSync::onCycle,
             () -> departure.hasStarted() ? 0 : membership.tableSync.onCycle(),
             this::maintainTable,
@@ -193,6 +194,7 @@ public final class GossipAgent implements Agent
         return Stream.<LongSupplier>of(
             addressBook::deadlineNs,
             members::deadlineNs,
+            releaser::deadlineNs,
             clients::deadlineNs,
             push.pusher::deadlineNs,
             push.streams::deadlineNs,
@@ -321,6 +323,7 @@ public final class GossipAgent implements Agent
      */
     public void leave()
     {
+        members.list().onLeaving();
         departure.begin();
     }
 
@@ -392,12 +395,8 @@ public final class GossipAgent implements Agent
         {
             clients.prioritizeInternal();
         }
-        return clients.drain();
-    }
-
-    private void onMemberEvent(final long nodeId, final int event)
-    {
-        clients.onMemberChange(memberLookup.newChange(nodeId, event));
+        final Origin local = node.localNode.origin();
+        return local.isPublisherListed() || members.list().introduce(local, Origin.NONE) ? clients.drain() : 0;
     }
 
     private int flush()

@@ -1,5 +1,10 @@
 package io.hearsay.internal.core.agent;
 
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
@@ -7,25 +12,18 @@ import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.OriginTable;
-import io.hearsay.internal.core.origin.ReceiveWindow;
 import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.wire.StatusFlyweight;
-import org.agrona.collections.LongArrayList;
-
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 /**
- * Rebuilds the receive window of each stream from the journal at startup. Messages between a stream's start position
- * and its last journaled message that are not in the journal count as missing, and are requested from peers,
- * unless they have already been declared lost.
+ * Resumes each stream at the position that the journal has recorded. The messages that the node has missed then appear
+ * as ordinary holes.
  * <p>
  * A node gets a new ID at every start. Its messages from before the restart are therefore restored like those of any
  * other node.
  * <p>
  * Restored streams may use at most half of the origin table. The least recently written streams beyond that limit, and
- * streams without stored messages, keep only their highest sequence number as a tombstone.
+ * streams without stored messages, keep only their position as a tombstone.
  */
 public final class JournalRestore
 {
@@ -45,97 +43,51 @@ public final class JournalRestore
     /** Restores the positions, given the time in epoch milliseconds. Returns false if the journal contains none. */
     public boolean restore(final long nowMs)
     {
-        // The journal allows queries only after it has reported its contents, so they are collected first.
-        final Map<Long, LongArrayList> rangesById = new LinkedHashMap<>();
-        final Map<Long, Long> startById = new LinkedHashMap<>();
-        journal.restore((id, first, last) -> collect(rangesById, id, first, last));
-        journal.restoreStarts((id, start) -> startById.put(id, start));
-        startById.entrySet().removeIf((entry) -> !isValid(entry.getKey(), entry.getValue(), entry.getValue()));
-        startById.forEach((id, start) -> restoreUnused(rangesById.containsKey(id), id, start));
+        final Set<Long> ids = new HashSet<>(Set.of(localNode.id()));
+        final List<MessageJournal.StreamPosition> all = journal.restore();
+        final List<MessageJournal.StreamPosition> valid =
+            all.stream().filter(position -> isValid(position) && ids.add(position.origin())).toList();
+        counters.add(CounterDescriptor.JOURNAL_BATCHES_INVALID, all.size() - valid.size());
 
-        long excess = rangesById.keySet().stream().filter(this::isStored).count() - origins.capacity() / 2;
-        for (final Map.Entry<Long, LongArrayList> entry : rangesById.entrySet())
+        long excess = valid.stream().filter(this::isStored).count() - origins.capacity() / 2;
+        for (final MessageJournal.StreamPosition position : valid)
         {
-            final long id = entry.getKey();
-            final LongArrayList ranges = entry.getValue();
-            if (isStored(id) && excess-- <= 0)
+            if (isStored(position) && excess-- <= 0)
             {
-                final Origin origin = origins.add(id, CycleClock.START_NS);
-                restore(origin, startById.getOrDefault(id, 0L), ranges);
-                restoreAge(origin, nowMs);
+                resume(position, nowMs);
             }
             else
             {
-                counters.add(CounterDescriptor.ORIGINS_EVICTED, isStored(id) ? 1 : 0);
-                addTombstone(id, Math.max(ranges.getLong(ranges.size() - 1), lostUpTo(id)));
+                counters.add(CounterDescriptor.ORIGINS_EVICTED, isStored(position) ? 1 : 0);
+                counters.add(
+                    CounterDescriptor.TOMBSTONES_EVICTED,
+                    origins.addTombstone(position.origin(), position.delivered(), CycleClock.START_NS));
             }
         }
-        return !rangesById.isEmpty() || !startById.isEmpty();
+        return !valid.isEmpty();
     }
 
-    private void collect(final Map<Long, LongArrayList> rangesById, final long id, final long first, final long last)
+    private static boolean isValid(final MessageJournal.StreamPosition position)
     {
-        final LongArrayList earlier = rangesById.get(id);
-        if (!isValid(id, first, last) || earlier != null && first <= earlier.getLong(earlier.size() - 1))
-        {
-            counters.increment(CounterDescriptor.JOURNAL_RANGES_IGNORED);
-            return;
-        }
-        final LongArrayList ranges = rangesById.computeIfAbsent(id, (ignore) -> new LongArrayList());
-        ranges.addLong(first);
-        ranges.addLong(last);
-        counters.add(CounterDescriptor.JOURNAL_RESTORED, last - first + 1);
+        final long delivered = position.delivered();
+        return delivered >= 1 && delivered <= Origin.MAX_SEQUENCE &&
+            position.incompleteFrom() >= 0 && position.incompleteFrom() <= delivered &&
+            position.skipped() >= 0 && position.skipped() <= delivered;
     }
 
-    private boolean isValid(final long id, final long first, final long last)
+    private boolean isStored(final MessageJournal.StreamPosition position)
     {
-        return first >= 1 && first <= last && last <= Origin.MAX_SEQUENCE && id != localNode.id();
+        return journal.storedFrom(position.origin()) != Long.MAX_VALUE;
     }
 
-    private boolean isStored(final long id)
+    private void resume(final MessageJournal.StreamPosition position, final long nowMs)
     {
-        return journal.storedFrom(id) != Long.MAX_VALUE;
-    }
+        final Origin origin = origins.add(position.origin(), CycleClock.START_NS);
+        origin.restore(position, Math.max(1, journal.storedFrom(position.origin())));
 
-    private void restoreUnused(final boolean hasMessages, final long id, final long start)
-    {
-        if (!hasMessages)
-        {
-            addTombstone(id, start);
-        }
-    }
-
-    private void addTombstone(final long id, final long highest)
-    {
-        counters.add(CounterDescriptor.TOMBSTONES_EVICTED, origins.addTombstone(id, highest, CycleClock.START_NS));
-    }
-
-    /** Without its age, an old stream would look new to recent members, which would report its messages as a gap. */
-    private void restoreAge(final Origin origin, final long nowMs)
-    {
-        final long appendedMs = Math.max(0, Math.min(nowMs, journal.restoreLastAppendMs(origin.id())));
+        // Without its age, an old stream would look new to recent members, which would report its messages as a gap.
+        final long appendedMs = Math.max(0, Math.min(nowMs, position.lastAppendMs()));
         final long ageNs = Math.min(StatusFlyweight.MAX_AGE_NS, TimeUnit.MILLISECONDS.toNanos(nowMs - appendedMs));
         origin.onStatus(origin.window.highest(), Origin.UNKNOWN_TIME, CycleClock.START_NS - ageNs);
-    }
-
-    /** Restores the newest ranges of a stream. Holes before them are too many to track, and are not requested again. */
-    private void restore(final Origin origin, final long start, final LongArrayList ranges)
-    {
-        final int from = Math.max(0, ranges.size() - 2 * ReceiveWindow.MAX_RESTORED_RANGES);
-        origin.window.start(from > 0 ? ranges.getLong(from - 1) : Math.min(start, ranges.getLong(0) - 1));
-        counters.add(CounterDescriptor.JOURNAL_RANGES_IGNORED, from / 2);
-        final long lostUpTo = lostUpTo(origin.id());
-        for (int i = from; i < ranges.size(); i += 2)
-        {
-            origin.restoreLoss(Math.min(lostUpTo, ranges.getLong(i) - 1));
-            origin.restore(ranges.getLong(i), ranges.getLong(i + 1));
-        }
-        origin.restoreLoss(lostUpTo);
-    }
-
-    private long lostUpTo(final long id)
-    {
-        final long sequence = journal.restoreLostUpTo(id);
-        return isValid(id, sequence, sequence) ? sequence : 0;
     }
 }

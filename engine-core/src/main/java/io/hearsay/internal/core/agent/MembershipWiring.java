@@ -1,8 +1,9 @@
 package io.hearsay.internal.core.agent;
 
+import java.util.function.Predicate;
+
 import io.hearsay.internal.core.membership.AddressBook;
 import io.hearsay.internal.core.membership.AdmissionEnforcer;
-import io.hearsay.internal.core.membership.MemberLookup;
 import io.hearsay.internal.core.membership.MemberSync;
 import io.hearsay.internal.core.membership.Members;
 import io.hearsay.internal.core.membership.RecordVerifier;
@@ -13,8 +14,6 @@ import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.core.table.TableMaintenance;
 
-import java.util.function.Predicate;
-
 /** Creates the components that replicate the tables and maintain the cluster membership. */
 final class MembershipWiring
 {
@@ -22,7 +21,6 @@ final class MembershipWiring
     final TableSync tableSync;
     final Members members;
     final MemberSync memberSync;
-    final MemberLookup memberLookup;
     final AddressBook addressBook;
     /** Is null unless the cluster uses certificates. */
     final AdmissionEnforcer admissionEnforcer;
@@ -34,8 +32,7 @@ final class MembershipWiring
         final PullWiring pull,
         final PushWiring push,
         final MemberEntry self,
-        final Predicate<ClientPort> attachInternal,
-        final Members.Listener onMemberEvent)
+        final Predicate<ClientPort> attachInternal)
     {
         final InternalPublisher internalPublisher = new InternalPublisher(node.topology, attachInternal);
         tableSync = new TableSync(
@@ -44,13 +41,12 @@ final class MembershipWiring
         tableMaintenance = new TableMaintenance(node.table, node.localNode::id, push.streams::isLive, node.counters);
         members = new Members(
             node.clock, node.localNode, node.peers, node.credentials, node.settings, node.counters, node.errorHandler,
-            transport, internalPublisher, self, onMemberEvent);
+            transport, internalPublisher, node.store, self);
         memberSync = new MemberSync(
             node.clock, node.sender, node.settings, node.counters, members, internalPublisher,
             node.credentials == null ? null :
                 new RecordVerifier(node.clock, node.peers, node.credentials, probes.credentialExchange));
         pull.syncWriter.memberDigestWriter(memberSync::putDigest);
-        memberLookup = new MemberLookup(node.clock, node.localNode, node.store, node.peers, members, memberSync);
         addressBook = new AddressBook(
             node.clock, node.localNode, node.peers, node.settings, node.counters, node.errorHandler, transport,
             members);

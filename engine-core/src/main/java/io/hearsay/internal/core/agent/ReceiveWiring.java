@@ -8,6 +8,7 @@ import io.hearsay.internal.core.receive.OriginGate;
 import io.hearsay.internal.core.receive.PacketDispatcher;
 import io.hearsay.internal.core.receive.PacketReceiver;
 import io.hearsay.internal.core.receive.Rejections;
+import io.hearsay.internal.core.receive.Releaser;
 import io.hearsay.internal.core.receive.StreamLeases;
 import io.hearsay.internal.core.receive.SyncReceiver;
 import io.hearsay.internal.core.spi.PacketProtection;
@@ -21,6 +22,7 @@ final class ReceiveWiring
     final IdRenewal idRenewal;
     final PacketReceiver packetReceiver;
     final OriginGate originGate;
+    final Releaser releaser;
 
     ReceiveWiring(
         final NodeComponents node,
@@ -36,9 +38,12 @@ final class ReceiveWiring
             node.clock, node.localNode, node.store.origins(), node.peers, node.sender, node.random, node.counters,
             node.errorHandler, push.streams, pull.lifecycle, pull.advertiser, probes.keyExchange, transport,
             clockOffsetUs);
+        releaser = new Releaser(
+            node.clock, node.store, node.counters, membership.members.list(), node.entryReceiver, membership.tableSync,
+            membership.memberSync, pull.responder, pull.ackSender);
         final Acceptor acceptor = new Acceptor(
-            node.clock, node.localNode, node.store, node.entryReceiver, membership.tableSync, membership.memberSync,
-            node.counters, pull.lifecycle, pull.startPositions, pull.requester, pull.ackSender);
+            node.clock, node.localNode, node.store, releaser, node.counters, pull.lifecycle, pull.startPositions,
+            pull.requester, pull.ackSender);
         originGate = node.authenticator == null ? null : new OriginGate(
             node.clock, node.localNode, node.store.origins(), node.peers, node.counters, node.authenticator, acceptor,
             probes.credentialExchange == null ? (peer, id) -> {} : probes.credentialExchange::requestCredential);

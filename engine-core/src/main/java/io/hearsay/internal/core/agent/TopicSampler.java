@@ -22,7 +22,7 @@ final class TopicSampler
     static final long INTERVAL_NS = 50 * CycleClock.MS_NS;
     static final int RECORDS_PER_PASS = 128;
 
-    /** Bounds the cost of a batch. A batch with more entries consists mostly of small, unfragmented messages. */
+    /** Bounds the cost of a batch. The counts of a batch with more entries are extrapolated. */
     private static final int MAX_EXAMINED_ENTRIES = 32;
 
     private final MessageLog log;
@@ -64,50 +64,45 @@ final class TopicSampler
     private void sample(final int record, final double weight, final long nowMs)
     {
         final DirectBuffer buffer = log.buffer();
-        if (RecordDescriptor.kind(buffer, record) != RecordDescriptor.BATCH ||
-            RecordDescriptor.is(buffer, record, RecordDescriptor.MOVED))
+        if (!RecordDescriptor.isReleasedBatch(buffer, record))
         {
             return;
         }
 
         final int batch = record + RecordDescriptor.BODY_OFFSET;
-        final int topic = BatchFlyweight.topic(buffer, batch);
         final int count = BatchFlyweight.count(buffer, batch);
-        // The lowest topic numbers carry requests, responses and the engine's internal records.
-        if (topic > BatchFlyweight.TABLE_SYNC_TOPIC && count > 0)
+        final int examined = Math.min(count, MAX_EXAMINED_ENTRIES);
+        int entry = batch + BatchFlyweight.HEADER_LENGTH;
+        for (int i = 0; i < examined; i++)
         {
-            final int slot = topics.add(topic, messageCount(batch, count) * weight, nowMs);
-            if (!topics.hasName(slot))
+            // The lowest topic numbers carry requests, responses and the engine's internal records.
+            final int topic = BatchFlyweight.entryTopic(buffer, batch, entry);
+            if (topic > BatchFlyweight.TABLE_SYNC_TOPIC)
             {
-                readName(slot, topic, batch + BatchFlyweight.HEADER_LENGTH);
+                final int slot = topics.add(topic, share(entry) * count / examined * weight, nowMs);
+                if (!topics.hasName(slot))
+                {
+                    readName(slot, topic, entry);
+                }
             }
+            entry = BatchFlyweight.skipEntries(buffer, entry, 1);
         }
     }
 
-    /** Counts each fragment as its share of a message, so that the extrapolation is also valid for large messages. */
-    private double messageCount(final int batch, final int entryCount)
+    /** Counts a fragment as its share of a message, so that the extrapolation is also valid for large messages. */
+    private double share(final int entry)
     {
-        if (entryCount > MAX_EXAMINED_ENTRIES)
-        {
-            return entryCount;
-        }
         final DirectBuffer buffer = log.buffer();
-        double count = 0;
-        int entry = batch + BatchFlyweight.HEADER_LENGTH;
-        for (int i = 0; i < entryCount; i++)
-        {
-            count += !BatchFlyweight.isFragment(buffer, entry) ? 1 :
-                (double)(BatchFlyweight.entryLength(buffer, entry) - FragmentFlyweight.HEADER_LENGTH) /
-                FragmentFlyweight.messageLength(buffer, entry + BatchFlyweight.ENTRY_HEADER_LENGTH);
-            entry = BatchFlyweight.skipEntries(buffer, entry, 1);
-        }
-        return count;
+        return !BatchFlyweight.isFragment(buffer, entry) ? 1 :
+            (double)(BatchFlyweight.entryLength(buffer, entry) - FragmentFlyweight.HEADER_LENGTH) /
+            FragmentFlyweight.messageLength(buffer, entry + BatchFlyweight.ENTRY_HEADER_LENGTH);
     }
 
     private void readName(final int slot, final int topic, final int entry)
     {
         final DirectBuffer buffer = log.buffer();
-        final int headerLength = BatchFlyweight.isFragment(buffer, entry) ? FragmentFlyweight.HEADER_LENGTH : 0;
+        final int headerLength = BatchFlyweight.isFragment(buffer, entry) ? FragmentFlyweight.HEADER_LENGTH :
+            BatchFlyweight.hasTopic(buffer, entry) ? BatchFlyweight.TOPIC_LENGTH : 0;
         final int payload = entry + BatchFlyweight.ENTRY_HEADER_LENGTH + headerLength;
         final int length =
             TopicPrefix.nameLength(topic, buffer, payload, BatchFlyweight.entryLength(buffer, entry) - headerLength);

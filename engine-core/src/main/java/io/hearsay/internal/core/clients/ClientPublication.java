@@ -221,6 +221,7 @@ final class ClientPublication implements ControlledMessageHandler
             return skip();
         }
         final int fragmentLength = FragmentFlyweight.HEADER_LENGTH + length;
+        publisher.prepareFragment(topic);
         if (!append(fragmented.stream(), buffer, fragment, fragmentLength, isBestEffort))
         {
             return onBackPressure(isBestEffort && offset == 0);

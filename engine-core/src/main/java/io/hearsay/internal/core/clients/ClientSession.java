@@ -16,7 +16,6 @@ import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.push.Publisher;
-import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.rings.RingReader;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.spi.MessageJournal;
@@ -46,42 +45,27 @@ final class ClientSession
     private static final int MAX_LOGGED_IDS = 20;
 
     private final CycleClock clock;
-    private final LocalNode localNode;
     private final MessageStore store;
     private final MessageLog log;
     private final MessageJournal journal;
     private final PeerTable peers;
-    private final Settings settings;
     private final EngineCounters counters;
     private final ErrorHandler errorHandler;
     private final ClientPort port;
-    private final MemberSource members;
     private final RingReader reader;
     private final OpenClaim claim;
     private final ReceiptMarks receipts;
     private final ClientPublication publication;
-    private final TopicFilter topics;
     private final JournalCursor journalCursor;
     private final StallDetector stall;
     private final ArrayList<ClientSession> predecessors = new ArrayList<>();
 
-    /**
-     * True if the client reads all messages directly from the on-disk journal. The engine then delivers only
-     * membership events and the gaps that are not journaled.
-     */
+    /** True if the client reads the broadcasts from the journal's files. */
     private final boolean followsJournal;
 
-    /** True while the client reads old messages from the journal and has not yet requested live delivery. */
-    private boolean isReplaying;
-
-    /**
-     * The ring buffer that delivers messages to the client. This field and {@link #memberFeed} are null if the client
-     * is publish-only or is still replaying the journal.
-     */
-    private DeliveryRing ring;
-    private MemberFeed memberFeed;
-
-    private Delivery delivery;
+    /** The delivery ring and its writer, which are null if the client only publishes. */
+    private final DeliveryRing ring;
+    private final Delivery delivery;
 
     /** Is set while the engine is shutting down and still delivers messages to the client. */
     private FinalDelivery finalDelivery;
@@ -113,16 +97,13 @@ final class ClientSession
         final ClientPort port)
     {
         this.clock = clock;
-        this.localNode = localNode;
         this.store = store;
         this.log = store.log();
         this.journal = store.journal();
         this.peers = peers;
-        this.settings = settings;
         this.counters = counters;
         this.errorHandler = errorHandler;
         this.port = port;
-        this.members = members;
         this.journalCursor = journalCursor;
         claimTimeoutNs = settings.get(EngineOption.CLIENT_LIVENESS_TIMEOUT);
         stall = new StallDetector(claimTimeoutNs, log.capacity());
@@ -131,10 +112,10 @@ final class ClientSession
         receipts = new ReceiptMarks(publisher.streams().broadcast(), port);
         publication = new ClientPublication(
             clock, localNode, topology, settings, counters, publisher, fragmentedPublications, port, reader, receipts);
-        topics = new TopicFilter(port.topics());
-        followsJournal = port.replays() && port.follows() && !topics.isEmpty();
-        isReplaying = port.replays() && !followsJournal && !topics.isEmpty();
-        delivery = newDelivery();
+        final TopicFilter topics = new TopicFilter(port.topics());
+        followsJournal = port.replays() && !topics.isEmpty();
+        ring = topics.isEmpty() ? null : new DeliveryRing(port.delivery());
+        delivery = ring == null ? null : new Delivery(clock, log, counters, port, ring, members, topics);
     }
 
     long id()
@@ -200,43 +181,29 @@ final class ClientSession
         {
             detach(detachReason);
         }
-        if (isDetaching && finalDelivery == null || closeReason != OPEN)
+        if (delivery == null || isDetaching && finalDelivery == null || closeReason != OPEN)
         {
             return 0;
         }
 
-        if ((isReplaying || followsJournal) && journal.isFailed())
+        if (followsJournal && journal.isFailed())
         {
             // Disconnect the client, because the journal that it reads has failed. The client can resume after the
             // engine restarts.
             closeReason = ClientPort.CLOSED_BY_ENGINE;
             return 0;
         }
-        if (isReplaying && port.isLiveRequested())
-        {
-            isReplaying = false;
-            final long start = journalCursor.position();
-            openRing();
-            delivery = new ArrivalDelivery(clock, log, counters, port, ring, memberFeed, topics, start, start);
-            port.onLive(journal.position());
-        }
-
-        if (memberFeed != null && !isDetaching)
-        {
-            memberFeed.reconcile();
-        }
         final long position = delivery.cursor().position();
         final int count = delivery.onCycle(RECORDS_PER_CYCLE, end);
         checkProgress(Math.max(end, delivery.cursor().position()));
-        if (ring != null && ring.isCorrupt())
+        if (ring.isCorrupt())
         {
             onCorrupt();
         }
         if (count == Delivery.BACK_PRESSURED)
         {
-            final int increment = memberFeed.isAwaitingEntry() ? 0 : 1;
-            counters.add(CounterDescriptor.DELIVERY_BACK_PRESSURED, increment);
-            deliveryBackPressured += increment;
+            counters.increment(CounterDescriptor.DELIVERY_BACK_PRESSURED);
+            deliveryBackPressured++;
             return 0;
         }
 
@@ -273,20 +240,11 @@ final class ClientSession
 
     private long deliveryDeadlineNs()
     {
-        if (isReplaying && port.isLiveRequested())
+        if (delivery == null)
         {
-            return clock.nowNs();
+            return CycleClock.NEVER;
         }
-        if (ring != null && ring.isBlocked())
-        {
-            return stall.deadlineNs();
-        }
-        return !delivery.isIdle() ? clock.retryNs() : memberFeed == null ? CycleClock.NEVER : memberFeed.deadlineNs();
-    }
-
-    Delivery delivery()
-    {
-        return delivery;
+        return ring.isBlocked() ? stall.deadlineNs() : delivery.isIdle() ? CycleClock.NEVER : clock.retryNs();
     }
 
     /**
@@ -301,7 +259,10 @@ final class ClientSession
             isDetaching = true;
             detachReason = reason;
             claim.reset();
-            delivery.close();
+            if (delivery != null)
+            {
+                delivery.close();
+            }
         }
         else if (finalDelivery != null)
         {
@@ -409,8 +370,6 @@ final class ClientSession
         }
 
         final CounterTable table = counters.table(CounterScope.CLIENT);
-        final long position = delivery.cursor().position();
-        final boolean isWaiting = !isDetaching && position >= 0;
         table.begin(row, port.id());
         publication.writeCounters(table, row);
         table.set(row, CounterDescriptor.CLIENT_DELIVERED, delivered);
@@ -419,7 +378,9 @@ final class ClientSession
         table.set(row, CounterDescriptor.CLIENT_PUBLICATION_LENGTH, port.publication().capacity());
         table.set(row, CounterDescriptor.CLIENT_DELIVERY_USED, ring == null ? 0 : ring.used());
         table.set(row, CounterDescriptor.CLIENT_DELIVERY_LENGTH, port.delivery().capacity());
-        table.set(row, CounterDescriptor.CLIENT_LAG, isWaiting ? log.head() - position : 0);
+        table.set(
+            row, CounterDescriptor.CLIENT_LAG,
+            isDetaching || delivery == null ? 0 : log.head() - delivery.cursor().position());
         table.set(row, CounterDescriptor.CLIENT_STALLED, stall.durationNs(clock.nowNs()));
         table.end(row);
     }
@@ -459,46 +420,6 @@ final class ClientSession
         if (reader.read(handler, Integer.MAX_VALUE) > 0)
         {
             reader.read(handler, Integer.MAX_VALUE);
-        }
-    }
-
-    private Delivery newDelivery()
-    {
-        final long head = log.head();
-        if (topics.isEmpty() || isReplaying)
-        {
-            return new NoDelivery();
-        }
-
-        openRing();
-        if (followsJournal)
-        {
-            // This client reads messages from the journal. Deliver only the gaps and membership events that the journal
-            // does not contain.
-            return new ArrivalDelivery(
-                clock, log, counters, port, ring, memberFeed, new TopicFilter(new int[0]), head, head);
-        }
-
-        final long start = port.fromRetained() ? log.tail() : head;
-        return port.isOrdered() ?
-            new OrderedDelivery(clock, localNode, store, counters, port, ring, memberFeed, topics) :
-            new ArrivalDelivery(clock, log, counters, port, ring, memberFeed, topics, head, start);
-    }
-
-    private void openRing()
-    {
-        ring = new DeliveryRing(port.delivery());
-        memberFeed = new MemberFeed(clock, localNode, store, peers, settings, members, ring);
-        // Report the current cluster members immediately, so that the client's first poll returns them.
-        memberFeed.writeUpTo(0, true);
-    }
-
-    void onMemberChange(final MemberChange change)
-    {
-        // A node that shuts down marks each peer that has acknowledged its departure as left, which is not an event.
-        if (memberFeed != null && !(isDetaching && change.event() == DeliveryDescriptor.MEMBER_LEFT))
-        {
-            memberFeed.onChange(change);
         }
     }
 

@@ -10,7 +10,6 @@ import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.peer.PeerTable;
-import io.hearsay.internal.core.pull.OriginHandler;
 import io.hearsay.internal.core.push.Publisher;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.spi.MessageJournal;
@@ -20,7 +19,7 @@ import org.agrona.ErrorHandler;
  * Manages the sessions of up to {@code maxClients} clients. Publication rings are drained round-robin, so that no
  * client is always served last.
  */
-public final class ClientSessions implements OriginHandler
+public final class ClientSessions
 {
     private static final int STATUS_ROWS_PER_UPDATE = 4;
 
@@ -99,8 +98,7 @@ public final class ClientSessions implements OriginHandler
 
     public boolean attach(final ClientPort port)
     {
-        final boolean isRejected = port.replays() &&
-            (journalCursor == null || journal.isFailed() || port.isOrdered());
+        final boolean isRejected = port.replays() && (journalCursor == null || journal.isFailed());
         if (count() >= maxClients || isRejected)
         {
             return false;
@@ -128,15 +126,6 @@ public final class ClientSessions implements OriginHandler
     public void prioritizeInternal()
     {
         urgentPosition = internalPort.publication().producerPosition();
-    }
-
-    /** Queues a membership event for every client. */
-    public void onMemberChange(final MemberChange change)
-    {
-        for (int i = 0; i < sessions.size(); i++)
-        {
-            sessions.get(i).onMemberChange(change);
-        }
     }
 
     private ClientSession add(final ClientPort port)
@@ -281,14 +270,5 @@ public final class ClientSessions implements OriginHandler
             session.close(ClientPort.CLOSED_BY_ENGINE);
         }
         sessions.clear();
-    }
-
-    @Override
-    public void onReset(final int originIndex)
-    {
-        for (int i = 0; i < sessions.size(); i++)
-        {
-            sessions.get(i).delivery().onReset(originIndex);
-        }
     }
 }

@@ -1,49 +1,250 @@
 package io.hearsay.internal.core.clients;
 
+import java.util.ArrayDeque;
+
+import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.log.LogCursor;
+import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
-import io.hearsay.internal.core.pull.OriginHandler;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.rings.DeliveryDescriptor;
+import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.wire.BatchFlyweight;
-import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Delivers messages from the log to one client, either in arrival order or in each origin's sequence order.
+ * Copies the log to one client's delivery ring. The log has the messages, gaps and membership events in the order in
+ * which the client must see them, so a cursor suffices. A snapshot of the member list precedes the first record.
  */
-interface Delivery extends OriginHandler
+final class Delivery
 {
-    /** The code that {@link #onCycle} returns if it wrote nothing because the ring buffer is full. */
-    int BACK_PRESSURED = -1;
+    /** The result of {@link #onCycle} if it wrote nothing because the ring is full. */
+    static final int BACK_PRESSURED = -1;
+
+    private final MessageLog log;
+    private final UnsafeBuffer buffer;
+    private final DeliveryRing ring;
+    private final MemberSource members;
+    private final TopicFilter topics;
+    private final long clientId;
+    private final boolean deliversLocal;
+    private final boolean followsJournal;
+    private final LogCursor cursor;
+    private final MissedMessages missed;
+    private final DeliveryLatency latency;
+    private final long attachedAt;
+    private final long start;
+    private final ArrayDeque<MemberChange> snapshot = new ArrayDeque<>(0);
+
+    /** The log position of the latest snapshot, which replaces the membership events before it. */
+    private long snapshotPosition;
+    private boolean needsSnapshot = true;
+
+    /** The number of entries of the batch at the cursor that have been delivered or filtered out. */
+    private int passedCount;
+    private int deliveredCount;
+
+    Delivery(
+        final CycleClock clock,
+        final MessageLog log,
+        final EngineCounters counters,
+        final ClientPort port,
+        final DeliveryRing ring,
+        final MemberSource members,
+        final TopicFilter topics)
+    {
+        this.log = log;
+        this.ring = ring;
+        this.members = members;
+        this.topics = topics;
+        buffer = log.buffer();
+        clientId = port.id();
+        deliversLocal = port.deliversLocal();
+        followsJournal = port.replays();
+        attachedAt = log.head();
+        start = port.fromRetained() && !followsJournal ? log.tail() : attachedAt;
+        missed = new MissedMessages(counters, ring);
+        latency = new DeliveryLatency(clock, log, counters);
+        cursor = port.isObserver() ? new LogCursor(this::onUnreadEvicted) : new LogCursor();
+        log.add(cursor, start);
+        writeSnapshot(); // The client's first poll returns the members.
+    }
 
     /** Returns the cursor that marks the oldest log record that this client still needs. */
-    LogCursor cursor();
-
-    /**
-     * Copies the messages of up to {@code limit} log records to the client's delivery ring, stopping early if the ring
-     * is full. Returns the number of messages copied, or {@link #BACK_PRESSURED}.
-     *
-     * @param end the log position from which records must not be delivered yet.
-     */
-    int onCycle(int limit, long end);
-
-    /** Unregisters the client's read cursors, so that the log no longer retains records for this client. */
-    void close();
+    LogCursor cursor()
+    {
+        return cursor;
+    }
 
     /** Returns true if the delivery has nothing to do until records are appended to the log. */
-    boolean isIdle();
-
-    @Override
-    default void onReset(final int originIndex)
+    boolean isIdle()
     {
+        return cursor.position() == log.head() && missed.isReported() && !needsSnapshot && snapshot.isEmpty();
+    }
+
+    /** Unregisters the cursor, so that the log no longer retains records for this client. */
+    void close()
+    {
+        log.remove(cursor);
     }
 
     /**
-     * Returns true if a log record contains locally published messages that the client must not receive. Outgoing
-     * point-to-point messages are never delivered locally. Local broadcasts are delivered only to clients that opted
-     * in.
+     * Copies up to {@code limit} records to the ring. Returns the number of messages, or {@link #BACK_PRESSURED}.
+     *
+     * @param end the log position from which records must not be delivered yet.
      */
-    static boolean isExcludedLocal(final DirectBuffer log, final int record, final boolean deliversLocal)
+    int onCycle(final int limit, final long end)
     {
-        return RecordDescriptor.is(log, record, RecordDescriptor.LOCAL) &&
-            (!deliversLocal || BatchFlyweight.isPointToPoint(log, record + RecordDescriptor.BODY_OFFSET));
+        if (!missed.report() || !writeSnapshot())
+        {
+            return BACK_PRESSURED;
+        }
+
+        deliveredCount = 0;
+        for (int i = 0; i < limit && cursor.position() < end; i++)
+        {
+            if (!write(log.offset(cursor.position())))
+            {
+                return deliveredCount == 0 && ring.isBlocked() ? BACK_PRESSURED : deliveredCount;
+            }
+            cursor.position(log.next(cursor.position()));
+        }
+        return deliveredCount;
+    }
+
+    private boolean writeSnapshot()
+    {
+        if (needsSnapshot && snapshot.isEmpty())
+        {
+            snapshot.addAll(members.snapshot());
+            snapshotPosition = log.head();
+            needsSnapshot = false;
+        }
+        while (!snapshot.isEmpty() && ring.writeMember(snapshot.peek()))
+        {
+            snapshot.remove();
+        }
+        return snapshot.isEmpty() && !needsSnapshot;
+    }
+
+    /** Returns true if the cursor may pass a record. */
+    private boolean write(final int record)
+    {
+        return switch (RecordDescriptor.kind(buffer, record))
+        {
+            case RecordDescriptor.BATCH -> !isBatchForClient(record) || writeBatch(record);
+            case RecordDescriptor.GAP -> !isGapForClient(record) || ring.writeGap(buffer, record);
+            case RecordDescriptor.MEMBER -> !isEventForClient(record) || writeEvent(record);
+            default -> true;
+        };
+    }
+
+    /** A client that follows the journal reads all broadcasts and their gaps there. */
+    private boolean isBatchForClient(final int record)
+    {
+        final int batch = record + RecordDescriptor.BODY_OFFSET;
+        final boolean isLocal = RecordDescriptor.is(buffer, record, RecordDescriptor.LOCAL);
+        final boolean isAddressed =
+            BatchFlyweight.isPointToPoint(buffer, batch) ? !isLocal : !followsJournal && (deliversLocal || !isLocal);
+        return isAddressed && RecordDescriptor.isReleasedBatch(buffer, record) &&
+            !BatchFlyweight.isInternalTopic(BatchFlyweight.topic(buffer, batch));
+    }
+
+    private boolean isGapForClient(final int record)
+    {
+        final boolean isBroadcast = RecordDescriptor.isBroadcastLoss(buffer, record) ||
+            RecordDescriptor.gapCause(buffer, record) == DeliveryDescriptor.GAP_CAUSE_INCOMPLETE;
+        return !(followsJournal && isBroadcast) && (RecordDescriptor.isReport(buffer, record) ?
+            RecordDescriptor.isReportFor(buffer, record, clientId) :
+            !RecordDescriptor.isRepeated(buffer, record, start));
+    }
+
+    private boolean isEventForClient(final int record)
+    {
+        return log.position(record) >= snapshotPosition &&
+            !RecordDescriptor.isRepeated(buffer, record, snapshotPosition);
+    }
+
+    /** Writes each run of subscribed entries as a batch, or as several batches if it exceeds a ring record. */
+    private boolean writeBatch(final int record)
+    {
+        final int batch = record + RecordDescriptor.BODY_OFFSET;
+        final int count = BatchFlyweight.count(buffer, batch);
+        final boolean isHistory = cursor.position() < attachedAt;
+        int entry = BatchFlyweight.skipEntries(buffer, batch + BatchFlyweight.HEADER_LENGTH, passedCount);
+        while (passedCount < count)
+        {
+            final int run = topics.isAll() ? count - passedCount : countRun(batch, entry, count - passedCount);
+            final int written = run == 0 ? 0 : ring.writeEntries(buffer, record, passedCount, entry, run, isHistory);
+            if (run > 0 && written == 0)
+            {
+                return false;
+            }
+            final int passed = Math.max(1, written);
+            passedCount += passed;
+            deliveredCount += written;
+            entry = passedCount < count ? BatchFlyweight.skipEntries(buffer, entry, passed) : entry;
+        }
+        passedCount = 0;
+        latency.onDelivered(record, attachedAt);
+        return true;
+    }
+
+    /** Returns the number of consecutive entries to whose topics the client subscribes. */
+    private int countRun(final int batch, final int first, final int limit)
+    {
+        int run = 0;
+        for (int entry = first; run < limit && isSubscribed(batch, entry); run++)
+        {
+            entry = BatchFlyweight.skipEntries(buffer, entry, 1);
+        }
+        return run;
+    }
+
+    private int countUndelivered(final int batch)
+    {
+        int count = 0;
+        int entry = batch + BatchFlyweight.HEADER_LENGTH;
+        for (int i = 0; i < BatchFlyweight.count(buffer, batch); i++)
+        {
+            count += i >= passedCount && isSubscribed(batch, entry) ? 1 : 0;
+            entry = BatchFlyweight.skipEntries(buffer, entry, 1);
+        }
+        return count;
+    }
+
+    private boolean isSubscribed(final int batch, final int entry)
+    {
+        return topics.isSubscribed(BatchFlyweight.entryTopic(buffer, batch, entry));
+    }
+
+    private boolean writeEvent(final int record)
+    {
+        final int body = record + RecordDescriptor.BODY_OFFSET;
+        if (!RecordDescriptor.is(buffer, record, RecordDescriptor.PROVISIONAL))
+        {
+            return ring.writeMember(buffer, body, record + RecordDescriptor.length(buffer, record) - body);
+        }
+
+        final MemberChange join = members.completeJoin(buffer.getLong(body + DeliveryDescriptor.MEMBER_ID_OFFSET));
+        return join != null && ring.writeMember(join);
+    }
+
+    private void onUnreadEvicted(final int record)
+    {
+        final byte kind = RecordDescriptor.kind(buffer, record);
+        if (kind == RecordDescriptor.MEMBER)
+        {
+            needsSnapshot |= log.position(record) >= snapshotPosition;
+        }
+        else if (kind == RecordDescriptor.GAP && isGapForClient(record))
+        {
+            missed.add(RecordDescriptor.last(buffer, record) - RecordDescriptor.first(buffer, record) + 1);
+        }
+        else if (kind == RecordDescriptor.BATCH && isBatchForClient(record))
+        {
+            missed.add(countUndelivered(record + RecordDescriptor.BODY_OFFSET));
+        }
+        passedCount = 0;
     }
 }

@@ -30,7 +30,7 @@ final class DeliveryLatency
      */
     void onDelivered(final int record, final long attachedAt)
     {
-        final int others = RecordDescriptor.LOCAL | RecordDescriptor.BY_PULL | RecordDescriptor.MOVED;
+        final int others = RecordDescriptor.LOCAL | RecordDescriptor.BY_PULL;
         final int flags = RecordDescriptor.flags(log.buffer(), record);
         if ((flags & (RecordDescriptor.FROM_ORIGIN | others)) == RecordDescriptor.FROM_ORIGIN &&
             log.position(record) >= attachedAt)

@@ -4,7 +4,6 @@ import java.lang.invoke.VarHandle;
 
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
-import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.BatchSlice;
 import org.agrona.BitUtil;
@@ -98,37 +97,46 @@ final class DeliveryRing
         return buffer;
     }
 
-    /** Delivers the messages of a log record, except the first {@code skipped} messages. See {@link #writeBatch}. */
-    int writeRecord(final UnsafeBuffer log, final int record, final int skipped, final boolean isHistory)
+    /**
+     * Copies as many entries of a log record as fit into one ring record. Returns their number, which is 0 if the ring
+     * is full.
+     *
+     * @param skipped the index of the first entry, whose offset is {@code entry}.
+     */
+    int writeEntries(
+        final UnsafeBuffer log,
+        final int record,
+        final int skipped,
+        final int entry,
+        final int maxCount,
+        final boolean isHistory)
     {
-        return writeBatch(
-            DeliveryDescriptor.BATCH_TYPE_ID |
-                (RecordDescriptor.is(log, record, RecordDescriptor.LOCAL) ? DeliveryDescriptor.LOCAL : 0) |
-                (isHistory ? DeliveryDescriptor.HISTORY : 0),
-            log,
-            record + RecordDescriptor.BODY_OFFSET,
-            RecordDescriptor.length(log, record) - RecordDescriptor.BODY_OFFSET,
-            skipped);
+        final int typeId = DeliveryDescriptor.BATCH_TYPE_ID | (isHistory ? DeliveryDescriptor.HISTORY : 0) |
+            (RecordDescriptor.is(log, record, RecordDescriptor.LOCAL) ? DeliveryDescriptor.LOCAL : 0);
+        final int batchLength = RecordDescriptor.length(log, record) - RecordDescriptor.BODY_OFFSET;
+        return writeBatch(typeId, log, record + RecordDescriptor.BODY_OFFSET, batchLength, skipped, entry, maxCount);
     }
 
-    /**
-     * Copies as many messages of a batch as fit into one ring record, starting after the first {@code skipped}
-     * messages. Returns the number of messages written, which is 0 if the ring is full.
-     */
-    int writeBatch(final int typeId, final UnsafeBuffer log, final int batch, final int batchLength, final int skipped)
+    int writeBatch(
+        final int typeId,
+        final UnsafeBuffer log,
+        final int batch,
+        final int batchLength,
+        final int skipped,
+        final int entry,
+        final int maxCount)
     {
-        if (skipped == 0 && batchLength <= maxMsgLength)
+        if (maxCount == BatchFlyweight.count(log, batch) && batchLength <= maxMsgLength)
         {
-            return write(typeId, log, batch, batchLength) ? BatchFlyweight.count(log, batch) : 0;
+            return write(typeId, log, batch, batchLength) ? maxCount : 0;
         }
 
-        slice.select(log, batch, skipped, BatchFlyweight.count(log, batch) - skipped, maxMsgLength);
+        slice.selectAt(log, batch, skipped, entry, maxCount, maxMsgLength);
         final int at = tryClaim(typeId, slice.length());
         if (at == FULL)
         {
             return 0;
         }
-
         slice.copyTo(buffer, at, BatchFlyweight.hops(log, batch));
         commit();
         return slice.count();
@@ -155,37 +163,27 @@ final class DeliveryRing
             DeliveryDescriptor.GAP_TYPE_ID, log, record + RecordDescriptor.BODY_OFFSET, DeliveryDescriptor.GAP_LENGTH);
     }
 
-    /**
-     * Returns true if the ring has space for the largest possible membership event. Callers check this first, to avoid
-     * allocating an event object that cannot be written.
-     */
-    boolean hasCapacityForMember()
+    /** Writes a membership event. Returns false if the ring is full. */
+    boolean writeMember(final MemberChange change)
     {
-        return hasCapacity(2 * (HEADER_LENGTH + maxMemberLength() + ALIGNMENT));
-    }
-
-    /** Writes a membership event to the client's ring buffer. Returns false if the ring buffer is full. */
-    boolean writeMember(final long nodeId, final int event, final MemberEntry entry, final long lastSeenMs)
-    {
-        if (!hasCapacityForMember())
+        final byte[] entry = change.entry().value();
+        final int length = Math.min(DeliveryDescriptor.MEMBER_ENTRY_OFFSET + entry.length, maxMsgLength);
+        final int at = tryClaim(DeliveryDescriptor.MEMBER_TYPE_ID, length);
+        if (at == FULL)
         {
             return false;
         }
-
-        final byte[] value = entry.value();
-        final int length = Math.min(value.length, maxMemberLength() - DeliveryDescriptor.MEMBER_ENTRY_OFFSET);
-        final int at = tryClaim(DeliveryDescriptor.MEMBER_TYPE_ID, DeliveryDescriptor.MEMBER_ENTRY_OFFSET + length);
-        buffer.putLong(at + DeliveryDescriptor.MEMBER_ID_OFFSET, nodeId);
-        buffer.putLong(at + DeliveryDescriptor.MEMBER_LAST_SEEN_OFFSET, lastSeenMs);
-        buffer.putInt(at + DeliveryDescriptor.MEMBER_EVENT_OFFSET, event);
-        buffer.putBytes(at + DeliveryDescriptor.MEMBER_ENTRY_OFFSET, value, 0, length);
+        DeliveryDescriptor.putMember(buffer, at, change.nodeId(), change.event(), change.lastSeenMs());
+        buffer.putBytes(
+            at + DeliveryDescriptor.MEMBER_ENTRY_OFFSET, entry, 0, length - DeliveryDescriptor.MEMBER_ENTRY_OFFSET);
         commit();
         return true;
     }
 
-    private int maxMemberLength()
+    /** Copies a membership event from the log. Returns false if the ring is full. */
+    boolean writeMember(final DirectBuffer log, final int offset, final int length)
     {
-        return DeliveryDescriptor.MEMBER_ENTRY_OFFSET + Math.min(MemberEntry.MAX_LENGTH, maxMsgLength / 2);
+        return write(DeliveryDescriptor.MEMBER_TYPE_ID, log, offset, Math.min(length, maxMsgLength));
     }
 
     /** Writes a record. Returns false if the ring is full. */

@@ -56,7 +56,7 @@ public final class JournalCursor
         this.journal = store.journal();
         this.counters = counters;
         stall = new StallDetector(settings.get(EngineOption.CLIENT_LIVENESS_TIMEOUT), log.capacity());
-        skippedStreams = new SkippedStreams(store.origins(), journal, settings.getInt(EngineOption.ORIGIN_TOMBSTONES));
+        skippedStreams = new SkippedStreams(journal, settings.getInt(EngineOption.ORIGIN_TOMBSTONES));
         log.add(cursor, log.head());
     }
 
@@ -95,7 +95,6 @@ public final class JournalCursor
         }
 
         final int work = append();
-        skippedStreams.record(clock.nowMs());
         final boolean isBlocking = store.isBlockedBy(cursor);
         // Suspend journaling only if the log is still full because of messages that are waiting to be journaled. Check
         // this separately, because the stall detector can still report a stall after the journal has started to catch
@@ -113,14 +112,8 @@ public final class JournalCursor
     /** Returns the time at which records that the journal has not accepted are tried again. */
     public long deadlineNs()
     {
-        return lag() > 0 || (isSuspended || !skippedStreams.isEmpty()) && !journal.isFailed() ?
+        return lag() > 0 || isSuspended && !journal.isFailed() ?
             clock.retryNs() : CycleClock.NEVER;
-    }
-
-    /** Returns the position of the first log record that has been neither journaled nor skipped. */
-    long position()
-    {
-        return cursor.position();
     }
 
     /** Returns the number of log bytes that are waiting to be journaled. */
@@ -198,14 +191,14 @@ public final class JournalCursor
      */
     private static boolean needsAppend(final UnsafeBuffer logBuffer, final int record)
     {
-        return RecordDescriptor.kind(logBuffer, record) == RecordDescriptor.BATCH &&
+        return RecordDescriptor.isReleasedBatch(logBuffer, record) &&
             !RecordDescriptor.is(logBuffer, record, RecordDescriptor.JOURNALED) &&
             !BatchFlyweight.isPointToPoint(logBuffer, record + RecordDescriptor.BODY_OFFSET);
     }
 
     /**
-     * Resumes writing to the journal after a suspension. First appends a record with the number of messages that were
-     * skipped during the suspension. Returns false if the journal has no space for that record.
+     * Resumes writing to the journal after a suspension. First appends the number of messages that were skipped, and
+     * the positions of their streams. Returns false if the journal has no space for those records.
      */
     private boolean resume()
     {
@@ -215,8 +208,8 @@ public final class JournalCursor
         }
 
         skippedCount = 0;
-        isSuspended = false;
-        return true;
+        isSuspended = !skippedStreams.record(clock.nowMs());
+        return !isSuspended;
     }
 
     private int skip()

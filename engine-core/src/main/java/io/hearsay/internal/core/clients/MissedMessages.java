@@ -19,7 +19,6 @@ final class MissedMessages
     private final EngineCounters counters;
     private final DeliveryRing ring;
     private long count;
-    private boolean isAny;
 
     MissedMessages(final EngineCounters counters, final DeliveryRing ring)
     {
@@ -30,14 +29,7 @@ final class MissedMessages
     void add(final long missedCount)
     {
         count += missedCount;
-        isAny = true;
         counters.add(CounterDescriptor.OBSERVERS_MISSED, missedCount);
-    }
-
-    /** Returns true if any message was ever evicted from the log before this client read it. */
-    boolean isAny()
-    {
-        return isAny;
     }
 
     boolean isReported()

@@ -1,6 +1,5 @@
 package io.hearsay.internal.core.clients;
 
-import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.collections.IntHashSet;
 
 /**
@@ -29,11 +28,15 @@ final class TopicFilter
         return topics != null && topics.isEmpty();
     }
 
-    /**
-     * Returns true if the client subscribes to the topic. Always false for the engine's internal topics.
-     */
+    /** Returns true if the client subscribes to all topics of applications. */
+    boolean isAll()
+    {
+        return topics == null;
+    }
+
+    /** Returns true if the client subscribes to a topic of applications. */
     boolean isSubscribed(final int topic)
     {
-        return !BatchFlyweight.isInternalTopic(topic) && (topics == null || topics.contains(topic));
+        return topics == null || topics.contains(topic);
     }
 }

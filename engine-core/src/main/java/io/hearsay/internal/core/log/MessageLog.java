@@ -225,6 +225,20 @@ public final class MessageLog
     }
 
     /**
+     * Commits a copy of a record in the space that was reserved at {@code to}, and turns the original into padding.
+     *
+     * @param clearedFlags the flags that the copy does not have.
+     */
+    public void reappend(final int from, final int to, final int clearedFlags)
+    {
+        final int length = aligned(RecordDescriptor.length(buffer, from));
+        buffer.putBytes(to, buffer, from, length);
+        RecordDescriptor.flags(buffer, to, RecordDescriptor.flags(buffer, to) & ~clearedFlags);
+        buffer.putByte(from + RecordDescriptor.KIND_OFFSET, PADDING);
+        head += length;
+    }
+
+    /**
      * Evicts the oldest record. If the record must be kept, moves it to the newest end of the log instead. Returns
      * false if the log is empty, a reader still needs to read the record, or there is no space for the move.
      */

@@ -23,12 +23,12 @@ import org.agrona.MutableDirectBuffer;
  *  +---------------------------------------------------------------+
  *  |   local point-to-point: client ID  /  received: send time     |
  *  +---------------------------------------------------------------+
- *  |                    body: a batch or a gap                    ...
+ *  |          body: a batch, a gap or a membership event          ...
  * </pre>
  */
 public final class RecordDescriptor
 {
-    /** Record kind: padding that fills the end of the buffer. */
+    /** Record kind: padding, which fills the end of the buffer or replaces a record that was released. */
     public static final byte PADDING = 0;
 
     /** The type code of a record whose body is a batch of messages ({@link BatchFlyweight}). */
@@ -37,16 +37,19 @@ public final class RecordDescriptor
     /** Record kind: the body describes a gap (a range of lost messages) in the format of {@link DeliveryDescriptor}. */
     public static final byte GAP = 2;
 
+    /** Record kind: the body is a membership event in the format of {@link DeliveryDescriptor}. */
+    public static final byte MEMBER = 3;
+
     /** Flag: a client of this engine published the batch. */
     public static final byte LOCAL = 1;
 
-    /** Flag: the batch arrived before an earlier message of its stream. */
-    public static final byte REORDERED = 2;
-
     /**
-     * The flag that marks a record as a copy of an older record, which was appended to the log again to save it from
-     * eviction. Log readers that existed when the copy was made have already read the original.
+     * Flag: the batch arrived early, and is hidden from all readers. When its turn comes, it is appended again without
+     * this flag, and the original becomes padding.
      */
+    public static final byte HELD = 2;
+
+    /** Flag: the record was appended again to save it from eviction. Readers have already passed the original. */
     public static final byte MOVED = 4;
 
     /** The flag that marks a message batch as received in a PullResponse packet. */
@@ -60,6 +63,9 @@ public final class RecordDescriptor
 
     /** Flag: the batch is waiting for its signature, and must not be sent or journaled yet. */
     public static final byte UNSIGNED = 64;
+
+    /** Flag of a join event: the member's entry had not arrived yet. It shares its bit with a flag of batches. */
+    public static final byte PROVISIONAL = 64;
 
     /** Flag: the batch has been appended to the journal. */
     public static final byte JOURNALED = (byte)128;
@@ -75,8 +81,8 @@ public final class RecordDescriptor
     public static final int SENT_AT_OFFSET = ATTACHMENT_OFFSET;
     public static final int CLIENT_OFFSET = ATTACHMENT_OFFSET;
 
-    /** In a stream's gap record, the log position after an earlier report of the same messages, or 0. */
-    public static final int REPORT_END_OFFSET = ATTACHMENT_OFFSET;
+    /** In a gap or a membership event, the log position after an earlier record with the same content, or 0. */
+    public static final int REPEATS_OFFSET = ATTACHMENT_OFFSET;
     public static final int BODY_OFFSET = ATTACHMENT_OFFSET + Long.BYTES;
     public static final int ALIGNMENT = 8;
 
@@ -147,18 +153,28 @@ public final class RecordDescriptor
         return addressee == clientId || addressee == ALL_CLIENTS;
     }
 
-    /** Returns true if a stream's gap record repeats a report for a reader that started at the given log position. */
-    public static boolean isRepeatedGap(final DirectBuffer buffer, final int offset, final long startPosition)
+    /** Returns true if a stream's gap or a membership event is a repetition for a reader with the given start. */
+    public static boolean isRepeated(final DirectBuffer buffer, final int offset, final long startPosition)
     {
-        return startPosition < buffer.getLong(offset + REPORT_END_OFFSET);
+        return startPosition < buffer.getLong(offset + REPEATS_OFFSET);
+    }
+
+    /** Returns true if a record is a batch that readers process. These batches are in the order of their stream. */
+    public static boolean isReleasedBatch(final DirectBuffer buffer, final int offset)
+    {
+        return kind(buffer, offset) == BATCH && !is(buffer, offset, (byte)(HELD | MOVED));
     }
 
     /** Returns true if a record is a gap for broadcasts that no peer could supply. A journal stores these gaps. */
     public static boolean isBroadcastLoss(final DirectBuffer buffer, final int record)
     {
         return kind(buffer, record) == GAP && !BatchFlyweight.isPointToPoint(first(buffer, record)) &&
-            buffer.getInt(record + BODY_OFFSET + DeliveryDescriptor.GAP_CAUSE_OFFSET) ==
-            DeliveryDescriptor.GAP_CAUSE_LOST;
+            gapCause(buffer, record) == DeliveryDescriptor.GAP_CAUSE_LOST;
+    }
+
+    public static int gapCause(final DirectBuffer buffer, final int record)
+    {
+        return buffer.getInt(record + BODY_OFFSET + DeliveryDescriptor.GAP_CAUSE_OFFSET);
     }
 
     /** Returns the first sequence number of the messages that a record contains or reports as lost. */

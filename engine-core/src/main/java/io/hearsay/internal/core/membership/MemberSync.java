@@ -95,6 +95,7 @@ public final class MemberSync
         this.publisher = publisher;
         this.verifier = verifier;
         registry = members.registry();
+        members.list().recordRequester(this::lookUp);
         recentlyAbsentNs = 2 * settings.get(EngineOption.PEER_TIMEOUT);
         reader = new BatchReader(
             MemberRecordFlyweight.HEADER_LENGTH + MemberRecordFlyweight.MAX_DESCRIPTION_LENGTH,
@@ -153,7 +154,7 @@ public final class MemberSync
     }
 
     /** Requests one member's record from a peer, unless another such request may still be in flight. */
-    void lookUp(final Peer peer, final long nodeId)
+    private void lookUp(final Peer peer, final long nodeId)
     {
         if (clock.nowNs() - lookedUpNs >= Math.max(MIN_LOOKUP_INTERVAL_NS, 2 * peer.rttNs()) &&
             sender.isReady(clock.nowNs()))

@@ -1,11 +1,20 @@
 package io.hearsay.internal.core.membership;
 
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.peer.MemberRing;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
@@ -15,15 +24,6 @@ import io.hearsay.internal.core.spi.Credentials;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.table.MemberEntry;
 import org.agrona.ErrorHandler;
-
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
-import java.util.Arrays;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 
 /**
  * Maintains the list of cluster members from their records and the verdicts of the failure detector.
@@ -63,7 +63,7 @@ public final class Members
     private final SharedOptions sharedOptions;
     private final PacketTransport transport;
     private final MemberAnnouncer announcer;
-    private final Listener listener;
+    private final MemberList list;
     private final MemberRegistry registry = new MemberRegistry();
     private final MemberAddresses addresses;
     private final MemberRows rows;
@@ -75,7 +75,6 @@ public final class Members
 
     /** Members whose liveness is checked in the next duty cycle, without waiting for the periodic scan. */
     private final ArrayDeque<KnownMember> urgent = new ArrayDeque<>();
-    private Consumer<KnownMember> removalHandler = member -> {};
     private long checkNs;
     private long unreachableUpdatedNs;
     private int next;
@@ -97,8 +96,8 @@ public final class Members
         final ErrorHandler errorHandler,
         final PacketTransport transport,
         final InternalPublisher publisher,
-        final MemberEntry self,
-        final Listener listener)
+        final MessageStore store,
+        final MemberEntry self)
     {
         this.clock = clock;
         this.localNode = localNode;
@@ -107,7 +106,7 @@ public final class Members
         this.counters = counters;
         this.sharedOptions = new SharedOptions(settings, errorHandler);
         this.transport = transport;
-        this.listener = listener;
+        list = new MemberList(clock, localNode, store, peers, settings, this);
         peerTimeoutNs = settings.get(EngineOption.PEER_TIMEOUT);
         rows = new MemberRows(clock, registry, counters, peerTimeoutNs);
         addresses = new MemberAddresses(
@@ -122,6 +121,11 @@ public final class Members
         described.set(entry);
     }
 
+    public MemberList list()
+    {
+        return list;
+    }
+
     MemberRegistry registry()
     {
         return registry;
@@ -132,21 +136,10 @@ public final class Members
         return addresses;
     }
 
-    /** Sets the handler that is called with each member whose record is discarded. */
-    void removalHandler(final Consumer<KnownMember> handler)
-    {
-        removalHandler = handler;
-    }
-
     /** Returns the number of times that a failed member has become live again. */
     long recoveryCount()
     {
         return recoveryCount;
-    }
-
-    long[] presentIds()
-    {
-        return registry.all().stream().filter(KnownMember::isPresent).mapToLong(KnownMember::id).toArray();
     }
 
     /** Returns the descriptions of all known members, including former members. */
@@ -290,6 +283,12 @@ public final class Members
 
     public void onCycle()
     {
+        checkMembers();
+        list.onCycle();
+    }
+
+    private void checkMembers()
+    {
         for (int i = urgent.size(); i > 0; i--)
         {
             final KnownMember member = urgent.poll();
@@ -348,7 +347,7 @@ public final class Members
         final long idleIntervalNs = isReachabilityChanged ? UNREACHABLE_TURN_NS / 2 : CycleClock.HOUSEKEEPING_NS;
         final long intervalNs = isChanged ? CHECK_INTERVAL_NS * Math.min(MAX_INTERVALS, batches) :
             Math.max(MIN_IDLE_INTERVAL_NS, idleIntervalNs / batches);
-        return Math.min(announcer.deadlineNs(), checkNs + intervalNs);
+        return Math.min(Math.min(announcer.deadlineNs(), list.deadlineNs()), checkNs + intervalNs);
     }
 
     /**
@@ -396,14 +395,13 @@ public final class Members
         {
             final Peer peer = peers.find(id);
             member.wasNeighbor(peer == null || peer.wasNeighbor());
-            notifyListener(member, false);
+            report(member, false);
             urgent.add(member);
         }
         else
         {
-            // Clients may know the node from its messages.
-            listener.onEvent(id, member != null && hasLeft(member) ?
-                DeliveryDescriptor.MEMBER_LEFT : DeliveryDescriptor.MEMBER_FAILED);
+            // The node may be listed because of its messages.
+            list.onTimeout(id);
         }
     }
 
@@ -434,7 +432,7 @@ public final class Members
         }
         if (isPresent != member.isPresent() || isPresent && member.hasUnreportedChange())
         {
-            notifyListener(member, isPresent);
+            report(member, isPresent);
         }
         classify(member);
         if (peers.expected().contains(member.id()) && hasActiveSuccessor(member))
@@ -495,6 +493,19 @@ public final class Members
         return member.hasLeft() || credentials != null && credentials.isRevoked(member.id());
     }
 
+    boolean hasLeft(final long id)
+    {
+        final Peer peer = peers.find(id);
+        final KnownMember member = registry.find(id);
+        return peer != null && peer.hasDeparted() || member != null && hasLeft(member);
+    }
+
+    boolean isPresent(final long id)
+    {
+        final KnownMember member = registry.find(id);
+        return member != null && member.isPresent();
+    }
+
     private boolean isLive(final long id)
     {
         final Peer peer = peers.find(id);
@@ -516,7 +527,7 @@ public final class Members
         return successor != null && successor.lastSeenNs() > member.learnedNs();
     }
 
-    private void notifyListener(final KnownMember member, final boolean isPresent)
+    private void report(final KnownMember member, final boolean isPresent)
     {
         final int event = !isPresent ?
             (hasLeft(member) ? DeliveryDescriptor.MEMBER_LEFT : DeliveryDescriptor.MEMBER_FAILED) :
@@ -537,7 +548,7 @@ public final class Members
             presentByAddress.remove(member.address(), member);
         }
         member.onReported(isPresent);
-        listener.onEvent(member.id(), event);
+        list.update(member.id(), event);
     }
 
     private void onJoined(final KnownMember member)
@@ -559,13 +570,6 @@ public final class Members
         addresses.onChange();
         rows.free(member);
         registry.remove(member);
-        removalHandler.accept(member);
-    }
-
-    /** Receives membership changes. The event codes are defined in {@link DeliveryDescriptor}. */
-    @FunctionalInterface
-    public interface Listener
-    {
-        void onEvent(long nodeId, int event);
+        list.onRecordDiscarded(member.id(), member.entry());
     }
 }

@@ -1,6 +1,5 @@
 package io.hearsay.internal.core.node;
 
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.function.LongPredicate;
 
@@ -21,11 +20,16 @@ import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
+import org.agrona.collections.IntHashSet;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Keeps the message log, its index, its {@link LogBudget} and the table of streams (origins) consistent. This class
  * adds records and streams, and evicts old ones when space runs out.
+ * <p>
+ * This is the only place where a stream is ordered. A batch that arrives early is <em>held</em>: it is indexed, but no
+ * reader sees it. It is <em>released</em> by appending it again once all earlier messages have been released or
+ * declared lost. Clients, the journal and the table therefore read every stream in order with a plain cursor.
  */
 public final class MessageStore implements EvictionHandler
 {
@@ -42,7 +46,9 @@ public final class MessageStore implements EvictionHandler
     private final RetainedIndex index;
     private final RetainedRanges ranges;
     private final LogBudget budget;
-    private final ArrayList<OrderedReader> orderedReaders = new ArrayList<>();
+
+    /** The indexes of the streams that have held messages which no hole precedes. */
+    private final IntHashSet releasable = new IntHashSet();
     private boolean isShort;
     private LongPredicate isLive = id -> false;
     private int lastEvictedOrigin = Origin.NONE;
@@ -202,10 +208,14 @@ public final class MessageStore implements EvictionHandler
         return true;
     }
 
-    /** Declares the start of a stream's first hole lost, up to {@code last}. Returns false if the log is full. */
+    /**
+     * Declares the start of a stream's first hole lost, up to {@code last}. Returns false if the log is full, or if the
+     * messages before the hole have yet to be released.
+     */
     public boolean appendGap(final Origin origin, final long last)
     {
-        final int offset = claim(GAP_RECORD_LENGTH, 1);
+        final boolean isNext = origin.window.released() == origin.window.contiguous();
+        final int offset = isNext ? claim(GAP_RECORD_LENGTH, 0) : MessageLog.FULL;
         if (offset == MessageLog.FULL)
         {
             return false;
@@ -215,10 +225,9 @@ public final class MessageStore implements EvictionHandler
             DeliveryDescriptor.GAP_CAUSE_LOST);
         final long reportEnd = last <= origin.sync.reportedUpTo() ? origin.sync.reportEnd() : 0;
         log.append(offset, GAP_RECORD_LENGTH, RecordDescriptor.GAP, 0, origin.index(), Origin.NONE, reportEnd);
-        index.putGap(origin.index(), first, offset);
         origin.onGapAppended();
         origin.skipTo(last);
-        releaseReordered(origin, last + 1);
+        updateReleasable(origin);
         return true;
     }
 
@@ -230,8 +239,8 @@ public final class MessageStore implements EvictionHandler
         return offset;
     }
 
-    /** Claims space like {@link #claim} for messages that arrived out of order. */
-    public int claimReordered(final int recordLength, final int sequenceCount)
+    /** Claims space like {@link #claim} for messages that have to be held. */
+    public int claimHeld(final int recordLength, final int sequenceCount)
     {
         return LogBudget.footprint(recordLength, sequenceCount) <= budget.reorderSpace() ?
             claim(recordLength, sequenceCount + INDEX_RESERVE) : MessageLog.FULL;
@@ -242,31 +251,64 @@ public final class MessageStore implements EvictionHandler
     {
         index.put(origin.index(), first, count, record);
         origin.accept(first, count, clock.nowNs());
+        if (RecordDescriptor.is(log.buffer(), record, RecordDescriptor.HELD))
+        {
+            budget.onReordered(budget.footprint(record));
+        }
+        else
+        {
+            origin.window.release(first, first + count - 1);
+        }
         if (origin.sendWindow() != null)
         {
             final int footprint = budget.footprint(record);
             origin.sendWindow().onPublished(RecordDescriptor.entriesLength(log.buffer(), record), footprint);
             budget.onOutbound(origin, footprint);
         }
-        else if (first > origin.window.contiguous())
-        {
-            budget.onReordered(budget.footprint(record));
-        }
-        else
-        {
-            releaseReordered(origin, first + count);
-        }
+        updateReleasable(origin);
     }
 
-    /** Returns the budget of the records from {@code from} onward that are no longer preceded by a hole. */
-    private void releaseReordered(final Origin origin, final long from)
+    /** Returns the indexes of the streams whose next message is held. The caller must not modify the set. */
+    public IntHashSet releasable()
     {
-        final long end = origin.window.contiguous();
-        for (long sequence = index.next(origin.index(), from, end); sequence <= end;)
+        return releasable;
+    }
+
+    /** Returns the offset of the held batch that is next in a {@linkplain #releasable() releasable} stream. */
+    public int nextHeld(final Origin origin)
+    {
+        return index.get(origin.index(), origin.window.released() + 1);
+    }
+
+    /** Releases the {@linkplain #nextHeld next held batch}. Returns its new offset, or {@link MessageLog#FULL}. */
+    public int releaseNext(final Origin origin)
+    {
+        final UnsafeBuffer buffer = log.buffer();
+        final int length = RecordDescriptor.length(buffer, nextHeld(origin));
+        final int to = log.claim(length);
+        if (to == MessageLog.FULL)
         {
-            final int record = index.get(origin.index(), sequence);
-            budget.onReordered(-budget.footprint(record));
-            sequence = index.next(origin.index(), RecordDescriptor.last(log.buffer(), record) + 1, end);
+            isShort = true;
+            return MessageLog.FULL;
+        }
+
+        final int from = nextHeld(origin); // The claim may have moved the batch.
+        log.reappend(from, to, RecordDescriptor.HELD | RecordDescriptor.MOVED);
+        onMove(to);
+        budget.onReordered(-budget.footprint(to));
+        origin.window.release(RecordDescriptor.first(buffer, to), RecordDescriptor.last(buffer, to));
+        if (origin.window.released() == origin.window.contiguous())
+        {
+            releasable.remove(origin.index());
+        }
+        return to;
+    }
+
+    private void updateReleasable(final Origin origin)
+    {
+        if (origin.window.released() < origin.window.contiguous())
+        {
+            releasable.add(origin.index());
         }
     }
 
@@ -300,16 +342,6 @@ public final class MessageStore implements EvictionHandler
         }
     }
 
-    public void add(final OrderedReader reader)
-    {
-        orderedReaders.add(reader);
-    }
-
-    public void remove(final OrderedReader reader)
-    {
-        orderedReaders.remove(reader);
-    }
-
     /** Records that this node had to refuse messages for lack of log space. */
     public void onShortage()
     {
@@ -334,48 +366,35 @@ public final class MessageStore implements EvictionHandler
             cursor.position() == log.slowestPosition();
     }
 
-    /**
-     * Retains local messages that a member still needs, and received messages that are waiting for an earlier message.
-     */
+    /** Retains held messages, and local messages that a member still needs. */
     @Override
     public boolean isRetained(final int offset)
     {
         final UnsafeBuffer buffer = log.buffer();
-        if (RecordDescriptor.kind(buffer, offset) != RecordDescriptor.BATCH ||
-            !RecordDescriptor.is(buffer, offset, (byte)(RecordDescriptor.LOCAL | RecordDescriptor.REORDERED)))
+        if (!RecordDescriptor.is(buffer, offset, RecordDescriptor.LOCAL))
         {
-            return false;
+            return RecordDescriptor.is(buffer, offset, RecordDescriptor.HELD);
         }
-        final Origin origin = origins.at(RecordDescriptor.originIndex(buffer, offset));
-        final long last = RecordDescriptor.last(buffer, offset);
-        if (RecordDescriptor.is(buffer, offset, RecordDescriptor.LOCAL))
-        {
-            return origin.sendWindow() != null && last > origin.sendWindow().released();
-        }
-        boolean isNeeded = last > origin.window.contiguous();
-        for (int i = 0; i < orderedReaders.size() && !isNeeded; i++)
-        {
-            isNeeded = orderedReaders.get(i).needs(origin.index(), last);
-        }
-        return isNeeded;
+
+        final SendWindow window = origins.at(RecordDescriptor.originIndex(buffer, offset)).sendWindow();
+        return window != null && RecordDescriptor.last(buffer, offset) > window.released();
     }
 
     @Override
     public void onEvict(final int offset)
     {
         final UnsafeBuffer buffer = log.buffer();
-        if (RecordDescriptor.isReport(buffer, offset))
+        final int originIndex = RecordDescriptor.originIndex(buffer, offset);
+        if (originIndex == Origin.NONE)
         {
             return;
         }
 
         final int body = offset + RecordDescriptor.BODY_OFFSET;
-        final int originIndex = RecordDescriptor.originIndex(buffer, offset);
         final Origin origin = origins.at(originIndex);
         lastEvictedOrigin = originIndex;
         if (RecordDescriptor.kind(buffer, offset) == RecordDescriptor.GAP)
         {
-            index.remove(originIndex, buffer.getLong(body + DeliveryDescriptor.GAP_FIRST_OFFSET), 1);
             origin.onGapEvicted();
         }
         else

@@ -58,12 +58,12 @@ public final class Topology
 
     /**
      * Returns true if messages cannot be sent to the given node because it has left the cluster, was removed, or is
-     * unknown.
+     * unknown. Messages to a node that is presumed live wait for its first contact.
      */
     public boolean isAbsent(final long id)
     {
         final Peer peer = peers.find(id);
 
-        return id != localNode.id() && (peer == null || peer.hasDeparted());
+        return id != localNode.id() && (peer == null ? !peers.expected().contains(id) : peer.hasDeparted());
     }
 }

@@ -2,6 +2,7 @@ package io.hearsay.internal.core.origin;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterTable;
+import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 
@@ -57,8 +58,8 @@ public final class Origin
     private int gapCount;
     private long duplicateCount;
     /**
-     * The sequence number that identifies the message most recently reported as undeliverable or incomplete. A
-     * fragmented message is identified by its first fragment, so that it is reported once instead of once per fragment.
+     * The sequence number that identifies the message most recently reported as undeliverable. A fragmented message is
+     * identified by its first fragment, so that it is reported once instead of once per fragment.
      */
     private long reportedMessage;
 
@@ -77,6 +78,9 @@ public final class Origin
      */
     private int firstAcceptedMs;
     private MemberEntry publisherEntry;
+    private boolean isPublisherListed;
+    private boolean isRestored;
+    private long rereadFrom;
 
     Origin(final int index, final RetainedIndex retainedIndex, final boolean isJournaled)
     {
@@ -105,6 +109,9 @@ public final class Origin
         retainedCount = 0;
         firstAcceptedMs = 0;
         publisherEntry = MemberEntry.UNKNOWN;
+        isPublisherListed = false;
+        isRestored = false;
+        rereadFrom = 0;
         gapCount = 0;
         duplicateCount = 0;
         reportedMessage = 0;
@@ -261,14 +268,10 @@ public final class Origin
         return Integer.toUnsignedLong((int)(nowNs / 1_000_000) - firstAcceptedMs) * 1_000_000;
     }
 
-    /**
-     * Returns true if this process has received all of the publisher's broadcasts with sequence numbers below
-     * {@code sequence}.
-     */
-    public boolean hasReceivedAllBefore(final long sequence)
+    /** Returns true if this process has received the stream from its first message, and has lost nothing. */
+    public boolean isComplete()
     {
-        return window.base() == 0 && window.contiguous() >= sequence - 1 && window.lostCount() == 0 &&
-            window.restoredEnd() == 0;
+        return window.highestSkipped() == 0 && !isRestored;
     }
 
     public boolean isPointToPoint()
@@ -338,21 +341,43 @@ public final class Origin
         sync.markChanged();
     }
 
-    /** Marks a range of messages from the journal as received. Ranges must be restored in ascending order. */
-    public void restore(final long first, final long last)
+    /**
+     * Resumes the stream at the position that the journal has recorded.
+     *
+     * @param storedFrom the first sequence number that the journal can still supply.
+     */
+    public void restore(final MessageJournal.StreamPosition position, final long storedFrom)
     {
-        window.restore(first, last);
+        window.start(Math.min(storedFrom - 1, position.delivered()));
+        window.restore(position.delivered(), position.skipped());
+        rereadFrom = position.incompleteFrom();
+        isRestored = true;
         sync.markChanged();
     }
 
-    /** Skips any missing messages up to a sequence number. No later message may have been restored yet. */
-    public void restoreLoss(final long last)
+    /**
+     * Returns the sequence number from which readers need the journal's fragments again before the stream continues, or
+     * 0. It is set if the node has restarted inside a fragmented message.
+     */
+    public long rereadFrom()
     {
-        if (last > window.contiguous())
-        {
-            window.extendTo(last);
-            skipTo(last);
-        }
+        return rereadFrom;
+    }
+
+    public void rereadFrom(final long sequence)
+    {
+        rereadFrom = sequence;
+    }
+
+    /** Returns true if the log has a join event for the publisher, which must precede its first message. */
+    public boolean isPublisherListed()
+    {
+        return isPublisherListed;
+    }
+
+    public void onPublisherListed()
+    {
+        isPublisherListed = true;
     }
 
     /**

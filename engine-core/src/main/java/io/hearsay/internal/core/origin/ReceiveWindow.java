@@ -1,42 +1,33 @@
 package io.hearsay.internal.core.origin;
 
-import io.hearsay.internal.core.spi.MessageJournal;
-
 /**
- * Tracks which messages of one stream have been received.
+ * Tracks which messages of one stream have been received, and which of them the readers of the log can see.
  * <pre>
- *        base          contiguous                         highest
- *   ───────┼───────────────┼▓▓▓▓▓──────▓▓─────────────▓▓▓▓────┼───────────
- *    older │ received/lost │ holes between received messages  │ not known to exist
+ *        base        released   contiguous                       highest
+ *   ───────┼─────────────┼▓▓▓▓▓▓▓▓▓▓┼────▓▓▓▓▓──────▓▓───────▓▓▓▓───┼───────────
+ *    older │ in order or │ waiting  │ holes between held messages   │ not known
+ *          │ lost        │ for space│                               │ to exist
  * </pre>
- * The base is set once and never moves. The log retains every message above {@code contiguous}, so the log's index is
- * also the record of the holes, and checking a sequence number takes constant time.
+ * The base is set once and never moves. The log holds every message above {@code released}, so the log's index is also
+ * the record of the holes, and checking a sequence number takes constant time. {@code released} trails
+ * {@code contiguous} only until the held messages after a filled hole have been appended to the log again.
  */
 public final class ReceiveWindow
 {
-    /** The number of separate ranges that can be restored from the journal. */
-    public static final int MAX_RESTORED_RANGES = MessageJournal.MAX_RESTORED_RANGES;
-
     private static final long MAX_DISTANCE = 1L << 40;
 
     private final RetainedIndex index;
     private final int originIndex;
 
-    /** The messages above {@code contiguous} that are only in the journal, or null if none were restored. */
-    private RestoredRanges restored;
     private boolean isStarted;
     private long base;
+    private long released;
     private long contiguous;
     private long highest;
     private long highestSkipped;
     private long highestNotStored;
     private long acceptedCount;
     private long lostCount;
-    private long restoredEnd;
-    private long restoredContiguous;
-
-    /** The number of separate ranges of received messages above {@code contiguous}. */
-    private int rangeCount;
 
     ReceiveWindow(final RetainedIndex index, final int originIndex)
     {
@@ -61,16 +52,13 @@ public final class ReceiveWindow
     private void clear(final long newBase)
     {
         base = newBase;
+        released = newBase;
         contiguous = newBase;
         highest = newBase;
         highestSkipped = newBase;
         highestNotStored = 0;
         acceptedCount = 0;
         lostCount = 0;
-        restored = null;
-        restoredEnd = 0;
-        restoredContiguous = 0;
-        rangeCount = 0;
     }
 
     /** Returns false while the start position is unknown. No message may be accepted until then. */
@@ -84,7 +72,13 @@ public final class ReceiveWindow
         return base;
     }
 
-    /** Returns the sequence number up to which no message is missing. It is the cumulative ACK. */
+    /** Returns the sequence number up to which readers can see the stream. It is the cumulative ACK. */
+    public long released()
+    {
+        return released;
+    }
+
+    /** Returns the sequence number up to which no message is missing. */
     public long contiguous()
     {
         return contiguous;
@@ -114,55 +108,6 @@ public final class ReceiveWindow
         return Math.max(highestSkipped, highestNotStored);
     }
 
-    /** Returns the highest sequence number that was restored from the journal, or 0. */
-    public long restoredEnd()
-    {
-        return restoredEnd;
-    }
-
-    /** Returns the sequence number up to which the journal had no holes, or 0 if nothing was restored. */
-    public long restoredContiguous()
-    {
-        return restoredContiguous;
-    }
-
-    /** Returns the restored ranges that follow a hole, or null if no such hole remains. */
-    public RestoredRanges restored()
-    {
-        return restored;
-    }
-
-    /** Returns true if a range, which must end above {@link #contiguous()}, includes a message from the journal. */
-    public boolean isAnyRestored(final long first, final long last)
-    {
-        return restored == null ?
-            first <= restoredEnd : first <= restoredContiguous || restored.ranges.next(first) <= last;
-    }
-
-    /**
-     * Returns true if the journal could still restore every hole after some missing messages were accepted. One of the
-     * journal's ranges is reserved for the messages up to {@link #contiguous()}.
-     */
-    public boolean isRestorableWith(final long first, final long last)
-    {
-        return rangeCount < MAX_RESTORED_RANGES - 1 || adjacentRanges(first, last) > 0;
-    }
-
-    int rangeCount()
-    {
-        return rangeCount;
-    }
-
-    private int adjacentRanges(final long first, final long last)
-    {
-        return (isMissing(first - 1) ? 0 : 1) + (isMissing(last + 1) ? 0 : 1);
-    }
-
-    private boolean isMissing(final long sequence)
-    {
-        return sequence > contiguous && endOfHole(sequence, sequence) == sequence;
-    }
-
     public boolean hasHoles()
     {
         return contiguous < highest;
@@ -179,10 +124,10 @@ public final class ReceiveWindow
         return highest - base - acceptedCount - lostCount;
     }
 
-    /** Returns the number of received messages above {@link #contiguous()}. */
-    public long outOfOrderCount()
+    /** Returns the number of received messages above {@link #released()}. */
+    public long heldCount()
     {
-        return highest - contiguous - missingCount();
+        return highest - released - missingCount();
     }
 
     long lostCount()
@@ -195,24 +140,15 @@ public final class ReceiveWindow
      */
     public long nextMissing(final long from)
     {
-        if (from <= contiguous + 1 || from > highest)
-        {
-            return Math.max(from, contiguous + 1);
-        }
-        long sequence = index.nextAbsent(originIndex, from);
-        while (restored != null && restored.ranges.next(sequence) == sequence)
-        {
-            sequence = index.nextAbsent(originIndex, restored.ranges.nextAbsent(sequence));
-        }
-        return sequence;
+        return from <= contiguous + 1 || from > highest ?
+            Math.max(from, contiguous + 1) : index.nextAbsent(originIndex, from);
     }
 
     /** Returns the end of the hole that contains {@code missing}, but at most {@code limit}. */
     public long endOfHole(final long missing, final long limit)
     {
         final long end = Math.min(limit, highest);
-        final long received = Math.min(index.next(originIndex, missing, end), restored == null ?
-            RangeSet.NOTHING : restored.ranges.next(missing));
+        final long received = index.next(originIndex, missing, end);
         return received > end ? limit : received - 1;
     }
 
@@ -232,10 +168,6 @@ public final class ReceiveWindow
         {
             advanceTo(last);
         }
-        else
-        {
-            rangeCount += 1 - adjacentRanges(first, last);
-        }
     }
 
     /** Stops waiting for the start of the first hole, up to the given sequence number. */
@@ -244,27 +176,31 @@ public final class ReceiveWindow
         assert last > contiguous && endOfHole(contiguous + 1, last) == last : "A gap covers a received message";
         lostCount += last - contiguous;
         highestSkipped = last;
+        final long first = contiguous + 1;
         advanceTo(last);
+        release(first, last);
     }
 
-    /** Records a range of messages from the journal. Ranges must be restored in ascending order. */
-    void restore(final long first, final long last)
+    /** Records that readers can see the next messages of the stream, or a gap in their place. */
+    public void release(final long first, final long last)
     {
-        if (first > contiguous + 1)
-        {
-            restored = restored == null ? new RestoredRanges() : restored;
-            restored.ranges.add(first, last);
-        }
-        restoredEnd = last;
-        accept(first, last);
-        restoredContiguous = contiguous;
+        assert first == released + 1 && last <= contiguous : "A stream was released out of order";
+        released = last;
+    }
+
+    /** Records that the node had received the stream from the base to {@code last} before it restarted. */
+    void restore(final long last, final long skipped)
+    {
+        acceptedCount = last - base;
+        released = last;
+        contiguous = last;
+        highest = last;
+        highestSkipped = skipped;
     }
 
     private void advanceTo(final long last)
     {
         contiguous = last < highest ? nextMissing(last + 1) - 1 : last;
-        rangeCount -= contiguous > last ? 1 : 0;
-        restored = contiguous >= restoredEnd ? null : restored;
-        assert missingCount() >= 0 && outOfOrderCount() >= 0 : "A message is not either received, lost or missing";
+        assert missingCount() >= 0 && heldCount() >= 0 : "A message is not either received, lost or missing";
     }
 }

@@ -70,19 +70,7 @@ public final class RetainedIndex
         }
     }
 
-    /**
-     * Indexes a gap record (a log record that reports lost messages) under the sequence number of the first lost
-     * message. The caller must check {@link #hasCapacity} before calling this method.
-     */
-    public void putGap(final int originIndex, final long first, final int offset)
-    {
-        pageToFill(originIndex, first).putGap(first, -((offset >>> 3) + 1));
-    }
-
-    /**
-     * Removes a range of messages from the index. To remove a gap record (a report of lost messages), pass a count of
-     * 1, because a gap record is indexed only under its first sequence number.
-     */
+    /** Removes a range of messages from the index. */
     public void remove(final int originIndex, final long first, final int count)
     {
         final long end = first + count;
@@ -109,13 +97,6 @@ public final class RetainedIndex
     {
         final Page page = page(originIndex, sequence);
         return page == null || !page.isRetained(sequence) ? NOT_RETAINED : (page.slotOf(sequence) - 1) << 3;
-    }
-
-    /** Returns the log offset of the gap record that starts at the given sequence number, or {@link #NOT_RETAINED}. */
-    public int getGap(final int originIndex, final long first)
-    {
-        final Page page = page(originIndex, first);
-        return page == null || !page.isGap(first) ? NOT_RETAINED : (-page.slotOf(first) - 1) << 3;
     }
 
     /**
@@ -220,8 +201,7 @@ public final class RetainedIndex
 
     /**
      * Maps 64 consecutive sequence numbers to log offsets, with one array slot per number. A record's offset is stored
-     * as <code>offset / 8 + 1</code> in the slot of its first sequence number. The value is negated if the record
-     * reports lost messages.
+     * as <code>offset / 8 + 1</code> in the slot of its first sequence number.
      * <p>
      * The bit masks have one bit per sequence number. {@code 1L << sequence} selects that bit, because Java takes shift
      * distances modulo 64.
@@ -244,14 +224,6 @@ public final class RetainedIndex
             slots[(int)first & PAGE_MASK] = slot;
         }
 
-        void putGap(final long first, final int slot)
-        {
-            startAt(first + 1);
-            retained &= ~(1L << first);
-            starts |= 1L << first;
-            slots[(int)first & PAGE_MASK] = slot;
-        }
-
         void remove(final long first, final long end)
         {
             final long range = range(first, end);
@@ -263,11 +235,6 @@ public final class RetainedIndex
         boolean isRetained(final long sequence)
         {
             return (retained >>> sequence & 1) != 0;
-        }
-
-        boolean isGap(final long first)
-        {
-            return ((starts & ~retained) >>> first & 1) != 0;
         }
 
         /**

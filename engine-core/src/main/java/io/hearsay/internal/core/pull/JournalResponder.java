@@ -113,19 +113,39 @@ final class JournalResponder implements MessageJournal.ReadHandler
 
         response.isRejected = false;
         response.readToken = nextToken;
+        addRead(origin, first, last).response = response;
+    }
+
+    /**
+     * Starts reading messages for this node. The handler receives the valid batches, and then the end of the read, even
+     * if the read expires. Returns false if the journal is too busy.
+     */
+    boolean startLocalRead(
+        final MessageJournal.ReadHandler handler, final long origin, final long first, final long last)
+    {
+        if (nextToken - firstToken == MAX_READS || !journal.requestRead(nextToken, origin, first, last))
+        {
+            return false;
+        }
+        addRead(origin, first, last).localHandler = handler;
+        return true;
+    }
+
+    private Read addRead(final long origin, final long first, final long last)
+    {
         final int slot = slotOf(nextToken++);
         if (reads[slot] == null)
         {
             reads[slot] = new Read();
         }
         final Read read = reads[slot];
-        read.response = response;
         read.origin = origin;
         read.first = first;
         read.last = last;
         read.passedCount = 0;
         read.foundCount = 0;
         read.startedNs = clock.nowNs();
+        return read;
     }
 
     private void onRejected(final PendingResponse response, final long origin, final long first, final long last)
@@ -223,6 +243,11 @@ final class JournalResponder implements MessageJournal.ReadHandler
         final Read read = reads[slotOf(firstToken++)];
         counters.add(CounterDescriptor.JOURNAL_MESSAGES_SENT, read.foundCount);
         read.response = null;
+        if (read.localHandler != null)
+        {
+            read.localHandler.onEnd(firstToken - 1);
+            read.localHandler = null;
+        }
     }
 
     @Override
@@ -230,6 +255,10 @@ final class JournalResponder implements MessageJournal.ReadHandler
     {
         onProgress();
         final Read read = find(token);
+        if (read != null && read.localHandler != null)
+        {
+            return !isValid(read, buffer, offset, length) || read.localHandler.onBatch(token, buffer, offset, length);
+        }
         if (read == null || !isWaitedFor(read))
         {
             return true;
@@ -365,6 +394,9 @@ final class JournalResponder implements MessageJournal.ReadHandler
          * Null if the messages are no longer needed.
          */
         private PendingResponse response;
+
+        /** The receiver of messages that this node reads for itself, or null. */
+        private MessageJournal.ReadHandler localHandler;
         private long origin;
         private long first;
         private long last;

@@ -8,4 +8,9 @@ public interface OriginHandler
 {
     /** Notifies the handler that it must discard its state for the stream that previously had this index. */
     void onReset(int originIndex);
+
+    /** Notifies the handler that this node has changed its ID. */
+    default void onRenewal()
+    {
+    }
 }

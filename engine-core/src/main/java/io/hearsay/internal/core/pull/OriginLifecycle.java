@@ -9,7 +9,6 @@ import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.OriginTable;
-import io.hearsay.internal.core.origin.ReceiveWindow;
 
 /**
  * Adds streams to the origin table and evicts idle point-to-point streams. A broadcast stream is evicted only when the
@@ -46,24 +45,11 @@ public final class OriginLifecycle
         handlers.add(handler);
     }
 
-    /**
-     * Notifies the handlers of the stream that this node publishes after changing its ID. Nobody repairs the streams
-     * that were addressed to the former ID, so their holes become gaps now. Otherwise, the messages behind those holes
-     * would be delivered after later messages to the new ID.
-     */
+    /** Notifies the handlers that this node has changed its ID, and publishes a new stream. */
     public void onRenewal()
     {
         onAdded(localNode.origin());
-        for (int i = 0; i < origins.indexLimit(); i++)
-        {
-            final Origin origin = origins.at(i);
-            boolean hasSpace = true;
-            while (origin != null && origin.isPointToPoint() && origin.window.hasHoles() && hasSpace)
-            {
-                final ReceiveWindow window = origin.window;
-                hasSpace = store.appendGap(origin, window.endOfHole(window.contiguous() + 1, window.highest()));
-            }
-        }
+        handlers.forEach(OriginHandler::onRenewal);
     }
 
     /**

@@ -34,7 +34,6 @@ public final class PullRequester implements OriginHandler
 
     /** The repair state by origin index. */
     private StreamRepair[] repairs = new StreamRepair[0];
-    private boolean hasSeenPeer;
 
     public PullRequester(
         final CycleClock clock,
@@ -59,6 +58,23 @@ public final class PullRequester implements OriginHandler
     public void onReset(final int originIndex)
     {
         repairAt(originIndex).reset();
+    }
+
+    /**
+     * Nobody repairs the streams that were addressed to the former ID, so their holes become gaps now. Otherwise, the
+     * messages behind those holes would be delivered after later messages to the new ID.
+     */
+    @Override
+    public void onRenewal()
+    {
+        for (int i = 0; i < origins.indexLimit(); i++)
+        {
+            final Origin origin = origins.at(i);
+            if (origin != null && origin.isPointToPoint() && origin.window.hasHoles())
+            {
+                repairAt(i).abandon(origin);
+            }
+        }
     }
 
     /** Handles a batch of messages, whether or not the log could store it. */
@@ -115,10 +131,6 @@ public final class PullRequester implements OriginHandler
 
     public int onCycle()
     {
-        if (!hasSeenPeer && peers.peerCount() > 0)
-        {
-            onFirstContact();
-        }
         int work = 0;
         for (int i = Math.min(MAX_STREAMS_PER_CYCLE, active.size()); i > 0; i--)
         {
@@ -162,18 +174,5 @@ public final class PullRequester implements OriginHandler
             repairs[index] = factory.get();
         }
         return repairs[index];
-    }
-
-    /** Starts repairing the holes that were restored from the journal. */
-    private void onFirstContact()
-    {
-        hasSeenPeer = true;
-        for (int i = 0; i < origins.indexLimit(); i++)
-        {
-            if (origins.at(i) != null)
-            {
-                activateIfNeeded(origins.at(i));
-            }
-        }
     }
 }

@@ -15,6 +15,7 @@ import io.hearsay.internal.core.origin.RetainedIndex;
 import io.hearsay.internal.core.origin.RetainedRanges;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.wire.RangeFlyweight;
 import org.agrona.DirectBuffer;
 
@@ -101,6 +102,13 @@ public final class PullResponder
                 RangeFlyweight.origin(buffer, at), RangeFlyweight.first(buffer, at), RangeFlyweight.last(buffer, at));
         }
         counters.add(CounterDescriptor.REQUESTS_REJECTED, isComplete ? 0 : 1);
+    }
+
+    /** Starts reading a range of a stream from the journal for this node. Returns false if the journal is too busy. */
+    public boolean readJournal(
+        final MessageJournal.ReadHandler handler, final long origin, final long first, final long last)
+    {
+        return journalResponder.startLocalRead(handler, origin, first, last);
     }
 
     public int onCycle()

@@ -142,6 +142,12 @@ final class StreamRepair
         pushedNs = clock.nowNs();
     }
 
+    /** Treats all missing messages of a point-to-point stream as unavailable. */
+    void abandon(final Origin origin)
+    {
+        availability.onPublisherStatus(origin.window.highest() + 1, origin.window.highest());
+    }
+
     void onRouted(final boolean isDuplicate)
     {
         onPush();
@@ -317,10 +323,7 @@ final class StreamRepair
         final long wantedCount = Math.max(
             Math.max(MIN_OUTSTANDING_LENGTH / meanLength, timeouts > 0 ? maxOutstandingCount : 0),
             OUTSTANDING_GAIN * roundCount);
-        // A journal that has stored relayed messages returns them out of order even without a loss.
-        final long space = isRelayed ?
-            Math.max(MessageLog.MAX_RECORD_LENGTH, store.budget().reorderSpace()) :
-            2 * store.budget().reorderCapacity();
+        final long space = 2 * store.budget().reorderCapacity();
         maxOutstandingCount = Math.min(wantedCount, space / meanLength);
         if (isResponding)
         {

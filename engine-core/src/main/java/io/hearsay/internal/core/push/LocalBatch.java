@@ -68,7 +68,7 @@ final class LocalBatch
     }
 
     /**
-     * Returns true if a message fits into the open batch and has the same attributes. A point-to-point batch contains
+     * Returns true if a message fits into the open batch and has the same flags. A point-to-point batch contains
      * messages of only one client.
      */
     boolean canAdd(
@@ -78,8 +78,22 @@ final class LocalBatch
         final int recordFlags,
         final int entryLength)
     {
-        return stream == messageStream && topic == messageTopic && flags == recordFlags &&
-            length + entryLength <= capacity && (clientId == messageClientId || !stream.isPointToPoint());
+        return stream == messageStream && flags == recordFlags &&
+            (clientId == messageClientId || !stream.isPointToPoint()) &&
+            (topic == messageTopic ? length + entryLength <= capacity : canMix(messageTopic, entryLength));
+    }
+
+    private boolean canMix(final int messageTopic, final int entryLength)
+    {
+        final int mixedLength = entryLength + BatchFlyweight.TOPIC_LENGTH;
+        return !BatchFlyweight.isInternalTopic(topic) && !BatchFlyweight.isInternalTopic(messageTopic) &&
+            mixedLength <= BatchFlyweight.ENTRY_HEADER_LENGTH + BatchFlyweight.MAX_PAYLOAD_LENGTH &&
+            length + mixedLength <= capacity;
+    }
+
+    int topic()
+    {
+        return topic;
     }
 
     /** Opens a batch with space for at least one message. Returns false if the log is full. No batch may be open. */
@@ -110,15 +124,23 @@ final class LocalBatch
     }
 
     /** Appends a message to the open batch. The caller must have checked that the message fits. */
-    void add(final DirectBuffer buffer, final int index, final int messageLength)
+    void add(final int messageTopic, final DirectBuffer buffer, final int index, final int messageLength)
     {
         final UnsafeBuffer logBuffer = log.buffer();
         final int entry = offset + length;
-
+        final boolean hasTopic = messageTopic != topic;
+        final int headerLength = BatchFlyweight.ENTRY_HEADER_LENGTH + (hasTopic ? BatchFlyweight.TOPIC_LENGTH : 0);
         // Reading the client's shared memory can throw, so the length and count are updated last.
-        logBuffer.putBytes(entry + BatchFlyweight.ENTRY_HEADER_LENGTH, buffer, index, messageLength);
-        BatchFlyweight.entryLength(logBuffer, entry, messageLength);
-        length += BatchFlyweight.ENTRY_HEADER_LENGTH + messageLength;
+        logBuffer.putBytes(entry + headerLength, buffer, index, messageLength);
+        if (hasTopic)
+        {
+            BatchFlyweight.putEntryWithTopic(logBuffer, entry, messageTopic, messageLength);
+        }
+        else
+        {
+            BatchFlyweight.entryLength(logBuffer, entry, messageLength);
+        }
+        length += headerLength + messageLength;
         count++;
     }
 

@@ -148,8 +148,17 @@ public final class Publisher
                 return false;
             }
         }
-        batch.add(buffer, offset, length);
+        batch.add(topic, buffer, offset, length);
         return true;
+    }
+
+    /** Must be called before a fragment is appended, because a fragment always has the topic of its batch. */
+    public void prepareFragment(final int topic)
+    {
+        if (batch.topic() != topic)
+        {
+            publish();
+        }
     }
 
     /** Returns true if a stream's queue is half full. Bulk transfers stop there, to leave space for clients. */

@@ -4,7 +4,6 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
-import io.hearsay.internal.core.membership.MemberSync;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.MessageStore;
@@ -15,8 +14,6 @@ import io.hearsay.internal.core.pull.OriginLifecycle;
 import io.hearsay.internal.core.pull.PullRequester;
 import io.hearsay.internal.core.pull.StartPositions;
 import io.hearsay.internal.core.reliability.AckSender;
-import io.hearsay.internal.core.replication.EntryReceiver;
-import io.hearsay.internal.core.replication.TableSync;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.DirectBuffer;
@@ -31,9 +28,7 @@ public final class Acceptor
     private final CycleClock clock;
     private final LocalNode localNode;
     private final MessageStore store;
-    private final EntryReceiver entryReceiver;
-    private final TableSync tableSync;
-    private final MemberSync memberSync;
+    private final Releaser releaser;
     private final EngineCounters counters;
     private final OriginLifecycle lifecycle;
     private final StartPositions startPositions;
@@ -41,7 +36,6 @@ public final class Acceptor
     private final AckSender ackSender;
     private final MessageLog log;
     private final OriginTable origins;
-    private final InterruptedMessages interrupted;
     private Packet packet;
     private int recordFlags;
     private int acceptedCount;
@@ -50,9 +44,7 @@ public final class Acceptor
         final CycleClock clock,
         final LocalNode localNode,
         final MessageStore store,
-        final EntryReceiver entryReceiver,
-        final TableSync tableSync,
-        final MemberSync memberSync,
+        final Releaser releaser,
         final EngineCounters counters,
         final OriginLifecycle lifecycle,
         final StartPositions startPositions,
@@ -62,9 +54,7 @@ public final class Acceptor
         this.clock = clock;
         this.localNode = localNode;
         this.store = store;
-        this.entryReceiver = entryReceiver;
-        this.tableSync = tableSync;
-        this.memberSync = memberSync;
+        this.releaser = releaser;
         this.counters = counters;
         this.lifecycle = lifecycle;
         this.startPositions = startPositions;
@@ -72,7 +62,6 @@ public final class Acceptor
         this.ackSender = ackSender;
         log = store.log();
         origins = store.origins();
-        interrupted = new InterruptedMessages(store, counters);
     }
 
     /** Appends the new messages of a PushMessage or PullResponse to the log. */
@@ -194,18 +183,13 @@ public final class Acceptor
         final int entriesLength)
     {
         final int length = RecordDescriptor.BODY_OFFSET + BatchFlyweight.HEADER_LENGTH + entriesLength;
-        final boolean isNext = first == origin.window.contiguous() + 1;
-        if (!isNext && store.journal() != null && !origin.isPointToPoint() &&
-            !origin.window.isRestorableWith(first, first + count - 1))
-        {
-            origin.extendTo(first + count - 1, clock.nowNs());
-            reject(CounterDescriptor.REJECTED_BEYOND_WINDOW, count);
-            return;
-        }
+        final boolean isNext = first == origin.window.released() + 1 &&
+            releaser.prepare(origin, BatchFlyweight.topic(packet.buffer, batch), packet.address);
+
         // Relays do not know the push window, and keep pushing to a node that is catching up.
         final boolean isOverWindow = !isNext && packet.isRouted() && length > store.budget().pushReorderSpace();
-        final int offset = isOverWindow || !interrupted.report(origin, first, count, packet.buffer, batch, entries) ?
-            MessageLog.FULL : isNext ? store.claim(length, count) : store.claimReordered(length, count);
+        final int offset =
+            isOverWindow ? MessageLog.FULL : isNext ? store.claim(length, count) : store.claimHeld(length, count);
         if (offset == MessageLog.FULL)
         {
             origin.extendTo(first + count - 1, clock.nowNs());
@@ -220,7 +204,7 @@ public final class Acceptor
         {
             BatchFlyweight.hasAuthenticator(logBuffer, body, false);
         }
-        final int flags = isNext ? recordFlags : recordFlags | RecordDescriptor.REORDERED;
+        final int flags = isNext ? recordFlags : recordFlags | RecordDescriptor.HELD;
         log.append(offset, length, RecordDescriptor.BATCH, flags, origin.index(), packet.address, packet.sentAtUs);
         store.onAppended(origin, offset, first, count);
         acceptedCount += count;
@@ -228,19 +212,11 @@ public final class Acceptor
         {
             requester.onResponse(origin, packet.peer, first + count - 1, count, entriesLength);
         }
-        final int topic = BatchFlyweight.topic(logBuffer, body);
-        if (topic == BatchFlyweight.MEMBER_TOPIC)
+        if (isNext)
         {
-            memberSync.onMessages(origin, first, count, logBuffer, body + BatchFlyweight.HEADER_LENGTH);
+            releaser.onReleased(origin, offset);
         }
-        else if (topic == BatchFlyweight.TABLE_TOPIC)
-        {
-            entryReceiver.onMessages(origin, first, count, logBuffer, body + BatchFlyweight.HEADER_LENGTH);
-        }
-        else if (topic == BatchFlyweight.TABLE_SYNC_TOPIC && origin.isPointToPoint())
-        {
-            tableSync.onMessages(origin, first, count, logBuffer, body + BatchFlyweight.HEADER_LENGTH);
-        }
+        releaser.release(origin);
     }
 
     private Origin reject(final CounterDescriptor cause, final int count)

@@ -103,7 +103,7 @@ public final class AckSender
         return acks.hasUnackedPackets() ? topology.ackDelayNs() : topology.relayedAckIntervalNs();
     }
 
-    /** Schedules an ACK to the publisher of a stream whose contiguous sequence number has advanced. */
+    /** Schedules an ACK to the publisher of a stream whose released sequence number has advanced. */
     public void onProgress(final Origin origin)
     {
         final Peer publisher = peers.find(origin.publisher());
@@ -201,7 +201,7 @@ public final class AckSender
         putStream(body + AckFlyweight.BROADCAST_OFFSET, broadcast, peer.id());
         putStream(body + AckFlyweight.POINT_TO_POINT_OFFSET, pointToPoint,
             OriginTable.pointToPointId(peer.id(), localNode.id()));
-        final long outOfOrder = broadcast == null ? 0 : broadcast.window.outOfOrderCount();
+        final long outOfOrder = broadcast == null ? 0 : broadcast.window.heldCount();
         send(peer.address(), AckFlyweight.putOutOfOrder(sender.packet(), body, outOfOrder));
         acks.onSent(pushWindow == 0, QUICK_ACK_COUNT, topology.ackDelayNs(), clock.nowNs());
     }
@@ -234,7 +234,7 @@ public final class AckSender
     {
         if (origin != null && origin.window.isStarted())
         {
-            AckFlyweight.putStream(sender.packet(), offset, origin.window.contiguous(), origin.window.highestRefused());
+            AckFlyweight.putStream(sender.packet(), offset, origin.window.released(), origin.window.highestRefused());
         }
         else
         {
@@ -261,15 +261,18 @@ public final class AckSender
     }
 
     /**
-     * While a stream of the peer has a hole, its pushes arrive out of order and are limited by the space for such
-     * messages. A quarter of that space is reserved for pull responses that follow a lost response.
+     * While a stream of the peer has unreleased messages, its pushes have to be held and are limited by the space for
+     * such messages. A quarter of that space is reserved for pull responses that follow a lost response.
      */
     private int pushWindow(final Origin broadcast, final Origin pointToPoint, final int receiveWindow)
     {
-        final boolean hasHoles = broadcast != null && broadcast.window.hasHoles() ||
-            pointToPoint != null && pointToPoint.window.hasHoles();
-        return hasHoles ?
+        return isHolding(broadcast) || isHolding(pointToPoint) ?
             Math.min(receiveWindow, shares.equalShare(store.budget().pushReorderSpace())) : receiveWindow;
+    }
+
+    private static boolean isHolding(final Origin origin)
+    {
+        return origin != null && origin.window.released() < origin.window.highest();
     }
 
     private void send(final int address, final int bodyLength)

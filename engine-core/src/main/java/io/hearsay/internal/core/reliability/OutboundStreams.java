@@ -91,18 +91,24 @@ public final class OutboundStreams implements PeerHandler
             }
         }
         final PointToPointStream stream = unused.isEmpty() ?
-            new PointToPointStream(clock, store, settings, counters) : unused.remove(unused.size() - 1);
+            new PointToPointStream(clock, store, peers.expected(), settings, counters) :
+            unused.remove(unused.size() - 1);
         stream.begin(origin);
         streams.add(stream);
         final Peer destination = peers.find(origin.wireId());
         if (destination != null && origin.publisher() == localNode.id())
         {
-            destination.pointToPointProgress().onLive(stream.settled(), clock.nowNs());
-            assert destination.pointToPointProgress().position() <= stream.settled() :
+            assert destination.pointToPointProgress().acked() <= stream.settled() :
                 "A point-to-point stream reuses sequence numbers that its destination has acknowledged";
-            stream.members().add(destination);
+            addDestination(stream, destination);
         }
         return stream;
+    }
+
+    private void addDestination(final OutboundStream stream, final Peer destination)
+    {
+        destination.pointToPointProgress().onLive(stream.settled(), clock.nowNs());
+        stream.members().add(destination);
     }
 
     @Override
@@ -113,6 +119,13 @@ public final class OutboundStreams implements PeerHandler
         broadcast.members().add(peer);
         broadcast.origin().onBegun(clock.nowNs());
         isChanged = true;
+
+        // Messages may have been waiting for the peer's first contact.
+        final Origin waiting = store.origins().findPointToPoint(localNode.id(), peer.id());
+        if (waiting != null && waiting.sendWindow() != null && of(waiting).members().isEmpty())
+        {
+            addDestination(of(waiting), peer);
+        }
     }
 
     @Override

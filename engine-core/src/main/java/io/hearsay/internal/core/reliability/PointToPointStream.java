@@ -3,6 +3,7 @@ package io.hearsay.internal.core.reliability;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.failuredetection.ExpectedPeers;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.MessageStore;
@@ -23,13 +24,19 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class PointToPointStream extends OutboundStream
 {
     private final MessageStore store;
+    private final ExpectedPeers expected;
     private final EngineCounters counters;
 
     PointToPointStream(
-        final CycleClock clock, final MessageStore store, final Settings settings, final EngineCounters counters)
+        final CycleClock clock,
+        final MessageStore store,
+        final ExpectedPeers expected,
+        final Settings settings,
+        final EngineCounters counters)
     {
         super(clock, store, settings);
         this.store = store;
+        this.expected = expected;
         this.counters = counters;
     }
 
@@ -42,7 +49,7 @@ final class PointToPointStream extends OutboundStream
     @Override
     Vacancy vacancy()
     {
-        return Vacancy.ABANDONED;
+        return expected.contains(origin().wireId()) ? Vacancy.WAITING : Vacancy.ABANDONED;
     }
 
     @Override

@@ -53,9 +53,6 @@ public final class DeliveryDescriptor
     /** The cause code for messages that are reported as lost because no live peer still stores them. */
     public static final int GAP_CAUSE_LOST = 1;
 
-    /** The cause code for messages that in-order delivery skipped because they were no longer in the log. */
-    public static final int GAP_CAUSE_ORDER = 2;
-
     /**
      * The cause code for messages that are missing from the journal because the disk was full. Only the number of lost
      * messages, n, is known. The record that reports the loss therefore uses the placeholder publisher ID 0 and the
@@ -94,9 +91,8 @@ public final class DeliveryDescriptor
     public static final int GAP_CAUSE_UNDELIVERABLE = 7;
 
     /**
-     * Gap cause: the client's {@link MessageAssembler} dropped a partially received message, or the node restarted
-     * while it was receiving one. The gap covers the sequence numbers from the message's first fragment to its highest
-     * received fragment.
+     * Gap cause: the client's {@link MessageAssembler} dropped a partially received message, or the journal could not
+     * supply the fragments that had arrived before a restart. The gap covers sequence numbers of the message.
      */
     public static final int GAP_CAUSE_INCOMPLETE = 8;
 
@@ -167,6 +163,15 @@ public final class DeliveryDescriptor
         buffer.putLong(offset + GAP_FIRST_OFFSET, first);
         buffer.putLong(offset + GAP_LAST_OFFSET, last);
         buffer.putInt(offset + GAP_CAUSE_OFFSET, cause);
+    }
+
+    /** Writes the fields of a membership event that precede the member's entry. */
+    public static void putMember(
+        final MutableDirectBuffer buffer, final int offset, final long nodeId, final int event, final long lastSeenMs)
+    {
+        buffer.putLong(offset + MEMBER_ID_OFFSET, nodeId);
+        buffer.putLong(offset + MEMBER_LAST_SEEN_OFFSET, lastSeenMs);
+        buffer.putInt(offset + MEMBER_EVENT_OFFSET, event);
     }
 
     /**

@@ -5,7 +5,7 @@ import org.agrona.concurrent.ringbuffer.RingBuffer;
 /**
  * The engine's interface to one client. It exposes the client's options and the two ring buffers that carry messages to
  * and from the client. Only the engine's agent thread calls these methods. The engine reads the options once, when the
- * client attaches, but calls {@link #isLiveRequested()} repeatedly.
+ * client attaches.
  */
 public interface ClientPort
 {
@@ -58,14 +58,6 @@ public interface ClientPort
     RingBuffer delivery();
 
     /**
-     * Returns true if the client requires each publisher's messages in sequence number order instead of arrival order.
-     */
-    default boolean isOrdered()
-    {
-        return false;
-    }
-
-    /**
      * Returns true if the client wants messages that were published on the local node, in addition to messages from
      * other nodes.
      */
@@ -93,41 +85,12 @@ public interface ClientPort
     }
 
     /**
-     * Returns true if the client reads past messages from the journal before it receives live messages. This requires
-     * an engine with a journal, and a client that receives messages in arrival order.
-     * <p>
-     * The engine starts live delivery once {@link #isLiveRequested()} returns true. It calls {@link #onLive} with the
-     * journal position at which live delivery starts.
+     * Returns true if the client reads all broadcasts from the journal's files, which requires a journal. The engine
+     * then delivers only the records that are not journaled, such as membership events and point-to-point messages.
      */
     default boolean replays()
     {
         return false;
-    }
-
-    /**
-     * Returns true if the client keeps reading messages from the journal instead of switching to live delivery. The
-     * engine then sends it no messages, but still reports message loss.
-     */
-    default boolean follows()
-    {
-        return false;
-    }
-
-    /**
-     * Returns true once the client has finished replaying the journal and has requested new messages directly from the
-     * engine.
-     */
-    default boolean isLiveRequested()
-    {
-        return false;
-    }
-
-    /**
-     * Notifies a replaying client of the journal position at which live delivery starts. Called once, before the first
-     * live message.
-     */
-    default void onLive(final long journalPosition)
-    {
     }
 
     /**

@@ -1,60 +1,30 @@
 package io.hearsay.internal.core.spi;
 
+import java.util.List;
+
 import org.agrona.DirectBuffer;
 
 /**
  * Persistent storage that retains a node's messages for longer than the in-memory log does.
  * <p>
- * Only the agent thread calls these methods. They do not block or allocate, except for {@link #restore} and
- * {@link #restoreStarts}, which run at startup. Disk I/O happens in the background, and the agent thread polls for the
- * results.
+ * Only the agent thread calls these methods. They do not block or allocate, except for {@link #restore}, which runs at
+ * startup. Disk I/O happens in the background, and the agent thread polls for the results.
+ * <p>
+ * The batches and final losses of each stream are appended in sequence order, including across restarts.
  * <p>
  * A journal position is a byte offset, counted from the first byte ever written to the journal. Positions increase
  * monotonically, even across restarts.
  */
 public interface MessageJournal
 {
-    /** The number of separate ranges of each stream that a journal must be able to restore exactly. */
-    int MAX_RESTORED_RANGES = 1_024;
-
     /** Result of {@link #append}: nothing was written, because the disk is full or cannot keep up. */
     long FULL = -1;
 
     /**
-     * Reports the sequence number ranges of all messages journaled before this node restarted, including messages that
-     * have since been deleted. Called once, before any other method. Ranges are grouped by publisher, starting with the
-     * least recently active publisher. Each publisher's ranges are ascending, and neither overlapping nor adjacent.
+     * Returns the position of each stream at the end of the journal, even if its messages have since been removed. The
+     * least recently active stream comes first. Called once, before any other method.
      */
-    void restore(RangeHandler handler);
-
-    /**
-     * Reports the latest start position that {@link #appendStart} recorded for each publisher before this node
-     * restarted, whether or not the journal has messages from that publisher. A publisher may be omitted once the
-     * retention policy has removed some of its messages. Called once, after {@link #restore} and before any append.
-     */
-    default void restoreStarts(final StartHandler handler)
-    {
-    }
-
-    /**
-     * Returns an upper bound on the time at which a publisher's last message was appended before this node restarted,
-     * in epoch milliseconds, or {@link Long#MAX_VALUE} if it is unknown. Called after {@link #restore} and before any
-     * append.
-     */
-    default long restoreLastAppendMs(final long origin)
-    {
-        return Long.MAX_VALUE;
-    }
-
-    /**
-     * Returns the end of the last final loss that {@link #appendLost} recorded for a publisher before this node
-     * restarted, or 0. A loss that was appended before any message of the publisher is restored as its start position
-     * instead. Called after {@link #restore} and before any append.
-     */
-    default long restoreLostUpTo(final long origin)
-    {
-        return 0;
-    }
+    List<StreamPosition> restore();
 
     /**
      * Records where this node starts a publisher's stream, so that a restarted node resumes there even if no message of
@@ -87,7 +57,7 @@ public interface MessageJournal
 
     /**
      * Records that this node has received a publisher's stream up to a sequence number, although some of the messages
-     * were left out of the journal. After a restart, {@link #restore} reports all of them as received.
+     * were left out of the journal. After a restart, they count as delivered.
      *
      * @param sequence the last sequence number of the received prefix of the stream, at least 1.
      * @param timeMs the current time in epoch milliseconds.
@@ -124,7 +94,7 @@ public interface MessageJournal
 
     /**
      * Starts an asynchronous read of one publisher's messages in an inclusive range of sequence numbers. {@link #poll}
-     * delivers the requested messages that are still stored.
+     * delivers the requested messages that are still stored, in sequence order.
      * <p>
      * Reads complete in request order. The caller must therefore treat an unfinished read as failed if data for a later
      * read arrives. A read that times out has also failed.
@@ -141,25 +111,17 @@ public interface MessageJournal
     int poll(ReadHandler handler, int limit);
 
     /**
-     * Callback that receives, at startup, the sequence number ranges of the messages that were journaled before the
-     * restart.
+     * The position at which a restarted node resumes a stream.
+     *
+     * @param delivered the sequence number up to which the node needs no message from its peers. It is the end of the
+     *     last batch, final loss or skipped range, or else the latest {@linkplain #appendStart start position}.
+     * @param incompleteFrom the sequence number of the first fragment of a message whose last fragment has not been
+     *     appended, or 0. A stream has at most one such message, because the next first fragment abandons it.
+     * @param skipped the highest sequence number that preceded the start position or was finally lost, or 0.
+     * @param lastAppendMs an upper bound on the time of the last batch in epoch milliseconds.
      */
-    @FunctionalInterface
-    interface RangeHandler
+    record StreamPosition(long origin, long delivered, long incompleteFrom, long skipped, long lastAppendMs)
     {
-        /**
-         * Receives one inclusive range of sequence numbers. The messages in the range were written to the journal
-         * before this node restarted.
-         */
-        void onRange(long origin, long first, long last);
-    }
-
-    /** Callback that receives, at startup, the start positions that were recorded before the restart. */
-    @FunctionalInterface
-    interface StartHandler
-    {
-        /** Receives the last sequence number of a publisher's stream that this node does not need. */
-        void onStart(long origin, long sequence);
     }
 
     /** Receives the results of journal reads. */

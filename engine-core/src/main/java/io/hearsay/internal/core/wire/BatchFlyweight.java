@@ -6,7 +6,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Accessors for a batch: consecutive messages that share an origin, topic, hop count and publication time. The same
+ * Accessors for a batch: consecutive messages that share an origin, hop count and publication time. The same
  * big-endian encoding is used on the wire, in the message log and in delivery rings.
  * <pre>
  *   0                   1                   2                   3
@@ -21,16 +21,18 @@ import org.agrona.MutableDirectBuffer;
  *  |                        since 1970 (6)                         |
  *  +---------------------------------------------------------------+
  *  |                             topic                             |
- *  +-------------------------------+-+-----------------------------+
- *  |             count             |F|            length           |
- *  +-------------------------------+-+-----------------------------+
+ *  +-------------------------------+-+-+---------------------------+
+ *  |             count             |F|T|          length           |
+ *  +-------------------------------+-+-+---------------------------+
  *  |                            payload                           ...
- *  +-+-----------------------------+-------------------------------+
- *  |F|            length           |            payload           ...
- *  +-+-----------------------------+-------------------------------+
+ *  +-+-+---------------------------+-------------------------------+
+ *  |F|T|          length           |            payload           ...
+ *  +-+-+---------------------------+-------------------------------+
  *  |authenticator length (optional)|   authenticator (optional)   ...
  * </pre>
  * Each length field and its payload form an <em>entry</em>. Bit F is set if the payload is a {@link FragmentFlyweight}.
+ * Bit T is set if the payload starts with the message's topic, which then replaces the topic in the header. Fragments
+ * and the engine's internal topics never use bit T.
  */
 public final class BatchFlyweight
 {
@@ -43,6 +45,7 @@ public final class BatchFlyweight
     public static final int COUNT_OFFSET = TOPIC_OFFSET + Integer.BYTES;
     public static final int HEADER_LENGTH = COUNT_OFFSET + Short.BYTES;
     public static final int ENTRY_HEADER_LENGTH = Short.BYTES;
+    public static final int TOPIC_LENGTH = Integer.BYTES;
     public static final int AUTHENTICATOR_HEADER_LENGTH = Short.BYTES;
 
     /**
@@ -81,6 +84,7 @@ public final class BatchFlyweight
     static final byte HAS_AUTHENTICATOR = 0x10;
 
     private static final int FRAGMENT = 0x8000;
+    private static final int HAS_TOPIC = 0x4000;
     private static final long PUBLISHED_MASK = (1L << 48) - 1;
 
     private BatchFlyweight()
@@ -204,7 +208,7 @@ public final class BatchFlyweight
 
     public static int entryLength(final DirectBuffer buffer, final int entryOffset)
     {
-        return buffer.getShort(entryOffset, BIG_ENDIAN) & ~FRAGMENT & 0xFFFF;
+        return buffer.getShort(entryOffset, BIG_ENDIAN) & HAS_TOPIC - 1;
     }
 
     public static void entryLength(final MutableDirectBuffer buffer, final int entryOffset, final int length)
@@ -228,6 +232,32 @@ public final class BatchFlyweight
     public static void markFragment(final MutableDirectBuffer buffer, final int entryOffset)
     {
         buffer.putShort(entryOffset, (short)(FRAGMENT | entryLength(buffer, entryOffset)), BIG_ENDIAN);
+    }
+
+    /** Returns true if an entry's payload starts with its topic. The entry's length includes that field. */
+    public static boolean hasTopic(final DirectBuffer buffer, final int entryOffset)
+    {
+        return (buffer.getShort(entryOffset, BIG_ENDIAN) & HAS_TOPIC) != 0;
+    }
+
+    /** Returns the topic of an entry in a valid batch. */
+    public static int entryTopic(final DirectBuffer buffer, final int batch, final int entryOffset)
+    {
+        return hasTopic(buffer, entryOffset) ? ownTopic(buffer, entryOffset) : topic(buffer, batch);
+    }
+
+    /** Returns the topic of an entry that {@linkplain #hasTopic has one}. */
+    public static int ownTopic(final DirectBuffer buffer, final int entryOffset)
+    {
+        return buffer.getInt(entryOffset + ENTRY_HEADER_LENGTH, BIG_ENDIAN);
+    }
+
+    /** Writes the length field and the topic of an entry whose topic differs from the topic of its batch. */
+    public static void putEntryWithTopic(
+        final MutableDirectBuffer buffer, final int entryOffset, final int topic, final int messageLength)
+    {
+        buffer.putShort(entryOffset, (short)(HAS_TOPIC | TOPIC_LENGTH + messageLength), BIG_ENDIAN);
+        buffer.putInt(entryOffset + ENTRY_HEADER_LENGTH, topic, BIG_ENDIAN);
     }
 
     public static int authenticatorLength(final DirectBuffer buffer, final int lengthOffset)

@@ -21,7 +21,7 @@ public final class BatchSlice
     /** Makes this slice cover all messages of the given batch except the first {@code skippedCount} messages. */
     public void selectRest(final DirectBuffer source, final int batchOffset, final int batchEnd, final int skippedCount)
     {
-        wrap(source, batchOffset, skippedCount);
+        wrap(source, batchOffset, skippedCount, entryOf(source, batchOffset, skippedCount));
         count = BatchFlyweight.count(source, batchOffset) - skippedCount;
         hasAuthenticator = skippedCount == 0 && BatchFlyweight.hasAuthenticator(source, batchOffset);
         entriesLength = hasAuthenticator || !BatchFlyweight.hasAuthenticator(source, batchOffset) ?
@@ -40,7 +40,20 @@ public final class BatchSlice
         final int maxCount,
         final int maxLength)
     {
-        wrap(source, batchOffset, skippedCount);
+        selectAt(
+            source, batchOffset, skippedCount, entryOf(source, batchOffset, skippedCount), maxCount, maxLength);
+    }
+
+    /** Selects messages like {@link #select}, if the offset of the first selected entry is already known. */
+    public void selectAt(
+        final DirectBuffer source,
+        final int batchOffset,
+        final int skippedCount,
+        final int entry,
+        final int maxCount,
+        final int maxLength)
+    {
+        wrap(source, batchOffset, skippedCount, entry);
         int end = BatchFlyweight.skipEntries(source, entries, 1);
         hasAuthenticator = false;
         count = 1;
@@ -83,11 +96,16 @@ public final class BatchSlice
         return BatchFlyweight.HEADER_LENGTH + entriesLength;
     }
 
-    private void wrap(final DirectBuffer source, final int batchOffset, final int skippedCount)
+    private void wrap(final DirectBuffer source, final int batchOffset, final int skippedCount, final int entry)
     {
         buffer = source;
         batch = batchOffset;
         skipped = skippedCount;
-        entries = BatchFlyweight.skipEntries(source, batchOffset + BatchFlyweight.HEADER_LENGTH, skippedCount);
+        entries = entry;
+    }
+
+    private static int entryOf(final DirectBuffer source, final int batchOffset, final int index)
+    {
+        return BatchFlyweight.skipEntries(source, batchOffset + BatchFlyweight.HEADER_LENGTH, index);
     }
 }

@@ -7,8 +7,8 @@ import org.agrona.MutableDirectBuffer;
 
 /**
  * Accessors for a message fragment, which is the payload of a batch entry marked with
- * {@link BatchFlyweight#markFragment}. The fragments of a message have ascending sequences, and messages from other
- * clients may be interleaved with them. Fields are big-endian.
+ * {@link BatchFlyweight#markFragment}. The fragments of a message have ascending sequences, and only unfragmented
+ * messages may be interleaved with them. Fields are big-endian.
  * <pre>
  *   0                   1                   2                   3
  *   0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1

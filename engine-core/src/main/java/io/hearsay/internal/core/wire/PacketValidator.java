@@ -132,7 +132,9 @@ public final class PacketValidator
             final int length = BatchFlyweight.entryLength(buffer, at);
             final int payload = at + BatchFlyweight.ENTRY_HEADER_LENGTH;
             if (payload + length > end || length > maxPayloadLength ||
-                BatchFlyweight.isFragment(buffer, at) && !FragmentFlyweight.isValid(buffer, payload, length, first + i))
+                BatchFlyweight.isFragment(buffer, at) &&
+                !FragmentFlyweight.isValid(buffer, payload, length, first + i) ||
+                BatchFlyweight.hasTopic(buffer, at) && !isTopicValid(buffer, offset, at, length))
             {
                 return MALFORMED;
             }
@@ -140,6 +142,13 @@ public final class PacketValidator
         }
 
         return BatchFlyweight.hasAuthenticator(buffer, offset) ? endOfAuthenticator(buffer, at, end) : at;
+    }
+
+    private static boolean isTopicValid(final DirectBuffer buffer, final int batch, final int entry, final int length)
+    {
+        return length >= BatchFlyweight.TOPIC_LENGTH && !BatchFlyweight.isFragment(buffer, entry) &&
+            !BatchFlyweight.isInternalTopic(BatchFlyweight.topic(buffer, batch)) &&
+            !BatchFlyweight.isInternalTopic(BatchFlyweight.ownTopic(buffer, entry));
     }
 
     private static int endOfAuthenticator(final DirectBuffer buffer, final int at, final int end)

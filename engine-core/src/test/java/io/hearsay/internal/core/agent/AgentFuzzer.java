@@ -109,7 +109,7 @@ class AgentFuzzer
         if (!isAttached[index] || client.port().closedCount() > 0)
         {
             isAttached[index] = true;
-            client.reset(nextClientId++, (operation & 1) != 0, (operation & 2) != 0, (operation & 4) != 0);
+            client.reset(nextClientId++, (operation & 2) != 0, (operation & 4) != 0);
             assertTrue(world.victim.agent.attach(client.port()));
             return;
         }

@@ -87,7 +87,7 @@ class ClientRingsFuzzer
         PUBLICATION.reset();
         DELIVERY.reset();
         port = new TestPort(PUBLICATION.ring(), DELIVERY.ring())
-            .ordered((choice & 1) != 0).deliverLocal(true).retained(true);
+            .deliverLocal(true).retained(true);
         if ((choice & 2) != 0)
         {
             overwritePosition((choice & 4) != 0 ? PUBLICATION : DELIVERY, RingBufferDescriptor.HEAD_POSITION_OFFSET);

@@ -37,12 +37,12 @@ final class FuzzedClient
     private TestPort port;
 
     /** Resets this instance to a new client with empty ring buffers. */
-    FuzzedClient reset(final long id, final boolean isOrdered, final boolean isRetained, final boolean deliversLocal)
+    FuzzedClient reset(final long id, final boolean isRetained, final boolean deliversLocal)
     {
         publicationMemory.setMemory(0, publicationMemory.capacity(), (byte)0);
         deliveryMemory.setMemory(0, deliveryMemory.capacity(), (byte)0);
         port = new TestPort(new ManyToOneRingBuffer(publicationMemory), new ManyToOneRingBuffer(deliveryMemory))
-            .id(id).ordered(isOrdered).retained(isRetained).deliverLocal(deliversLocal);
+            .id(id).retained(isRetained).deliverLocal(deliversLocal);
         received.clear();
         lastSequences.clear();
         finalMessageCounts.clear();
@@ -120,8 +120,8 @@ final class FuzzedClient
             () -> "delivered twice: " + sequence + " of " + origin);
         final Long before = lastSequences.put(origin, sequence);
         assertTrue(
-            !port.isOrdered() || before == null || before < sequence,
-            "An ordered client received a message out of order");
+            before == null || before < sequence,
+            "A client received a message out of order");
         if (marker >= FuzzedWorld.FINAL_MARKER)
         {
             finalMessageCounts.merge(origin, 1, Integer::sum);

@@ -48,8 +48,8 @@ final class FuzzedWorld
     {
         victim = new FuzzedNode(this, VICTIM, VICTIM_LOG);
         honest = new FuzzedNode(this, HONEST, HONEST_LOG);
-        client = VICTIM_CLIENT.reset(1, false, false, false);
-        honestClient = HONEST_CLIENT.reset(1, false, false, false);
+        client = VICTIM_CLIENT.reset(1, false, false);
+        honestClient = HONEST_CLIENT.reset(1, false, false);
         assertTrue(victim.agent.attach(client.port()));
         assertTrue(honest.agent.attach(honestClient.port()));
         victim.agent.discovered(new String[]{"x:" + HONEST_ADDRESS});

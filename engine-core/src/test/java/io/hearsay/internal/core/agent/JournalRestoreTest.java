@@ -1,9 +1,7 @@
 package io.hearsay.internal.core.agent;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
@@ -11,7 +9,7 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.OriginTable;
-import io.hearsay.internal.core.origin.ReceiveWindow;
+import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.testing.AcceptingJournal;
 import org.junit.jupiter.api.Test;
 
@@ -27,18 +25,14 @@ class JournalRestoreTest
     private static final long NOTHING_STORED = 999;
 
     private final NodeFixture fixture = new NodeFixture();
-    private final List<long[]> ranges = new ArrayList<>();
-    private final Map<Long, Long> starts = new HashMap<>();
-    private final Map<Long, Long> appendedMs = new HashMap<>();
+    private final List<MessageJournal.StreamPosition> positions = new ArrayList<>();
 
     @Test
     void shouldRestoreAgeOfNewestMessageUnlessItIsUnknownOrInTheFuture()
     {
-        add(7, 1, 5);
-        add(8, 1, 5);
-        add(9, 1, 5);
-        appendedMs.put(7L, NOW_MS - 60_000);
-        appendedMs.put(8L, NOW_MS + 60_000);
+        positions.add(new MessageJournal.StreamPosition(7, 5, 0, 0, NOW_MS - 60_000));
+        positions.add(new MessageJournal.StreamPosition(8, 5, 0, 0, NOW_MS + 60_000));
+        add(9, 5);
 
         final OriginTable origins = restore().store.origins();
 
@@ -48,54 +42,26 @@ class JournalRestoreTest
     }
 
     @Test
-    void shouldRestoreReceivedRangesAndHolesBetweenThem()
+    void shouldResumeAfterTheDeliveredMessagesAndServeThem()
     {
-        starts.put(7L, 10L);
-        add(7, 11, 20);
-        add(7, 31, 40);
+        positions.add(new MessageJournal.StreamPosition(7, 40, 35, 10, NOW_MS));
 
         final NodeComponents node = restore();
 
         final Origin origin = node.store.origins().find(7);
-        assertEquals(10, origin.window.base());
-        assertEquals(20, origin.window.contiguous());
-        assertEquals(30, origin.window.endOfHole(21, 99));
-        assertEquals(41, origin.window.nextMissing(31));
-        assertEquals(10, origin.window.missingCount());
+        assertEquals(40, origin.window.released());
+        assertEquals(41, origin.window.nextMissing(1));
+        assertEquals(0, origin.window.missingCount());
+        assertEquals(10, origin.window.highestSkipped());
+        assertEquals(35, origin.rereadFrom());
         assertTrue(origin.sync.isChanged(), "The restored origin should be advertised to peers");
-        assertEquals(20, fixture.count(CounterDescriptor.JOURNAL_RESTORED));
-        assertEquals(11, node.store.ranges().next(origin, 1));
-        assertEquals(20, node.store.ranges().endOfStored(origin, 11, 40));
-    }
-
-    @Test
-    void shouldTreatMessagesBetweenStartPositionAndFirstRangeAsMissing()
-    {
-        starts.put(7L, 4L);
-        add(7, 11, 20);
-        add(8, 11, 20);
-
-        final OriginTable origins = restore().store.origins();
-
-        assertEquals(5, origins.find(7).window.nextMissing(1));
-        assertEquals(1, origins.find(8).window.nextMissing(1));
-    }
-
-    @Test
-    void shouldKeepStartPositionOfStreamWithoutMessagesAsTombstone()
-    {
-        starts.put(7L, 40L);
-
-        final OriginTable origins = restore().store.origins();
-
-        assertNull(origins.find(7));
-        assertEquals(40, origins.tombstone(7));
+        assertEquals(40, node.store.ranges().endOfStored(origin, 11, 99));
     }
 
     @Test
     void shouldAcceptMessagesFarAheadOfRestoredPosition()
     {
-        add(7, 1, 100);
+        add(7, 100);
 
         assertTrue(restore().store.origins().find(7).window.isPlausible(3L << 30));
     }
@@ -105,10 +71,9 @@ class JournalRestoreTest
     {
         for (int id = 1; id <= 20; id++)
         {
-            add(id, 1, 10);
+            add(id, 10);
         }
-        add(NOTHING_STORED, 1, 70);
-        add(NOTHING_STORED, 75, 77);
+        add(NOTHING_STORED, 77);
 
         final NodeComponents node = restore();
 
@@ -129,77 +94,44 @@ class JournalRestoreTest
     }
 
     @Test
-    void shouldSkipOldestHolesWhenThereAreTooMany()
+    void shouldIgnoreInvalidPositions()
     {
-        for (int i = 0; i < 2_000; i++)
-        {
-            add(7, 10 * i + 1, 10 * i + 9);
-        }
+        add(6, 0);
+        add(7, 50);
+        add(7, 60);
+        add(8, Long.MAX_VALUE);
+        add(NodeFixture.NODE_ID, 5);
+        positions.add(new MessageJournal.StreamPosition(9, 5, 6, 0, NOW_MS));
+        positions.add(new MessageJournal.StreamPosition(10, 5, 0, 6, NOW_MS));
 
         final NodeComponents node = restore();
 
-        final Origin origin = node.store.origins().find(7);
-        assertTrue(origin.window.base() > 0);
-        assertEquals(19_999, origin.window.highest());
-        assertEquals(ReceiveWindow.MAX_RESTORED_RANGES, origin.window.missingCount());
-        assertEquals(
-            2_000 - ReceiveWindow.MAX_RESTORED_RANGES, fixture.count(CounterDescriptor.JOURNAL_RANGES_IGNORED));
-    }
-
-    @Test
-    void shouldIgnoreInvalidRanges()
-    {
-        add(7, 0, 5);
-        add(7, 5, 4);
-        add(7, 10, 19);
-        add(7, 15, 30);
-        add(7, 21, Long.MAX_VALUE);
-        add(NodeFixture.NODE_ID, 1, 5);
-        add(8, 1, 5);
-        add(7, 40, 50);
-        add(8, -5, 9);
-
-        final NodeComponents node = restore();
-
+        assertEquals(2, node.store.origins().count());
         assertEquals(50, node.store.origins().find(7).window.highest());
-        assertEquals(5, node.store.origins().find(8).window.highest());
         assertEquals(0, node.localNode.origin().window.highest());
-        assertEquals(6, fixture.count(CounterDescriptor.JOURNAL_RANGES_IGNORED));
-        assertEquals(26, fixture.count(CounterDescriptor.JOURNAL_RESTORED));
+        assertEquals(6, fixture.count(CounterDescriptor.JOURNAL_BATCHES_INVALID));
     }
 
-    private void add(final long origin, final long first, final long last)
+    private void add(final long origin, final long delivered)
     {
-        ranges.add(new long[]{origin, first, last});
+        positions.add(new MessageJournal.StreamPosition(origin, delivered, 0, 0, Long.MAX_VALUE));
     }
 
     private NodeComponents restore()
     {
         final Settings settings = new Settings().set(EngineOption.MAX_ORIGINS, MAX_ORIGINS);
-        final NodeComponents node = new NodeComponents(fixture.context(settings, new RangeJournal()));
+        final NodeComponents node = new NodeComponents(fixture.context(settings, new PositionJournal()));
         new JournalRestore(node.localNode, node.store, node.counters).restore(NOW_MS);
         return node;
     }
 
-    /** A journal that restores the test's ranges and still stores the messages of every origin except one. */
-    private final class RangeJournal extends AcceptingJournal
+    /** A journal that restores the test's positions and still stores the messages of every origin except one. */
+    private final class PositionJournal extends AcceptingJournal
     {
         @Override
-        public void restore(final RangeHandler handler)
+        public List<StreamPosition> restore()
         {
-            ranges.forEach((range) -> handler.onRange(range[0], range[1], range[2]));
-        }
-
-        @Override
-        public void restoreStarts(final StartHandler handler)
-        {
-            starts.forEach(handler::onStart);
-        }
-
-        @Override
-        public long restoreLastAppendMs(final long origin)
-        {
-            return appendedMs.getOrDefault(origin, Long.MAX_VALUE);
+            return positions;
         }
 
         @Override

@@ -56,7 +56,8 @@ class NumberExhaustionTest
         final Origin localOrigin = fixture.agent.state().localNode.origin();
         fixture.run(MS_NS);
         final long last = Origin.MAX_SEQUENCE - (1L << 31) + 1;
-        localOrigin.restoreLoss(last);
+        localOrigin.window.extendTo(last);
+        localOrigin.skipTo(last);
         localOrigin.sendWindow().reset(last);
 
         fixture.run(MS_NS);

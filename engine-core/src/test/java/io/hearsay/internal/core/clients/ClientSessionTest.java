@@ -42,9 +42,8 @@ class ClientSessionTest
 
         final List<Integer> types = new ArrayList<>();
         port.delivery().read((type, buffer, index, length) -> types.add(type));
-        types.removeIf(type -> type == DeliveryDescriptor.MEMBER_TYPE_ID);
         assertEquals(List.of(DeliveryDescriptor.GAP_TYPE_ID), types);
-        assertEquals(node.store.log().head(), session.delivery().cursor().position(), "the cursor must reach the head");
+        assertEquals(node.store.log().head(), node.store.log().slowestPosition(), "the cursor must reach the head");
         session.close(ClientPort.CLOSED_BY_CLIENT);
     }
 

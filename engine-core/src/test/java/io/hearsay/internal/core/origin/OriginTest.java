@@ -64,16 +64,16 @@ class OriginTest
     }
 
     @Test
-    void shouldKnowWhetherAllEarlierMessagesWereReceived()
+    void shouldBeCompleteUntilMessagesAreSkipped()
     {
         origin.window.start(0);
         accept(1, 5);
+        origin.window.release(1, 5);
         accept(8, 1);
-        assertTrue(origin.hasReceivedAllBefore(6));
-        assertFalse(origin.hasReceivedAllBefore(8));
+        assertTrue(origin.isComplete());
 
         origin.skipTo(7);
-        assertFalse(origin.hasReceivedAllBefore(8));
+        assertFalse(origin.isComplete());
     }
 
     private void accept(final long first, final int count)

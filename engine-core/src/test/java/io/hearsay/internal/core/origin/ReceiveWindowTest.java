@@ -53,13 +53,6 @@ class ReceiveWindowTest
         window.start(highest);
         done.set(0, highest + 1);
         skipped.set(0, highest + 1);
-        for (int i = random.nextInt(65); i > 0; i--)
-        {
-            final int first = highest + 1 + random.nextInt(20);
-            highest = first + random.nextInt(20);
-            window.restore(first, highest);
-            done.set(first, highest + 1);
-        }
     }
 
     private void step(final SplittableRandom random)
@@ -97,16 +90,12 @@ class ReceiveWindowTest
     private void verify(final SplittableRandom random)
     {
         assertEquals(done.nextClearBit(0) - 1, window.contiguous());
+        window.release(window.released() + 1, window.contiguous());
+        assertEquals(done.cardinality() - done.nextClearBit(0), window.heldCount());
         assertEquals(highest, window.highest());
         assertEquals(skipped.length() - 1, window.highestSkipped());
         assertEquals(highest + 1 - done.cardinality(), window.missingCount());
         assertEquals(window.missingCount() > 0, window.hasHoles());
-        int rangeCount = 0;
-        for (int i = done.nextSetBit(done.nextClearBit(0)); i >= 0; i = done.nextSetBit(done.nextClearBit(i)))
-        {
-            rangeCount++;
-        }
-        assertEquals(rangeCount, window.rangeCount());
 
         final int from = Math.max(1, done.nextClearBit(0) + random.nextInt(-20, 2 * SPAN));
         final int missing = done.nextClearBit(from);

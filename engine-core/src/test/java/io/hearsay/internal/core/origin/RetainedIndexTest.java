@@ -27,23 +27,6 @@ class RetainedIndexTest
         assertEquals((1 << 30) - 8, index.get(0, 2));
         assertEquals(RetainedIndex.NOT_RETAINED, index.get(0, 3));
         assertEquals(RetainedIndex.NOT_RETAINED, index.get(1, 1));
-        assertEquals(RetainedIndex.NOT_RETAINED, index.getGap(0, 1));
-    }
-
-    @Test
-    void shouldDistinguishGapsFromMessages()
-    {
-        index.putGap(3, 10, 0);
-        index.put(3, 11, 2, 64);
-        assertEquals(0, index.getGap(3, 10));
-        assertEquals(RetainedIndex.NOT_RETAINED, index.get(3, 10));
-        assertEquals(11, index.next(3, 1, 20));
-        assertEquals(10, index.nextAbsent(3, 10));
-        assertEquals(13, index.nextAbsent(3, 11));
-        index.remove(3, 10, 1);
-        assertEquals(RetainedIndex.NOT_RETAINED, index.getGap(3, 10));
-        index.remove(3, 11, 2);
-        assertEquals(0, index.pagesInUse());
     }
 
     @Test
@@ -122,7 +105,6 @@ class RetainedIndexTest
         });
     }
 
-    /** Applies a random change. The model stores a gap as the bitwise complement of its offset. */
     private static void change(
         final RetainedIndex tested,
         final TreeMap<Long, Integer> model,
@@ -133,12 +115,7 @@ class RetainedIndexTest
         final long first = base + random.nextInt(SPAN);
         final int count = 1 + random.nextInt(1 << random.nextInt(9));
         final int offset = random.nextInt(1 << 27) * 8;
-        if (random.nextInt(5) == 0)
-        {
-            tested.putGap(origin, first, offset);
-            model.put(first, ~offset);
-        }
-        else if (random.nextBoolean() && tested.hasCapacity(count))
+        if (random.nextBoolean() && tested.hasCapacity(count))
         {
             tested.put(origin, first, count, offset);
             for (int i = 0; i < count; i++)
@@ -164,8 +141,6 @@ class RetainedIndexTest
         final long to = from + random.nextInt(SPAN);
         final int value = model.getOrDefault(from, -1);
         assertEquals(value >= 0 ? value : RetainedIndex.NOT_RETAINED, tested.get(origin, from));
-        final boolean isGap = model.containsKey(from) && value < 0;
-        assertEquals(isGap ? ~value : RetainedIndex.NOT_RETAINED, tested.getGap(origin, from));
 
         long next = from;
         while (next <= to && !isRetained(model, next))

@@ -71,6 +71,7 @@ class RetainedRangesTest
             case 0:
                 if (origin.window.hasHoles())
                 {
+                    origin.window.release(origin.window.released() + 1, origin.window.contiguous());
                     origin.skipTo(origin.window.endOfHole(origin.window.contiguous() + 1, origin.window.highest()));
                 }
                 break;

@@ -404,9 +404,9 @@ class JournalResponderTest
         }
 
         @Override
-        public void restore(final RangeHandler handler)
+        public List<StreamPosition> restore()
         {
-            handler.onRange(ORIGIN, 1, 1_000);
+            return List.of(new StreamPosition(ORIGIN, 1_000, 0, 0, Long.MAX_VALUE));
         }
 
         @Override

@@ -63,12 +63,14 @@ class LossDetectorTest
     @Test
     void shouldNotDeclareReceivedOrAdvertisedMessagesLost()
     {
-        fixture.append(origin, 3, 0, RecordDescriptor.REORDERED);
+        fixture.append(origin, 3, 0, RecordDescriptor.HELD);
         publisherStatus(11, 10);
         availability.onPeerStatus(other, 7, 10, 1);
         checkAfter(0);
 
         assertTrue(checkAfter(GRACE_NS));
+        assertFalse(checkAfter(0), "A gap must follow the release of the messages before it");
+        fixture.node.store.releaseNext(origin);
         assertTrue(checkAfter(0));
         assertFalse(checkAfter(GRACE_NS));
 

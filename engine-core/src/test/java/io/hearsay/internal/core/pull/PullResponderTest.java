@@ -114,7 +114,8 @@ class PullResponderTest
         final int batch = offset + RecordDescriptor.BODY_OFFSET;
         BatchFlyweight.putHeader(node.store.log().buffer(), batch, origin.id(), sequence, 0, 1, 1);
         BatchFlyweight.entryLength(node.store.log().buffer(), batch + BatchFlyweight.HEADER_LENGTH, 0);
-        node.store.log().append(offset, length, RecordDescriptor.BATCH, 0, origin.index(), 0);
+        final int flags = sequence == origin.window.released() + 1 ? 0 : RecordDescriptor.HELD;
+        node.store.log().append(offset, length, RecordDescriptor.BATCH, flags, origin.index(), 0);
         node.store.onAppended(origin, offset, sequence, 1);
     }
 

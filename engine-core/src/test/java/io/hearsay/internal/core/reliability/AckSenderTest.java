@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.US_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class AckSenderTest
@@ -86,8 +87,9 @@ class AckSenderTest
     void shouldReportProgressOfBothStreamsToPublisher()
     {
         final Origin broadcast = fixture.addStream(peer.id());
-        fixture.append(broadcast, 3, 0, 0);
+        fixture.append(broadcast, 3, 0, RecordDescriptor.HELD);
         store.appendGap(broadcast, 2);
+        store.releaseNext(broadcast);
         fixture.append(store.origins().addPointToPoint(peer.id(), NodeFixture.NODE_ID, false, 0),
             Origin.MAX_SEQUENCE + 1, 0, 0);
 
@@ -142,13 +144,17 @@ class AckSenderTest
         final Origin origin = fixture.addStream(peer.id());
         for (long sequence = 2; store.budget().reorderSpace() > MessageLog.MAX_RECORD_LENGTH; sequence++)
         {
-            fixture.append(origin, sequence, 1_000, RecordDescriptor.REORDERED);
+            fixture.append(origin, sequence, 1_000, RecordDescriptor.HELD);
         }
         final UnsafeBuffer ack = ackFor(1);
         assertEquals(0, AckFlyweight.pushWindow(ack, 0));
         assertTrue(AckFlyweight.receiveWindow(ack, 0) > 0);
 
         fixture.append(origin, 1, 1_000, 0);
+        while (!store.releasable().isEmpty())
+        {
+            assertNotEquals(MessageLog.FULL, store.releaseNext(origin));
+        }
 
         assertTrue(AckFlyweight.pushWindow(nextAck(), 0) > 0);
     }

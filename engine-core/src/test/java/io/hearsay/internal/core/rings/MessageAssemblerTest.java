@@ -1,10 +1,10 @@
 package io.hearsay.internal.core.rings;
 
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Random;
 
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.FragmentFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -24,7 +24,7 @@ class MessageAssemblerTest
     private final UnsafeBuffer fragment = new UnsafeBuffer(new byte[FragmentFlyweight.HEADER_LENGTH + LENGTH]);
 
     @Test
-    void shouldReassembleFragmentsInAnyOrder()
+    void shouldReassembleInterleavedStreams()
     {
         final List<int[]> fragments = new ArrayList<>();
         for (int message = 0; message < 20; message++)
@@ -34,7 +34,7 @@ class MessageAssemblerTest
                 fragments.add(new int[]{message, i});
             }
         }
-        Collections.shuffle(fragments, new Random(1));
+        fragments.sort(Comparator.comparingInt(next -> next[0] / 2 * 100 + next[1]));
 
         int complete = 0;
         for (final int[] next : fragments)
@@ -66,39 +66,35 @@ class MessageAssemblerTest
         assertTrue(add(1, 5, 6, 900, 100, (byte)1));
         assembler.release();
 
-        assertFalse(add(1, 7, 8, 900, 100, (byte)1), "a reused buffer must start empty");
-        assertTrue(add(1, 7, 7, 0, 900, (byte)1));
+        assertFalse(add(1, 7, 7, 0, 900, (byte)1), "a reused buffer must start empty");
+        assertTrue(add(1, 7, 8, 900, 100, (byte)1));
         assertEquals(8, assembler.sequence());
     }
 
     @Test
-    void shouldDropTheOldestMessageOfAnOriginThatHasTooMany()
+    void shouldSilentlyDiscardMessagesWithMissingFragments()
     {
-        final int most = MessageAssembler.MAX_MESSAGES_PER_ORIGIN;
-        for (int i = 0; i < most; i++)
-        {
-            add(1, 1 + 10L * i, 3 + 10L * i, 100, 100, (byte)0);
-        }
-        assertEquals(List.of(), gaps);
+        assertFalse(add(1, 5, 6, 100, LENGTH - 100, (byte)0), "the start is missing");
+        assertFalse(add(1, 10, 10, 0, 100, (byte)0));
+        assertFalse(add(1, 10, 12, 200, LENGTH - 200, (byte)0), "the middle is missing");
+        assertFalse(add(1, 20, 20, 0, 100, (byte)0), "the end will be missing");
+        assertFalse(add(1, 21, 21, 0, 100, (byte)0));
 
-        add(2, 1, 1, 0, 100, (byte)0);
+        assertTrue(add(1, 21, 22, 100, LENGTH - 100, (byte)0));
         assertEquals(List.of(), gaps);
-        add(1, 100_000, 100_000, 0, 100, (byte)0);
-        assertEquals(List.of("1/1-3"), gaps);
-        assertFalse(add(1, 11, 11, 0, 100, (byte)0), "the second message is still incomplete");
-        assertTrue(add(1, 11, 15, 200, LENGTH - 200, (byte)0));
     }
 
     @Test
-    void shouldNotReportAbandonedMessageAgain()
+    void shouldSeparateBroadcastsFromPointToPointMessagesOfOneOrigin()
     {
-        assertTrue(assembler.onInterrupted(1, 5));
-        assertFalse(add(1, 5, 6, 100, LENGTH - 100, (byte)0));
-        assertFalse(assembler.onInterrupted(1, 5));
+        final long pointToPoint = BatchFlyweight.MAX_BROADCAST_SEQUENCE + 1;
+        add(1, 1, 1, 0, 100, (byte)0);
+        add(1, pointToPoint, pointToPoint, 0, 100, (byte)0);
 
+        assertTrue(add(1, pointToPoint, pointToPoint + 1, 100, LENGTH - 100, (byte)0));
+        assembler.release();
         assembler.dropIncomplete();
-
-        assertEquals(List.of(), gaps);
+        assertEquals(List.of("1/1-1"), gaps);
     }
 
     @Test

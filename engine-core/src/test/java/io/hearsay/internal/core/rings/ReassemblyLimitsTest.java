@@ -40,7 +40,7 @@ class ReassemblyLimitsTest
         {
             for (int i = 1; i <= 8; i++)
             {
-                add(ATTACKER, i, MAX_MESSAGE_LENGTH - 1, 1, MAX_MESSAGE_LENGTH);
+                add(ATTACKER + i, 1, 0, 1, MAX_MESSAGE_LENGTH);
             }
         });
 
@@ -48,7 +48,7 @@ class ReassemblyLimitsTest
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 500, 1000", "499, 500, 1000", "400, 600, 1000", "500, 500, 2000"})
+    @CsvSource({"499, 500, 1000", "400, 600, 1000", "500, 500, 2000"})
     void shouldDropFragmentsThatDoNotCoverTheMessageExactly(final int offset, final int length, final int total)
     {
         assertTrue(send(HONEST, 1, 0, 1_000, 1_000));
@@ -69,16 +69,15 @@ class ReassemblyLimitsTest
     }
 
     @Test
-    void shouldKeepServingOtherOriginsWhileOneExceedsItsQuota()
+    void shouldKeepServingOtherOriginsWhileOneNeverFinishesItsMessages()
     {
         send(HONEST, 1, 0, BYTES_LENGTH, MIB);
         for (int i = 1; i <= 5; i++)
         {
-            send(ATTACKER, i, BYTES_LENGTH, MAX_MESSAGE_LENGTH, MAX_MESSAGE_LENGTH);
+            send(ATTACKER, i, 0, MAX_MESSAGE_LENGTH - 2 * BYTES_LENGTH, MAX_MESSAGE_LENGTH);
         }
-
         assertTrue(send(HONEST, 1, BYTES_LENGTH, MIB, MIB));
-        assertEquals(List.of(ATTACKER, ATTACKER, ATTACKER, ATTACKER), dropped);
+        assertEquals(List.of(), dropped);
     }
 
     @Test
@@ -110,14 +109,13 @@ class ReassemblyLimitsTest
         assertTrue(send(HONEST, 1, 0, 1_000, 1_000));
         hasHeap = false;
 
-        assertFalse(send(HONEST, 10, 0, 2_000, 2_000), "no output buffer");
-        assertFalse(send(HONEST, 20, 0, MIB, MIB), "no page");
-        assertEquals(List.of(HONEST, HONEST), dropped);
+        assertFalse(send(HONEST, 20, 0, MIB, MIB));
+        assertEquals(List.of(HONEST), dropped);
         assertTrue(send(HONEST, 10_000, 0, 1_000, 1_000));
     }
 
     @Test
-    void shouldRecoverAfterPagesHaveUsedTheWholeHeapBudget()
+    void shouldRecoverAfterIdleMessagesHaveUsedTheWholeHeapBudget()
     {
         fillPool();
         hasHeap = false;
@@ -134,11 +132,11 @@ class ReassemblyLimitsTest
 
         Allocation.assertEndsAtZero(5, () ->
         {
-            for (int offset = (total - 1) / BYTES_LENGTH * BYTES_LENGTH; offset >= 0; offset -= BYTES_LENGTH)
+            for (int offset = 0; offset < total; offset += BYTES_LENGTH)
             {
                 for (int origin = 1; origin <= origins; origin++)
                 {
-                    assertEquals(offset == 0, send(origin, 1, offset, offset + 1, total));
+                    assertEquals(offset + BYTES_LENGTH >= total, send(origin, 1, offset, offset + 1, total));
                 }
             }
         });

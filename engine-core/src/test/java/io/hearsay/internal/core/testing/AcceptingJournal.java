@@ -1,5 +1,7 @@
 package io.hearsay.internal.core.testing;
 
+import java.util.List;
+
 import io.hearsay.internal.core.spi.MessageJournal;
 import org.agrona.DirectBuffer;
 
@@ -23,8 +25,9 @@ public class AcceptingJournal implements MessageJournal
     }
 
     @Override
-    public void restore(final RangeHandler handler)
+    public List<StreamPosition> restore()
     {
+        return List.of();
     }
 
     @Override

@@ -151,7 +151,7 @@ public final class MeasuredNode implements PacketTransport
     /** Attaches an ordered client whose deliveries are discarded after every duty cycle. */
     public void attachOrdered()
     {
-        final TestPort client = new TestPort().id(clients.size() + 1).ordered(true);
+        final TestPort client = new TestPort().id(clients.size() + 1);
         clients.add(client);
         if (!agent.attach(client))
         {

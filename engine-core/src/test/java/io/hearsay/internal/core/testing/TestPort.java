@@ -20,7 +20,6 @@ public final class TestPort implements ClientPort
     private final ManyToOneRingBuffer publication;
     private final ManyToOneRingBuffer delivery;
     private long id = 1_000; // The default ID does not collide with the IDs of simulated clients.
-    private boolean isOrdered;
     private boolean deliversLocal;
     private boolean fromRetained;
     private boolean isFollowing;
@@ -54,12 +53,6 @@ public final class TestPort implements ClientPort
     public TestPort id(final long clientId)
     {
         id = clientId;
-        return this;
-    }
-
-    public TestPort ordered(final boolean isInOrder)
-    {
-        isOrdered = isInOrder;
         return this;
     }
 
@@ -149,12 +142,6 @@ public final class TestPort implements ClientPort
     }
 
     @Override
-    public boolean isOrdered()
-    {
-        return isOrdered;
-    }
-
-    @Override
     public boolean deliversLocal()
     {
         return deliversLocal;
@@ -168,12 +155,6 @@ public final class TestPort implements ClientPort
 
     @Override
     public boolean replays()
-    {
-        return isFollowing;
-    }
-
-    @Override
-    public boolean follows()
     {
         return isFollowing;
     }

@@ -145,6 +145,31 @@ class PacketValidatorTest
         assertFalse(PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, putBatch(0, 1, 1_051)));
     }
 
+    @Test
+    void shouldAcceptOwnTopicOnlyOnUnfragmentedMessagesOfApplications()
+    {
+        final int entry = BatchFlyweight.HEADER_LENGTH;
+        final int end = putBatch(0, 5, 20);
+        BatchFlyweight.putEntryWithTopic(buffer, entry, 7, 16);
+        assertEquals(end, PacketValidator.endOfBatch(buffer, 0, end));
+        assertEquals(7, BatchFlyweight.entryTopic(buffer, 0, entry));
+
+        BatchFlyweight.putEntryWithTopic(buffer, entry, BatchFlyweight.TABLE_TOPIC, 16);
+        assertTrue(PacketValidator.endOfBatch(buffer, 0, end) < 0, "an internal topic in the entry");
+
+        BatchFlyweight.putEntryWithTopic(buffer, entry, 7, -1);
+        assertTrue(PacketValidator.endOfBatch(buffer, 0, end) < 0, "a truncated topic");
+
+        BatchFlyweight.putEntryWithTopic(buffer, entry, 0, 16);
+        FragmentFlyweight.putHeader(buffer, entry + BatchFlyweight.ENTRY_HEADER_LENGTH, 0, 0, 100);
+        buffer.putByte(entry, (byte)(buffer.getByte(entry) | 0x80));
+        assertTrue(PacketValidator.endOfBatch(buffer, 0, end) < 0, "a fragment");
+
+        BatchFlyweight.putEntryWithTopic(buffer, entry, 7, 16);
+        BatchFlyweight.putHeader(buffer, 0, 1, 5, BatchFlyweight.MEMBER_TOPIC, 1, 1);
+        assertTrue(PacketValidator.endOfBatch(buffer, 0, end) < 0, "an internal topic in the header");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "1, 0, 0, 1000, 13, true",

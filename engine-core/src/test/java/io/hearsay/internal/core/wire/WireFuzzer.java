@@ -149,6 +149,11 @@ class WireFuzzer
             {
                 BatchFlyweight.markFragment(copy, at);
             }
+            else if (BatchFlyweight.hasTopic(buffer, offset + at))
+            {
+                BatchFlyweight.putEntryWithTopic(
+                    copy, at, BatchFlyweight.ownTopic(buffer, offset + at), length - BatchFlyweight.TOPIC_LENGTH);
+            }
             at += BatchFlyweight.ENTRY_HEADER_LENGTH;
             copy.putBytes(at, buffer, offset + at, length);
             at += length;

@@ -60,13 +60,12 @@ final class ClientConsole
     /** Prints up to <code>count</code> messages, which may be {@link #UNLIMITED}, and returns the exit code. */
     int print(final GossipClient client, final MessageHandler printer, final long count)
     {
-        final boolean isReplay = client.isReplaying();
         final boolean isConnected = poll(client, printer, count, () -> false, false);
         if (!isConnected)
         {
             report(disconnectReason(client));
         }
-        if (isReplay && client.isReplaying())
+        if (client.replayedPosition() >= 0)
         {
             report("Stopped at journal position " + client.replayedPosition() + ". To resume, use --from " +
                 client.replayedPosition());

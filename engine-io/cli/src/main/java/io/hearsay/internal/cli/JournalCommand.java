@@ -9,6 +9,7 @@ import java.util.List;
 
 import io.hearsay.internal.journal.JournalInspector;
 import io.hearsay.internal.journal.JournalReader;
+import io.hearsay.internal.journal.ResumingReader;
 import io.hearsay.internal.journal.SegmentSummary;
 import io.hearsay.internal.status.Amounts;
 import picocli.CommandLine.Command;
@@ -112,9 +113,9 @@ final class JournalCommand implements Runnable
         }
 
         final PrintWriter out = spec.commandLine().getOut();
-        final JournalPrinter printer = new JournalPrinter(directory, out, isJson);
+        final JournalPrinter printer = new JournalPrinter(out, isJson);
         JournalInspector.requireJournal(directory);
-        try (JournalReader reader = JournalReader.open(directory))
+        try (JournalReader reader = JournalReader.open(directory); ResumingReader messages = new ResumingReader(reader))
         {
             if (position != null)
             {
@@ -126,9 +127,9 @@ final class JournalCommand implements Runnable
             }
             final long limit = count == null ? Long.MAX_VALUE : count;
             final int batch = count == null ? BATCH : 1;
-            while (printer.messageCount() < limit && reader.poll(printer, batch) > 0 && !out.checkError())
+            while (printer.messageCount() < limit && messages.poll(printer, batch) > 0 && !out.checkError())
             {
-                // The loop body is empty because reader.poll() prints the records.
+                // The loop body is empty because the poll prints the records.
             }
             if (printer.messageCount() < limit)
             {

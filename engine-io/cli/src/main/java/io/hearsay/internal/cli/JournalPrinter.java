@@ -1,9 +1,6 @@
 package io.hearsay.internal.cli;
 
-import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -11,7 +8,6 @@ import java.util.concurrent.TimeUnit;
 import io.hearsay.engine.TopicName;
 import io.hearsay.internal.core.rings.MessageAssembler;
 import io.hearsay.internal.core.wire.BatchFlyweight;
-import io.hearsay.internal.journal.EarlierFragments;
 import io.hearsay.internal.journal.JournalHandler;
 import io.hearsay.internal.journal.SkipCause;
 import io.hearsay.internal.status.Amounts;
@@ -22,19 +18,16 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Prints one journal message per line, as JSON or as text with control characters escaped. Fragmented messages are
  * reassembled, and internal records for tables and membership are omitted.
  */
-final class JournalPrinter implements JournalHandler, EarlierFragments.Listener
+final class JournalPrinter implements JournalHandler, MessageAssembler.GapConsumer
 {
-    private final Path directory;
     private final PrintWriter out;
     private final boolean isJson;
     private final MessageAssembler assembler;
-    private EarlierFragments earlier;
     private long messageCount;
     private long recordTimeMs;
 
-    JournalPrinter(final Path directory, final PrintWriter out, final boolean isJson)
+    JournalPrinter(final PrintWriter out, final boolean isJson)
     {
-        this.directory = directory;
         this.out = out;
         this.isJson = isJson;
         final int capacity = (int)Math.min(MessageAssembler.MAX_CAPACITY, Runtime.getRuntime().maxMemory() / 4);
@@ -56,27 +49,27 @@ final class JournalPrinter implements JournalHandler, EarlierFragments.Listener
         final int offset,
         final int length)
     {
-        final int topic = BatchFlyweight.topic(buffer, offset);
-        if (BatchFlyweight.isInternalTopic(topic))
+        if (BatchFlyweight.isInternalTopic(BatchFlyweight.topic(buffer, offset)))
         {
             return;
         }
 
         recordTimeMs = timeMs;
-        earlier = earlier == null ? new EarlierFragments(directory, position, assembler, this) : earlier;
         final long origin = BatchFlyweight.origin(buffer, offset);
         final int count = BatchFlyweight.count(buffer, offset);
         int entry = offset + BatchFlyweight.HEADER_LENGTH;
         for (int i = 0; i < count; i++)
         {
             final long sequence = BatchFlyweight.firstSequence(buffer, offset) + i;
-            final int payload = entry + BatchFlyweight.ENTRY_HEADER_LENGTH;
-            final int payloadLength = BatchFlyweight.entryLength(buffer, entry);
+            final int topic = BatchFlyweight.entryTopic(buffer, offset, entry);
+            final int topicLength = BatchFlyweight.hasTopic(buffer, entry) ? BatchFlyweight.TOPIC_LENGTH : 0;
+            final int payload = entry + BatchFlyweight.ENTRY_HEADER_LENGTH + topicLength;
+            final int payloadLength = BatchFlyweight.entryLength(buffer, entry) - topicLength;
             if (!BatchFlyweight.isFragment(buffer, entry))
             {
                 print(position + i, isLocal, origin, sequence, topic, new UnsafeBuffer(buffer, payload, payloadLength));
             }
-            else if (addFragment(origin, sequence, buffer, payload, payloadLength))
+            else if (assembler.add(origin, sequence, buffer, payload, payloadLength))
             {
                 final DirectBuffer message = new UnsafeBuffer(assembler.message(), 0, assembler.length());
                 print(position + i, isLocal, origin, assembler.sequence(), topic, message);
@@ -84,23 +77,6 @@ final class JournalPrinter implements JournalHandler, EarlierFragments.Listener
             }
             entry = payload + payloadLength;
         }
-    }
-
-    private boolean addFragment(
-        final long origin, final long sequence, final DirectBuffer buffer, final int fragment, final int length)
-    {
-        try
-        {
-            while (!earlier.load(origin, sequence, buffer, fragment, length))
-            {
-                // Each call scans another segment.
-            }
-        }
-        catch (final IOException ex)
-        {
-            throw new UncheckedIOException(ex);
-        }
-        return assembler.add(origin, sequence, buffer, fragment, length);
     }
 
     /** Reports the messages that are still incomplete at the end of the journal. */

@@ -177,7 +177,6 @@ final class MessagePrinter implements MessageHandler, GapHandler, MemberHandler
         {
             case DISCONNECTED, LISTENER_OVERFLOW -> "Messages may be missing: " + cause.explanation();
             case LOST -> "Lost " + messages + ": no reachable node has a copy.";
-            case ORDER -> "Skipped " + messages + ": they arrived before this client attached.";
             case JOURNAL_FULL -> "The journal skipped " + count + " while it was blocked.";
             case JOURNAL_REMOVED -> positions + " were deleted by the retention policy.";
             case JOURNAL_CORRUPT -> positions + " are corrupt and were skipped.";

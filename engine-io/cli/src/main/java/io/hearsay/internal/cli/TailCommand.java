@@ -45,10 +45,6 @@ final class TailCommand implements Callable<Integer>
         description = "Comma-separated topic names or numbers. Default: all topics.")
     private List<TopicArgument> topics;
 
-    @Option(
-        names = "--unordered", description = "Print messages on arrival instead of in each publisher's order.")
-    private boolean isUnordered;
-
     @Option(names = "--local", description = "Include messages published on this node.")
     private boolean deliversLocal;
 
@@ -62,7 +58,7 @@ final class TailCommand implements Callable<Integer>
         names = "--json",
         description = "Print one JSON object per line. A message has the fields origin, sequence (or " +
         "pointToPointSequence), topic and text. A gap has its cause in the field gap, and also origin, first and " +
-        "last (lost, order, incomplete), count (slow-consumer, journal-full), or the positions first and last " +
+        "last (lost, incomplete), count (slow-consumer, journal-full), or the positions first and last " +
         "(journal-removed, journal-corrupt). A point-to-point gap uses pointToPointFirst and pointToPointLast.")
     private boolean isJson;
 
@@ -86,10 +82,6 @@ final class TailCommand implements Callable<Integer>
         }
 
         final ClientContext context = new ClientContext().deliverLocal(deliversLocal).observer(true);
-        if (isUnordered)
-        {
-            context.unordered(true);
-        }
         if (from != null)
         {
             context.history(from);

@@ -414,20 +414,16 @@ class ClientConsoleTest
     {
         final PrintStream stream = new PrintStream(out, true);
         new MessagePrinter(stream, err, true, false).onGap(0xAB, 3, 9, GapCause.LOST);
-        new MessagePrinter(stream, err, true, false).onGap(0xAB, 3, 3, GapCause.ORDER);
         new MessagePrinter(stream, err, false, false).onGap(0xAB, 3, 9, GapCause.LOST);
-        new MessagePrinter(stream, err, false, false).onGap(0xAB, 3, 3, GapCause.ORDER);
 
         assertEquals(
             """
             {"origin":"00000000000000ab","gap":"lost","first":3,"last":9}
-            {"origin":"00000000000000ab","gap":"order","first":3,"last":3}
             """,
             out.toString(UTF_8));
         assertEquals(
             """
             hearsay: Lost messages 3 to 9 from 00000000000000ab: no reachable node has a copy.
-            hearsay: Skipped message 3 from 00000000000000ab: they arrived before this client attached.
             """,
             errors.toString());
     }
@@ -494,8 +490,10 @@ class ClientConsoleTest
                 }).start();
                 assertEquals(0, tail(reader, false, 2));
                 assertEquals("one\ntwo\nthree\n", out.toString(UTF_8));
-                assertEquals("hearsay: Journal replay finished at position " + reader.replayedPosition() +
-                    ". Now printing live messages.\n", errors.toString());
+                assertTrue(errors.toString().matches(
+                    "hearsay: Journal replay finished at position [0-9]+. Now printing live messages.\n" +
+                    "hearsay: Stopped at journal position " + reader.replayedPosition() + ". To resume, .*\n"),
+                    errors.toString());
             }
         }
     }

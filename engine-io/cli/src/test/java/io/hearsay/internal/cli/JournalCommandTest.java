@@ -235,18 +235,20 @@ class JournalCommandTest
     {
         try (Journal journal = new JournalBuilder(other).segmentLength(1024 * 1024).open())
         {
-            appendHalf(journal, 7, 1, 0, "abc");
-            appendHalf(journal, BatchFlyweight.TABLE_TOPIC, 2, 0, "key");
-            appendHalf(journal, 7, 3, 0, "cut");
-            appendHalf(journal, 7, 4, 3, "def");
+            appendHalf(journal, BatchFlyweight.TABLE_TOPIC, 1, 0, "key");
+            appendHalf(journal, BatchFlyweight.TABLE_TOPIC, 2, 1, "val");
+            appendHalf(journal, 7, 3, 0, "abc");
+            appendHalf(journal, 7, 4, 1, "def");
+            appendHalf(journal, 7, 5, 0, "cut");
         }
 
-        final String message = "280 2026-01-01T12:00:00Z 00000000000000ab/4 topic 7: abcdef";
+        final String message = "304 2026-01-01T12:00:00Z 00000000000000ab/4 topic 7: abcdef";
         assertEquals(
-            List.of(message, "Skipped an incomplete message from 00000000000000ab (sequence numbers 3 to 3)."),
+            List.of(message, "Skipped an incomplete message from 00000000000000ab (sequence numbers 5 to 5)."),
             run(0, "journal", "print", other.toString()));
         assertEquals(List.of(message), run(0, "journal", "print", "--count", "1", other.toString()));
-        assertEquals(List.of(message), run(0, "journal", "print", "--from", "280", other.toString()));
+        assertEquals(
+            List.of(message), run(0, "journal", "print", "--from", "304", "--count", "1", other.toString()));
         final List<String> json = run(0, "journal", "print", "--json", other.toString());
         assertTrue(json.get(0).endsWith("\"text\":\"abcdef\"}"), json.get(0));
         assertTrue(json.get(1).endsWith("\"skipped\":\"incomplete\"}"), json.get(1));

@@ -40,7 +40,8 @@ public final class DeliveryRingWriter
             log.putLong(at + BatchFlyweight.ENTRY_HEADER_LENGTH, firstSequence + i);
             at += ENTRY_LENGTH;
         }
-        return ring.writeBatch(DeliveryDescriptor.BATCH_TYPE_ID, log, 0, at, skipped);
+        final int entry = BatchFlyweight.skipEntries(log, BatchFlyweight.HEADER_LENGTH, skipped);
+        return ring.writeBatch(DeliveryDescriptor.BATCH_TYPE_ID, log, 0, at, skipped, entry, count - skipped);
     }
 
     /** Writes a gap of one message. Returns false if the ring is full. */

@@ -32,7 +32,7 @@ class SteadyStateAllocationTest
     @ParameterizedTest
     @CsvSource({"false, false, false", "true, false, false", "false, true, false", "false, false, true"})
     void shouldNotAllocateForBroadcastMessagesAfterWarmUp(
-        final boolean isOrdered, final boolean isJournaled, final boolean authenticatesOrigins)
+        final boolean filtersTopics, final boolean isJournaled, final boolean authenticatesOrigins)
     {
         if (authenticatesOrigins)
         {
@@ -47,8 +47,8 @@ class SteadyStateAllocationTest
                     .set(EngineOption.MAX_ORIGINS, 64)
                     .set(EngineOption.MAX_PEERS, 64),
                 isJournaled ? new AcceptingJournal() : null,
-                new TestPort(1 << 18).deliverLocal(true).retained(true).ordered(isOrdered)
-                    .onlyTopics(isOrdered ? new int[]{0, 7} : null));
+                new TestPort(1 << 18).deliverLocal(true).retained(true)
+                    .onlyTopics(filtersTopics ? new int[]{0, 7} : null));
         }
 
         exchange();

@@ -314,7 +314,7 @@ class ClientTerminationScenarioTest
     {
         final SimulatedCluster cluster = cluster(10);
         final SimulatedNode node = cluster.node(0);
-        final TestPort hostile = new TestPort(1 << 12).deliverLocal(true).ordered(true);
+        final TestPort hostile = new TestPort(1 << 12).deliverLocal(true);
         assertTrue(node.agent().attach(hostile));
         for (int i = 0; i < 200; i++)
         {

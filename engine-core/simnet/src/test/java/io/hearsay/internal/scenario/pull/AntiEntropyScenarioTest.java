@@ -138,7 +138,6 @@ class AntiEntropyScenarioTest
         cluster.runUntil(cluster::isComplete, 5 * SECOND_NS);
 
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
-        assertEquals(0, cluster.sum(CounterDescriptor.GAPS_ORDER));
         assertEquals(0, cluster.sum(CounterDescriptor.DELIVERY_TIMEOUTS));
         cluster.assertNoErrors();
     }

@@ -23,18 +23,18 @@ class BatchingScenarioTest
     private static final int MIN_BUFFER_LENGTH = 64 * 1024;
 
     @Test
-    void shouldBatchLocalMessagesByTopicUpToDatagramLength()
+    void shouldBatchAlternatingTopicsUpToDatagramLength()
     {
         final SimulatedCluster cluster = cluster(6);
         final SimulatedClient publisher = cluster.node(0).client();
         for (int i = 0; i < 400; i++)
         {
-            assertTrue(publisher.offer(i / 100, PublicationDescriptor.RELIABLE, new byte[18]));
+            assertTrue(publisher.offer(i % 4, PublicationDescriptor.RELIABLE, new byte[18]));
         }
 
         cluster.runUntil(cluster::isComplete, SECOND_NS);
 
-        // A 1,408-byte datagram holds 66 messages of 20 bytes, so each of the four topics needs about two datagrams.
+        // A 1,408-byte datagram holds 57 of these messages, three quarters of which carry their own topic.
         final long pushes = cluster.node(0).counter(CounterDescriptor.PUSHES_SENT);
         assertTrue(pushes <= 9, pushes + " datagrams");
         final List<ReceivedMessage> messages = cluster.node(1).client().messages();
@@ -42,7 +42,7 @@ class BatchingScenarioTest
         {
             // Sequence 1 is the publisher's member entry, so application messages start at 2.
             assertEquals(i + 2, messages.get(i).sequence());
-            assertEquals(i / 100, messages.get(i).topic());
+            assertEquals(i % 4, messages.get(i).topic());
         }
     }
 

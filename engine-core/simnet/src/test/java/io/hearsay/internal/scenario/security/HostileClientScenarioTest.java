@@ -103,7 +103,7 @@ class HostileClientScenarioTest
         final SimulatedCluster cluster = cluster(seed);
         final SimulatedNode node = cluster.node(0);
         cluster.ledger().expectForgeries(node.nodeId());
-        final TestPort hostile = new TestPort(1 << 12).ordered(random.nextBoolean()).deliverLocal(true).retained(true);
+        final TestPort hostile = new TestPort(1 << 12).deliverLocal(true).retained(true);
         assertTrue(node.agent().attach(hostile));
         for (int round = 0; round < 20; round++)
         {

@@ -194,8 +194,7 @@ final class ConvergenceCheck
         {
             received += client.receivedCount();
             final boolean receivesAll = client.attachedNs() == node.startNs() && !client.isPublishOnly() &&
-                !client.deliversLocal() && !client.isClosed() && !client.isDead() &&
-                node.counter(CounterDescriptor.GAPS_ORDER) == 0;
+                !client.deliversLocal() && !client.isClosed() && !client.isDead();
             final long reported = client.lostCount(DeliveryDescriptor.GAP_CAUSE_LOST) + missedCount(client);
             if (receivesAll && accepted + declared != client.receivedCount() + reported)
             {

@@ -16,6 +16,7 @@ final class MemberHistory
     private final List<MemberEvent> events = new ArrayList<>(0);
     private final Long2ObjectHashMap<String> names = new Long2ObjectHashMap<>();
     private final LongHashSet present = new LongHashSet();
+    private boolean isInSnapshot;
 
     List<MemberEvent> events()
     {
@@ -40,12 +41,18 @@ final class MemberHistory
     {
         final long id = buffer.getLong(offset + DeliveryDescriptor.MEMBER_ID_OFFSET);
         final int event = buffer.getInt(offset + DeliveryDescriptor.MEMBER_EVENT_OFFSET);
-        if (event == DeliveryDescriptor.MEMBER_SNAPSHOT_BEGIN)
-        {
-            present.clear();
-        }
         if (event == DeliveryDescriptor.MEMBER_SNAPSHOT_BEGIN || event == DeliveryDescriptor.MEMBER_SNAPSHOT_END)
         {
+            isInSnapshot = event == DeliveryDescriptor.MEMBER_SNAPSHOT_BEGIN;
+            if (isInSnapshot)
+            {
+                present.clear();
+            }
+            return;
+        }
+        if (isInSnapshot && event != DeliveryDescriptor.MEMBER_JOINED)
+        {
+            names.putIfAbsent(id, "");
             return;
         }
 

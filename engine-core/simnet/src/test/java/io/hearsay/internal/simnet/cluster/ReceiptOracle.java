@@ -167,8 +167,10 @@ final class ReceiptOracle
                 entry += BatchFlyweight.ENTRY_HEADER_LENGTH +
                     BatchFlyweight.entryLength(state.store.log().buffer(), entry);
             }
-            final byte[] payload = new byte[BatchFlyweight.entryLength(state.store.log().buffer(), entry)];
-            state.store.log().buffer().getBytes(entry + BatchFlyweight.ENTRY_HEADER_LENGTH, payload);
+            final UnsafeBuffer log = state.store.log().buffer();
+            final int topicLength = BatchFlyweight.hasTopic(log, entry) ? BatchFlyweight.TOPIC_LENGTH : 0;
+            final byte[] payload = new byte[BatchFlyweight.entryLength(log, entry) - topicLength];
+            log.getBytes(entry + BatchFlyweight.ENTRY_HEADER_LENGTH + topicLength, payload);
             if (BatchFlyweight.isFragment(state.store.log().buffer(), entry))
             {
                 // The engine fills in the fragment's sequence distance after the offer, so the comparison ignores that
@@ -180,7 +182,7 @@ final class ReceiptOracle
                 clearVersion(new UnsafeBuffer(payload), BatchFlyweight.isFragment(state.store.log().buffer(), entry));
             }
             sequences.merge(
-                new Content(BatchFlyweight.topic(state.store.log().buffer(), batch), ByteBuffer.wrap(payload)),
+                new Content(BatchFlyweight.entryTopic(log, batch, entry), ByteBuffer.wrap(payload)),
                 sequence,
                 (a, b) -> 0L);
         }

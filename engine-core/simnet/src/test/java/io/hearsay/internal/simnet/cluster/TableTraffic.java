@@ -43,8 +43,7 @@ final class TableTraffic
             lastPosition = position;
             final int record = log.offset(position);
             final int batch = record + RecordDescriptor.BODY_OFFSET;
-            if (RecordDescriptor.kind(buffer, record) == RecordDescriptor.BATCH &&
-                !RecordDescriptor.is(buffer, record, RecordDescriptor.MOVED) &&
+            if (RecordDescriptor.isReleasedBatch(buffer, record) &&
                 BatchFlyweight.isInternalTopic(BatchFlyweight.topic(buffer, batch)))
             {
                 final CounterDescriptor counter = counterOf(buffer, record);

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.hearsay.GapCause;
 import io.hearsay.Member;
@@ -151,16 +152,13 @@ class CheckersTest
     @Test
     void shouldExcuseOnlyTheViolationThatMatchesATrigger()
     {
-        final NodeHistory first = join("c", 3, 0, null);
-        first.onKilled(nowNs);
-        final NodeHistory second = join("d", 4, nowNs, first);
-        second.listener().add(new Subscriber.GapNotice(nowNs, A, 1, GapCause.ORDER));
-        second.onKilled(nowNs);
-        b.listener().add(new Subscriber.GapNotice(nowNs, A, 1, GapCause.ORDER));
+        final Interval period = Interval.at(nowNs);
+        history.faults.add(new Fault(Fault.Kind.SLOW_LINK, Set.of(a), period, Fault.linkDelayNs(32_000, 0), ""));
 
-        final Verdict verdict = Verdict.of(history, violations());
+        final Verdict verdict = Verdict.of(history, Stream.of(a, b)
+            .map(node -> new Violation(Rule.NEEDLESS_GAP, node, node, null, period, "got a gap")).toList());
 
-        assertEquals(Map.of(ExpectedFailure.ORDER_GAP_AT_RESTART, 1), verdict.expected());
+        assertEquals(Map.of(ExpectedFailure.VERY_THIN_LINK_LOSES_MESSAGES, 1), verdict.expected());
         assertEquals(List.of(b), verdict.violations().stream().map(Violation::node).toList());
     }
 

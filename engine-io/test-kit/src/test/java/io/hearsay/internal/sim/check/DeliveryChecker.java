@@ -40,7 +40,7 @@ record DeliveryChecker(History history, Consumer<Violation> report)
             {
                 report(Rule.DUPLICATE_MESSAGE, subscriber, message, "again at " + History.format(delivery.timeNs()));
             }
-            else if (subscriber.isOrdered() && last != null && last.id() > message.id())
+            else if (last != null && last.id() > message.id())
             {
                 report(Rule.REORDERED_MESSAGE, subscriber, message, "got it after " + last);
             }

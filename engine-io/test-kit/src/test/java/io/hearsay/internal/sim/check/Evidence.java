@@ -3,7 +3,6 @@ package io.hearsay.internal.sim.check;
 import java.util.EnumSet;
 
 import io.hearsay.Member;
-import io.hearsay.MemberUnreachableException;
 
 /** The circumstances of a violation, from which the triggers of {@link ExpectedFailure} are built. */
 record Evidence(History history, Violation violation)
@@ -106,16 +105,6 @@ record Evidence(History history, Violation violation)
             isRequest() && mayHaveServed(node));
     }
 
-    /** Returns true if a request failed immediately, shortly after its node had first listed the server. */
-    boolean wasRefusedAfterJoin()
-    {
-        return isRequest() && operation().failure().contains(MemberUnreachableException.class.getName()) &&
-            period().lengthNs() < CALLBACK_SKEW_NS + history.schedulingDelayNs() &&
-            history.nodes.stream().filter(this::mayHaveServed).anyMatch(member -> node().presenceOf(member).stream()
-            .limit(1).map(presence -> Interval.at(presence.startNs()).extend(Timeouts.TOLERANCE_NS, Timeouts.PEER_NS))
-            .anyMatch(period()::overlaps));
-    }
-
     /** Returns true if the node has just joined, while a publisher was waiting for a crashed member and evicting. */
     boolean joinedAfterCrashUnderLoad()
     {
@@ -123,11 +112,6 @@ record Evidence(History history, Violation violation)
         return joining.covers(period().endNs(), period().endNs()) && history.nodes.stream().anyMatch(member ->
             joining.extend(Timeouts.PEER_NS, 0).covers(member.killedNs(), member.killedNs()) &&
             history.load().mayEvict(violation.peer(), Interval.at(member.killedNs()).span(joining)));
-    }
-
-    boolean hadLeftBeforeRestart()
-    {
-        return node().journalPredecessor() != null && violation.peer().closedNs() <= node().startNs();
     }
 
     boolean isRequestToClosingNode()

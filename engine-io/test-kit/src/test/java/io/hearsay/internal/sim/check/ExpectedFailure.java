@@ -12,24 +12,6 @@ import java.util.function.Predicate;
  */
 public enum ExpectedFailure
 {
-    /** A restart cannot deliver the journaled messages that were waiting for an earlier message. */
-    ORDER_GAP_AT_RESTART(68, Set.of(Rule.NEEDLESS_GAP),
-        evidence -> evidence.says("ORDER") && evidence.node().journalPredecessor() != null,
-        "RESTART_DURING_CATCH_UP"),
-
-    /** A restart loses the large message of which only some fragments are in the journal. */
-    INCOMPLETE_GAP_AT_RESTART(68, Set.of(Rule.NEEDLESS_GAP),
-        evidence -> evidence.says("INCOMPLETE") && evidence.node().journalPredecessor() != null,
-        "ROLLING_RESTART_WITH_LARGE_MESSAGES"),
-
-    /** A client lists a member whose messages were relayed, but the engine refuses requests until it has contact. */
-    NEW_MEMBER_IS_UNREACHABLE(68, Set.of(Rule.NEEDLESS_FAILURE), Evidence::wasRefusedAfterJoin,
-        "REQUEST_BEFORE_FIRST_CONTACT"),
-
-    /** A client presumes the publisher of the messages that it catches up on to be live, although it has left. */
-    DEPARTED_MEMBER_IS_DECLARED_FAILED(68, Set.of(Rule.NEEDLESS_VERDICT), Evidence::hadLeftBeforeRestart,
-        "CATCH_UP_ON_REPLACED_MEMBER"),
-
     /** All flows of a node share one FIFO ring, so each waits for the backlog of the others. */
     FLOWS_SHARE_ONE_QUEUE(69, Rule.DELAYS, Evidence::hasBacklogInOtherFlow,
         "SLOW_BULK_LISTENER", "MEMBER_BEHIND_THIN_LINK", "MEMBER_AT_CPU_LIMIT", "MEMBER_CATCHES_UP",

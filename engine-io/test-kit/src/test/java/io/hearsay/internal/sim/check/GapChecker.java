@@ -66,7 +66,7 @@ record GapChecker(History history, Consumer<Violation> report)
         {
             case LOST -> mayBeUnavailable(subscriber.node(), publisher, period);
             case INCOMPLETE -> subscriber.gaps().stream().anyMatch(other ->
-                other.cause() != GapCause.INCOMPLETE && other.cause() != GapCause.ORDER &&
+                other.cause() != GapCause.INCOMPLETE &&
                 (other.nodeId() == 0 || other.nodeId() == gap.nodeId()) &&
                 recent.extend(0, Timeouts.EVENT_DELAY_NS).covers(other.timeNs(), other.timeNs()));
             // An observer has a stall timeout of zero.

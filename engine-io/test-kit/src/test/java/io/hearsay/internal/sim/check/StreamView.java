@@ -99,7 +99,7 @@ final class StreamView
      * Returns the gaps that can refer to a missing message. Such a gap names the message's stream or all streams. It
      * arrives after the message was published and before the next message is delivered, so that the application can
      * reload its state in time. It also follows the delivery of the previous message, unless it overtook the backlog of
-     * a slow listener, or the subscriber does not require order.
+     * a slow listener.
      */
     List<Subscriber.GapNotice> gapsOf(final Operation message)
     {
@@ -114,21 +114,19 @@ final class StreamView
 
     private boolean mayOvertake(final Subscriber.GapNotice gap, final Operation message)
     {
-        return !subscriber.isOrdered() || history.faults
+        return history.faults
             .at(subscriber.node(), Fault.SLOW_READERS, Interval.at(gap.timeNs()).extend(Timeouts.EVENT_DELAY_NS, 0))
             .anyMatch(fault -> fault.target().equals(message.key()));
     }
 
     private int previousIndex(final Operation message)
     {
-        return subscriber.isOrdered() ? indexOf(message, deliveriesBeside(message).lowerEntry(message.id()), -1) : -1;
+        return indexOf(message, deliveriesBeside(message).lowerEntry(message.id()), -1);
     }
 
     private int nextIndex(final Operation message)
     {
-        return subscriber.isOrdered() ?
-            indexOf(message, deliveriesBeside(message).higherEntry(message.id()), Integer.MAX_VALUE) :
-            Integer.MAX_VALUE;
+        return indexOf(message, deliveriesBeside(message).higherEntry(message.id()), Integer.MAX_VALUE);
     }
 
     /** A process that changes its node ID starts a new stream, whose messages are not neighbors of the old ones. */

@@ -24,7 +24,7 @@ public final class Subscriber
     /** The listeners of a <code>Hearsay</code> node, or one of the modes of a polling client. */
     public enum Mode
     {
-        LISTENERS, ORDERED, UNORDERED, OBSERVER
+        LISTENERS, POLLING, OBSERVER
     }
 
     public sealed interface Event permits Delivery, GapNotice, MemberChange
@@ -189,11 +189,6 @@ public final class Subscriber
     NodeHistory node()
     {
         return node;
-    }
-
-    boolean isOrdered()
-    {
-        return mode != Mode.UNORDERED;
     }
 
     long subscribedNs()

@@ -26,7 +26,7 @@ final class CapacityScripts
     static void logAndRings(final Cluster cluster)
     {
         start(cluster, Capacity.LOG, Capacity.PUBLICATION_RING, Capacity.DELIVERY_RING);
-        new PollingSubscriber(cluster, cluster.node(1), Subscriber.Mode.ORDERED).stall(ofSeconds(20));
+        new PollingSubscriber(cluster, cluster.node(1), Subscriber.Mode.POLLING).stall(ofSeconds(20));
         new PollingSubscriber(cluster, cluster.node(2), Subscriber.Mode.OBSERVER).stall(ofSeconds(20));
         cluster.running().forEach(node -> node.publish(1_000, 1_000));
         awaitCounters(
@@ -38,7 +38,7 @@ final class CapacityScripts
     static void shortStallWithFullLog(final Cluster cluster)
     {
         start(cluster, Capacity.LOG);
-        new PollingSubscriber(cluster, cluster.node(1), Subscriber.Mode.ORDERED).stall(ofSeconds(4));
+        new PollingSubscriber(cluster, cluster.node(1), Subscriber.Mode.POLLING).stall(ofSeconds(4));
         cluster.node(0).publish(300, 20_000);
         awaitCounters(cluster, "delivery-back-pressured");
     }
@@ -100,7 +100,7 @@ final class CapacityScripts
     {
         start(cluster, Capacity.CLIENTS);
         assertThrows(IllegalStateException.class, () -> IntStream.range(0, 4)
-            .forEach(i -> new PollingSubscriber(cluster, cluster.node(1), Subscriber.Mode.ORDERED)));
+            .forEach(i -> new PollingSubscriber(cluster, cluster.node(1), Subscriber.Mode.POLLING)));
         awaitCounters(cluster, "clients-rejected");
     }
 

@@ -46,7 +46,6 @@ final class DeliveryScripts
         cluster.node(0).publish(100, 1_000);
         cluster.run(ofSeconds(10));
         cluster.restart(2);
-        assertTrue(cluster.runUntil(() -> cluster.counter("journal-restored") > 0));
     }
 
     /**

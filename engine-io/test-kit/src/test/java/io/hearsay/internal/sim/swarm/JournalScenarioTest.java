@@ -90,8 +90,7 @@ class JournalScenarioTest
             cluster.run(ofSeconds(25));
 
             assertEquals(List.of(), restarted.node().listener().gaps());
-            assertTrue(cluster.runUntil(() -> received(restarted) > 0));
-            assertTrue(before + received(restarted) <= 100, "Messages were delivered again");
+            assertReceives(cluster, restarted, 100 - before);
             assertEquals(0, cluster.counter("gaps-declared"));
         });
     }
@@ -103,7 +102,9 @@ class JournalScenarioTest
         {
             cluster.option("logLength", 16 << 20).useJournals(3).start(3);
             killWithHoles(cluster, 2_000);
-            cluster.restart(2);
+            final long before = received(cluster.node(2));
+
+            assertReceives(cluster, cluster.restart(2), 2_000 - before);
         });
     }
 
@@ -136,7 +137,8 @@ class JournalScenarioTest
             assertEquals(0, received(cluster.node(2)), "The first message is already complete");
 
             cluster.kill(2);
-            cluster.restart(2);
+
+            assertReceives(cluster, cluster.restart(2), 2);
         });
     }
 

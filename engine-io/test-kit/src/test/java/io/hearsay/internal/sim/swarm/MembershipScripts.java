@@ -68,7 +68,7 @@ final class MembershipScripts
     static void publishWhileJoining(final Cluster cluster)
     {
         cluster.start(5).network().link(Simulation.DEFAULT_LINK.withLoss(0.2));
-        new PollingSubscriber(cluster, cluster.node(1), Subscriber.Mode.UNORDERED);
+        new PollingSubscriber(cluster, cluster.node(1), Subscriber.Mode.POLLING);
         for (int i = 0; i < 10; i++)
         {
             cluster.kill(4);

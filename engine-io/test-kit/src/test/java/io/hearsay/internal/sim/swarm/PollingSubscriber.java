@@ -44,7 +44,7 @@ final class PollingSubscriber
             .gapHandler(this::onGap)
             .memberHandler(this::onMember);
         client = GossipEngine.of(application.hearsay())
-            .newClient(mode == Mode.UNORDERED ? context.unordered(true) : context);
+            .newClient(context);
         subscriber = node.subscribe("the " + mode + " client", mode, cluster.nowNs());
         application.host().tryRun(this::doWork, client::close);
     }

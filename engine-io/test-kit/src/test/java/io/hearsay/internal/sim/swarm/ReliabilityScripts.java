@@ -86,7 +86,7 @@ final class ReliabilityScripts
     {
         final Duration pause = ofSeconds(3);
         final PollingSubscriber consumer =
-            new PollingSubscriber(cluster, cluster.start(3).node(2), Subscriber.Mode.ORDERED);
+            new PollingSubscriber(cluster, cluster.start(3).node(2), Subscriber.Mode.POLLING);
         assertThroughputRecovers(cluster, pause, () -> consumer.stall(pause));
     }
 

@@ -1,0 +1,161 @@
+package io.hearsay.internal.core.receive;
+
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.log.MessageLog;
+import io.hearsay.internal.core.log.RecordDescriptor;
+import io.hearsay.internal.core.membership.MemberList;
+import io.hearsay.internal.core.membership.MemberSync;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.MessageStore;
+import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.pull.PullResponder;
+import io.hearsay.internal.core.reliability.AckSender;
+import io.hearsay.internal.core.replication.EntryReceiver;
+import io.hearsay.internal.core.replication.TableSync;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import org.agrona.collections.IntArrayList;
+import org.agrona.collections.IntHashSet;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Releases received batches in the order of their streams. Before a batch becomes visible, the log must have its
+ * publisher's join event, and the earlier fragments of a message that a restart has interrupted. The engine's own
+ * readers, which are the table and the member list, process each batch as it is released and before it is acknowledged.
+ */
+public final class Releaser
+{
+    private static final int RECORDS_PER_STREAM = 256;
+
+    private final CycleClock clock;
+    private final MessageStore store;
+    private final MemberList members;
+    private final EntryReceiver entryReceiver;
+    private final TableSync tableSync;
+    private final MemberSync memberSync;
+    private final AckSender ackSender;
+    private final FragmentRereader rereader;
+    private final UnsafeBuffer log;
+    private final IntArrayList indexes = new IntArrayList();
+
+    public Releaser(
+        final CycleClock clock,
+        final MessageStore store,
+        final EngineCounters counters,
+        final MemberList members,
+        final EntryReceiver entryReceiver,
+        final TableSync tableSync,
+        final MemberSync memberSync,
+        final PullResponder responder,
+        final AckSender ackSender)
+    {
+        this.clock = clock;
+        this.store = store;
+        this.members = members;
+        this.entryReceiver = entryReceiver;
+        this.tableSync = tableSync;
+        this.memberSync = memberSync;
+        this.ackSender = ackSender;
+        rereader = new FragmentRereader(store, responder, counters, this::onReleased);
+        log = store.log().buffer();
+    }
+
+    /**
+     * Appends the records that must precede the next batch of a stream. Returns false if the batch has to wait.
+     *
+     * @param source the address from which the batch arrived.
+     */
+    boolean prepare(final Origin origin, final int topic, final int source)
+    {
+        if (origin.rereadFrom() == 0)
+        {
+            return origin.isPublisherListed() || BatchFlyweight.isInternalTopic(topic) ||
+                members.introduce(origin, source);
+        }
+
+        if (members.introduce(origin, source))
+        {
+            rereader.read(origin);
+        }
+        return false;
+    }
+
+    /** Passes a batch that has become visible to the engine's own readers. */
+    void onReleased(final Origin origin, final int record)
+    {
+        final int batch = record + RecordDescriptor.BODY_OFFSET;
+        final int topic = BatchFlyweight.topic(log, batch);
+        if (!BatchFlyweight.isInternalTopic(topic))
+        {
+            return;
+        }
+
+        final long first = BatchFlyweight.firstSequence(log, batch);
+        final int count = BatchFlyweight.count(log, batch);
+        final int entries = batch + BatchFlyweight.HEADER_LENGTH;
+        if (topic == BatchFlyweight.MEMBER_TOPIC)
+        {
+            memberSync.onMessages(origin, first, count, log, entries);
+        }
+        else if (topic == BatchFlyweight.TABLE_TOPIC)
+        {
+            entryReceiver.onMessages(origin, first, count, log, entries);
+        }
+        else if (origin.isPointToPoint())
+        {
+            tableSync.onMessages(origin, first, count, log, entries);
+        }
+    }
+
+    /** Releases the held batches of a stream that no hole precedes, and returns their number. */
+    int release(final Origin origin)
+    {
+        int count = 0;
+        while (count < RECORDS_PER_STREAM && origin.window.released() < origin.window.contiguous())
+        {
+            final int held = store.nextHeld(origin);
+            final int topic = BatchFlyweight.topic(log, held + RecordDescriptor.BODY_OFFSET);
+            final boolean isReady = prepare(origin, topic, RecordDescriptor.source(log, held));
+            final int record = isReady ? store.releaseNext(origin) : MessageLog.FULL;
+            if (record == MessageLog.FULL)
+            {
+                break;
+            }
+            onReleased(origin, record);
+            count++;
+        }
+
+        if (count > 0)
+        {
+            ackSender.onProgress(origin);
+        }
+        return count;
+    }
+
+    /** Releases the batches that follow a gap, or that had to wait. */
+    public int onCycle()
+    {
+        if (store.releasable().isEmpty())
+        {
+            return 0;
+        }
+
+        // Releasing a stream changes the set.
+        indexes.clear();
+        for (final IntHashSet.IntIterator iterator = store.releasable().iterator(); iterator.hasNext();)
+        {
+            indexes.addInt(iterator.nextValue());
+        }
+        int work = 0;
+        for (int i = 0; i < indexes.size(); i++)
+        {
+            work += release(store.origins().at(indexes.getInt(i)));
+        }
+        return work;
+    }
+
+    /** Returns the time at which waiting batches are tried again. */
+    public long deadlineNs()
+    {
+        return store.releasable().isEmpty() ? CycleClock.NEVER : clock.retryNs();
+    }
+}

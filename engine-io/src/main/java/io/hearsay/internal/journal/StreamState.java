@@ -1,0 +1,156 @@
+package io.hearsay.internal.journal;
+
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+
+import io.hearsay.internal.core.spi.MessageJournal.StreamPosition;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.FragmentFlyweight;
+import org.agrona.DirectBuffer;
+
+/**
+ * The state of one stream after the records that the journal has scanned. Not thread-safe.
+ * <p>
+ * A record that does not advance the stream is ignored. Recovery relies on this, because the state in an index can
+ * already include some of the records that follow its segment.
+ */
+final class StreamState
+{
+    /** The length of the state in an index, excluding the origin. */
+    static final int LENGTH = 6 * Long.BYTES;
+
+    /** The number of messages after its latest fragment at which an incomplete message counts as abandoned. */
+    static final int MAX_FRAGMENT_DISTANCE = 65_536;
+
+    final long origin;
+
+    /** The end of the last batch, final loss or skipped range, or 0 if the stream has only a start position. */
+    private long last;
+    private long skipped;
+    private long lastMs = Long.MAX_VALUE;
+    private long incompleteFrom;
+    private long incompletePosition;
+    private long latestFragment;
+
+    StreamState(final long origin)
+    {
+        this.origin = origin;
+    }
+
+    StreamPosition position()
+    {
+        return new StreamPosition(origin, last > 0 ? last : skipped, incompleteFrom, skipped, lastMs);
+    }
+
+    /** Returns the sequence number of the first fragment of the incomplete message, or 0 if there is none. */
+    long incompleteFrom()
+    {
+        return incompleteFrom;
+    }
+
+    /** Returns the journal position of the record that contains {@link #incompleteFrom()}. */
+    long incompletePosition()
+    {
+        return incompletePosition;
+    }
+
+    /** Applies a record of this stream. A batch that has fragments must have been read completely. */
+    void onRecord(final RecordCursor cursor)
+    {
+        if (cursor.kind() == RecordDescriptor.BATCH)
+        {
+            onBatch(cursor);
+        }
+        else if (cursor.kind() == RecordDescriptor.SKIPPED)
+        {
+            skipTo(cursor.streamSequence());
+            lastMs = cursor.timeMs();
+        }
+        else if (cursor.kind() == RecordDescriptor.START && last == 0)
+        {
+            skipped = cursor.streamSequence();
+        }
+        else
+        {
+            final long sequence = cursor.kind() == RecordDescriptor.START ? cursor.streamSequence() : cursor.lastLost();
+            skipped = sequence > last ? sequence : skipped;
+            skipTo(sequence);
+        }
+    }
+
+    private void skipTo(final long sequence)
+    {
+        if (sequence > last)
+        {
+            last = sequence;
+            skipped = Math.min(skipped, sequence);
+            incompleteFrom = 0;
+        }
+    }
+
+    private void onBatch(final RecordCursor cursor)
+    {
+        if (cursor.lastSequence() <= last)
+        {
+            return;
+        }
+
+        if (cursor.hasFragments())
+        {
+            onFragments(cursor);
+        }
+        // A provisional start position is not replaced if the stream starts at its first message.
+        skipped = Math.min(skipped, cursor.firstSequence() - 1);
+        last = cursor.lastSequence();
+        lastMs = cursor.timeMs();
+        incompleteFrom = last - latestFragment < MAX_FRAGMENT_DISTANCE ? incompleteFrom : 0;
+    }
+
+    private void onFragments(final RecordCursor cursor)
+    {
+        final DirectBuffer buffer = cursor.buffer();
+        int entry = cursor.bodyOffset() + BatchFlyweight.HEADER_LENGTH;
+        for (int i = 0; cursor.hasEntry(i); i++)
+        {
+            if (BatchFlyweight.isFragment(buffer, entry))
+            {
+                final int fragment = entry + BatchFlyweight.ENTRY_HEADER_LENGTH;
+                latestFragment = cursor.firstSequence() + i;
+                if (FragmentFlyweight.distance(buffer, fragment) == 0)
+                {
+                    incompleteFrom = latestFragment;
+                    incompletePosition = cursor.position();
+                }
+                else if (FragmentFlyweight.isLast(buffer, fragment, BatchFlyweight.entryLength(buffer, entry)))
+                {
+                    incompleteFrom = 0;
+                }
+            }
+            entry = BatchFlyweight.skipEntries(buffer, entry, 1);
+        }
+    }
+
+    void write(final DataOutput out) throws IOException
+    {
+        out.writeLong(last);
+        out.writeLong(skipped);
+        out.writeLong(lastMs);
+        out.writeLong(incompleteFrom);
+        out.writeLong(incompletePosition);
+        out.writeLong(latestFragment);
+    }
+
+    /** Reads the state from an index, and returns false if it is inconsistent. */
+    boolean read(final DataInput in) throws IOException
+    {
+        last = in.readLong();
+        skipped = in.readLong();
+        lastMs = in.readLong();
+        incompleteFrom = in.readLong();
+        incompletePosition = in.readLong();
+        latestFragment = in.readLong();
+        return skipped >= 0 && (last == 0 ? skipped > 0 : skipped <= last) && incompletePosition >= 0 &&
+            incompleteFrom >= 0 && incompleteFrom <= latestFragment && latestFragment <= last;
+    }
+}
