@@ -17,7 +17,7 @@ public final class AddressLiteral
     private static final int MAX_PORT = 65_535;
     private static final String OCTET = "(25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)";
     private static final Pattern V4_HOST = Pattern.compile(OCTET + "(\\." + OCTET + "){3}");
-    private static final Pattern V6_HOST = Pattern.compile("[0-9a-fA-F]{0,4}(:[0-9a-fA-F]{0,4})+([0-9.]+)?");
+    private static final Pattern V6_HOST = Pattern.compile("[0-9a-fA-F]{0,4}(:[0-9a-fA-F]{0,4}){1,8}([0-9.]+)?");
 
     private AddressLiteral()
     {

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import io.hearsay.internal.core.peer.RawAddress;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -29,11 +28,9 @@ class AddressFuzzer
     void shouldParseOrRejectAnyAddress(final byte[] input)
     {
         final String text = new String(input, StandardCharsets.UTF_8);
-        final boolean isRaw = RawAddress.isValid(text);
         final InetSocketAddress literal = AddressLiteral.parse(text, 1);
         if (literal != null)
         {
-            assertTrue(isRaw, () -> text + " is accepted by AddressLiteral but rejected by RawAddress.");
             final String written = AddressLiteral.format(literal);
             assertEquals(literal, AddressLiteral.parse(written, 1), written);
             assertEquals(written, AddressLiteral.format(AddressLiteral.parse(written, 1)));
@@ -72,7 +69,7 @@ class AddressFuzzer
             "[::1]:7400", "[fe80::1%1]:7400", "[fe80::1%lo]:9", "[::ffff:10.0.0.1]:1", "[1:2:3:4:5:6:7:8]:1",
             "[1:2:3:4:5:6:1.2.3.4]:1", "[::]:0", "[1::2::3]:1", "[12345::]:1", "224.0.0.1:1", "[ff02::1]:1", "a:0",
             "a:65536", "a:+1", "[", "[]:1", "[:]:1", "\u0661.2.3.4:5", "[::\u0661]:1", "x:1:2", "[fe80::1%]:1",
-            "[fe80::1%00000]:1", "[::1%1]:1"})
+            "[fe80::1%00000]:1", "[::1%1]:1", "[" + ":".repeat(50_000) + "]:1"})
         {
             seeds.add(text.getBytes(StandardCharsets.UTF_8));
         }

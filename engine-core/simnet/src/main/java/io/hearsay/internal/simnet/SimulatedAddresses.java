@@ -3,8 +3,9 @@ package io.hearsay.internal.simnet;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-import io.hearsay.internal.core.peer.RawAddress;
 import org.agrona.collections.Object2IntHashMap;
 
 /**
@@ -15,6 +16,9 @@ final class SimulatedAddresses
 {
     /** The special value that {@link #resolve} returns instead of an index if an address is malformed. */
     static final int NONE = -1;
+
+    private static final Pattern ADDRESS = Pattern.compile("(?:[\\w.-]{1,255}|\\[[\\w.:%-]{2,253}]):(\\d{1,5})");
+    private static final int MAX_PORT = 65_535;
 
     private final Object2IntHashMap<String> indexByName = new Object2IntHashMap<>(NONE);
     private final List<String> names = new ArrayList<>();
@@ -32,7 +36,7 @@ final class SimulatedAddresses
         final int index = names.size();
         names.add(name);
         indexByName.put(name, index);
-        valid.set(index, RawAddress.isValid(name));
+        valid.set(index, isValid(name));
         return index;
     }
 
@@ -48,7 +52,15 @@ final class SimulatedAddresses
             return valid.get(known) ? known : NONE;
         }
 
-        return RawAddress.isValid(raw) ? indexOf(raw) : NONE;
+        return isValid(raw) ? indexOf(raw) : NONE;
+    }
+
+    /** Accepts host names as well as IP literals, because simulated hosts have names. */
+    private static boolean isValid(final String text)
+    {
+        final Matcher matcher = ADDRESS.matcher(text == null ? "" : text);
+        final int port = matcher.matches() ? Integer.parseInt(matcher.group(1)) : 0;
+        return port > 0 && port <= MAX_PORT;
     }
 
     String name(final int index)

@@ -20,6 +20,7 @@ import io.hearsay.internal.core.probe.MulticastProber;
 import io.hearsay.internal.core.probe.PathMtuProber;
 import io.hearsay.internal.core.probe.Prober;
 import io.hearsay.internal.core.pull.PeriodicSync;
+import io.hearsay.internal.core.push.Publisher;
 import io.hearsay.internal.core.receive.IdRenewal;
 import io.hearsay.internal.core.receive.OriginGate;
 import io.hearsay.internal.core.receive.PacketReceiver;
@@ -114,8 +115,7 @@ public final class GossipAgent implements Agent
         pull = new PullWiring(node, transport);
         push = new PushWiring(node, pull);
 
-        final MembershipWiring membership = new MembershipWiring(
-            node, transport, probes, pull, push, self, this::attachInternal);
+        final MembershipWiring membership = new MembershipWiring(node, transport, probes, pull, push, self);
         members = membership.members;
         push.monitor.describer(members::describe);
         addressBook = membership.addressBook;
@@ -288,11 +288,6 @@ public final class GossipAgent implements Agent
         return !isClosed && !departure.hasStarted() && clients.attach(port);
     }
 
-    private boolean attachInternal(final ClientPort port)
-    {
-        return clients.attachInternal(port);
-    }
-
     /**
      * Detaches a client, or returns false if the client is unknown. The engine first publishes all messages in the
      * client's ring buffer, however long that takes, and then calls {@link ClientPort#onClosed}.
@@ -323,7 +318,7 @@ public final class GossipAgent implements Agent
      */
     public void leave()
     {
-        members.list().onLeaving();
+        members.onLeaving();
         departure.begin();
     }
 
@@ -389,14 +384,13 @@ public final class GossipAgent implements Agent
         return work;
     }
 
+    /** Publishes this node's member record, and then the clients' messages. */
     private int publish()
     {
-        if (members.announce())
-        {
-            clients.prioritizeInternal();
-        }
+        members.announce();
         final Origin local = node.localNode.origin();
-        return local.isPublisherListed() || members.list().introduce(local, Origin.NONE) ? clients.drain() : 0;
+        return local.isPublisherListed() || members.list().introduce(local, Origin.NONE) ?
+            members.flush() + clients.drain() : 0;
     }
 
     private int flush()
@@ -479,6 +473,12 @@ public final class GossipAgent implements Agent
     public NodeComponents state()
     {
         return node;
+    }
+
+    /** Returns the publisher, so that tests can send messages on internal topics. */
+    public Publisher publisher()
+    {
+        return push.publisher;
     }
 
     /** Returns the member list, for inspection by tests. */

@@ -1,18 +1,15 @@
 package io.hearsay.internal.core.agent;
 
-import java.util.function.Predicate;
-
 import io.hearsay.internal.core.membership.AddressBook;
 import io.hearsay.internal.core.membership.AdmissionEnforcer;
 import io.hearsay.internal.core.membership.MemberSync;
 import io.hearsay.internal.core.membership.Members;
 import io.hearsay.internal.core.membership.RecordVerifier;
-import io.hearsay.internal.core.replication.InternalPublisher;
 import io.hearsay.internal.core.replication.TableSync;
-import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.core.table.TableMaintenance;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 
 /** Creates the components that replicate the tables and maintain the cluster membership. */
 final class MembershipWiring
@@ -31,19 +28,17 @@ final class MembershipWiring
         final ProbeWiring probes,
         final PullWiring pull,
         final PushWiring push,
-        final MemberEntry self,
-        final Predicate<ClientPort> attachInternal)
+        final MemberEntry self)
     {
-        final InternalPublisher internalPublisher = new InternalPublisher(node.topology, attachInternal);
         tableSync = new TableSync(
-            node.clock, node.localNode, node.topology, node.peers, node.sender, node.table, node.tableHealth,
+            node.clock, node.topology, node.peers, node.sender, node.table, node.tableHealth,
             push.publisher, node.settings, node.counters);
         tableMaintenance = new TableMaintenance(node.table, node.localNode::id, push.streams::isLive, node.counters);
         members = new Members(
             node.clock, node.localNode, node.peers, node.credentials, node.settings, node.counters, node.errorHandler,
-            transport, internalPublisher, node.store, self);
+            transport, push.publisher.newBroadcastOutbox(BatchFlyweight.MEMBER_TOPIC), node.store, self);
         memberSync = new MemberSync(
-            node.clock, node.sender, node.settings, node.counters, members, internalPublisher,
+            node.clock, node.topology, node.sender, node.settings, node.counters, members, push.publisher,
             node.credentials == null ? null :
                 new RecordVerifier(node.clock, node.peers, node.credentials, probes.credentialExchange));
         pull.syncWriter.memberDigestWriter(memberSync::putDigest);

@@ -1,18 +1,15 @@
 package io.hearsay.internal.core.clients;
 
-import java.util.List;
-
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterTable;
 import io.hearsay.internal.core.counters.EngineCounters;
-import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.push.FragmentedPublication;
 import io.hearsay.internal.core.push.Publisher;
-import io.hearsay.internal.core.replication.InternalPublisher;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.rings.RingReader;
 import io.hearsay.internal.core.spi.ClientPort;
@@ -54,13 +51,11 @@ final class ClientPublication implements ControlledMessageHandler
     private long publishBackPressured;
 
     ClientPublication(
-        final CycleClock clock,
         final LocalNode localNode,
         final Topology topology,
         final Settings settings,
         final EngineCounters counters,
         final Publisher publisher,
-        final List<FragmentedPublication> fragmentedPublications,
         final ClientPort port,
         final RingReader reader,
         final ReceiptMarks receipts)
@@ -72,7 +67,7 @@ final class ClientPublication implements ControlledMessageHandler
         this.port = port;
         this.reader = reader;
         this.receipts = receipts;
-        fragmented = new FragmentedPublication(clock, localNode, publisher, reader, fragmentedPublications);
+        fragmented = publisher.newFragmentedPublication(() -> reader.unread() == 0 || reader.isClaimOpen());
         publishLimit = settings.getInt(EngineOption.PUBLISH_LIMIT);
     }
 
@@ -127,8 +122,7 @@ final class ClientPublication implements ControlledMessageHandler
         }
 
         topic = buffer.getInt(index + PublicationDescriptor.TOPIC_OFFSET);
-        if (BatchFlyweight.isInternalTopic(topic) && port.id() != InternalPublisher.ID &&
-            (topic != BatchFlyweight.TABLE_TOPIC || isPointToPoint))
+        if (BatchFlyweight.isInternalTopic(topic) && (topic != BatchFlyweight.TABLE_TOPIC || isPointToPoint))
         {
             return reject();
         }
@@ -238,9 +232,8 @@ final class ClientPublication implements ControlledMessageHandler
         final int payloadLength,
         final boolean isBestEffort)
     {
-        final boolean isAppended = stream != null && publisher.append(
-            stream, port.id(), topic, isBestEffort || port.id() == InternalPublisher.ID, buffer, payload,
-            payloadLength);
+        final boolean isAppended = stream != null &&
+            publisher.append(stream, port.id(), topic, isBestEffort, buffer, payload, payloadLength);
         published += isAppended ? 1 : 0;
         isTableWrite = isAppended && topic == BatchFlyweight.TABLE_TOPIC;
         return isAppended;
@@ -266,14 +259,14 @@ final class ClientPublication implements ControlledMessageHandler
     /** Removes an undeliverable message from the client's ring buffer without sending it. */
     private Action skip()
     {
-        counters.add(CounterDescriptor.MESSAGES_POINT_TO_POINT, port.id() == InternalPublisher.ID ? 0 : 1);
+        counters.increment(CounterDescriptor.MESSAGES_POINT_TO_POINT);
         published++;
         return Action.CONTINUE;
     }
 
     private Action onBackPressure(final boolean isDroppable)
     {
-        if (isDroppable && !publisher.isCongested() && port.id() != InternalPublisher.ID)
+        if (isDroppable && !publisher.isCongested())
         {
             return drop();
         }

@@ -15,6 +15,7 @@ import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.push.FragmentedPublication;
 import io.hearsay.internal.core.push.Publisher;
 import io.hearsay.internal.core.rings.RingReader;
 import io.hearsay.internal.core.spi.ClientPort;
@@ -91,7 +92,6 @@ final class ClientSession
         final EngineCounters counters,
         final ErrorHandler errorHandler,
         final Publisher publisher,
-        final List<FragmentedPublication> fragmentedPublications,
         final JournalCursor journalCursor,
         final MemberSource members,
         final ClientPort port)
@@ -111,7 +111,7 @@ final class ClientSession
         claim = new OpenClaim(clock, reader);
         receipts = new ReceiptMarks(publisher.streams().broadcast(), port);
         publication = new ClientPublication(
-            clock, localNode, topology, settings, counters, publisher, fragmentedPublications, port, reader, receipts);
+            localNode, topology, settings, counters, publisher, port, reader, receipts);
         final TopicFilter topics = new TopicFilter(port.topics());
         followsJournal = port.replays() && !topics.isEmpty();
         ring = topics.isEmpty() ? null : new DeliveryRing(port.delivery());
@@ -307,20 +307,6 @@ final class ClientSession
     boolean hasFinalBacklog()
     {
         return finalDelivery != null && finalDelivery.hasBacklog();
-    }
-
-    /**
-     * Closes the client's session immediately. Messages that the client has submitted but the engine has not yet
-     * published are discarded, without being counted as lost.
-     */
-    void discard()
-    {
-        final ControlledMessageHandler handler = (typeId, buffer, index, length) -> Action.CONTINUE;
-        while (reader.read(handler, Integer.MAX_VALUE) > 0)
-        {
-            // Each read stops where the ring buffer wraps around, so keep reading until the ring is empty.
-        }
-        close(ClientPort.CLOSED_BY_ENGINE);
     }
 
     /**

@@ -38,16 +38,7 @@ public final class ClientSessions
     /** The component that copies messages from the in-memory log to the journal, or null if the journal is disabled. */
     private final JournalCursor journalCursor;
     private final ArrayList<ClientSession> sessions = new ArrayList<>();
-    private final ArrayList<FragmentedPublication> fragmentedPublications = new ArrayList<>();
     private final int maxClients;
-    private ClientSession internal;
-    private ClientPort internalPort;
-    private boolean isLeaving;
-    /**
-     * The position at which the high-priority member records end in the engine's internal ring buffer. Records before
-     * this position are published ahead of client messages.
-     */
-    private long urgentPosition;
     private int first;
     private int statusIndex;
 
@@ -81,7 +72,7 @@ public final class ClientSessions
 
     public int count()
     {
-        return sessions.size() - (internal == null ? 0 : 1);
+        return sessions.size();
     }
 
     /** Returns true if all clients have stopped publishing, and all their messages have been sent to peers. */
@@ -108,35 +99,14 @@ public final class ClientSessions
         return true;
     }
 
-    /**
-     * Attaches the internal client through which the engine publishes member records. It does not count toward
-     * {@code maxClients}. Returns false if the engine is shutting down.
-     */
-    public boolean attachInternal(final ClientPort port)
-    {
-        internalPort = port;
-        internal = isLeaving ? null : add(port);
-        return !isLeaving;
-    }
-
-    /**
-     * Gives priority to the records that the engine itself has queued so far, so that they are published before
-     * any further client messages.
-     */
-    public void prioritizeInternal()
-    {
-        urgentPosition = internalPort.publication().producerPosition();
-    }
-
     private ClientSession add(final ClientPort port)
     {
         final ClientSession session = new ClientSession(
             clock, localNode, topology, store, peers, settings, counters, errorHandler, publisher,
-            fragmentedPublications, journalCursor, members, port);
+            journalCursor, members, port);
         // The client may be one that was evicted. Its new messages must not overtake those in its previous session.
         session.publishAfter(sessions.stream().filter(ClientSession::isEvicted).toList());
         sessions.add(session);
-        fragmentedPublications.add(session.fragmented());
         return session;
     }
 
@@ -183,10 +153,6 @@ public final class ClientSessions
             return 0;
         }
 
-        if (internal != null && internalPort.publication().consumerPosition() < urgentPosition)
-        {
-            first = sessions.indexOf(internal);
-        }
         int work = 0;
         final int start = first;
         for (int i = 0; i < size; i++)
@@ -213,7 +179,6 @@ public final class ClientSessions
             if (session.closeReason() >= 0)
             {
                 sessions.remove(i);
-                internal = session == internal ? null : internal;
                 session.fragmented().close();
                 session.close(session.closeReason());
             }
@@ -248,15 +213,6 @@ public final class ClientSessions
     /** Starts a graceful shutdown. Clients can no longer send or receive, but their queued messages are published. */
     public void leave()
     {
-        isLeaving = true;
-        if (internal != null)
-        {
-            // Discard the records that are still waiting to be sent. The peers can obtain them from other nodes.
-            internal.discard();
-            sessions.remove(internal);
-            internal.fragmented().close();
-            internal = null;
-        }
         for (int i = 0; i < sessions.size(); i++)
         {
             sessions.get(i).leave();

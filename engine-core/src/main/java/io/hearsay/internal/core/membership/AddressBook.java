@@ -15,7 +15,6 @@ import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.peer.PeerTable;
-import io.hearsay.internal.core.peer.RawAddress;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.table.MemberEntry;
 import org.agrona.ErrorHandler;
@@ -185,7 +184,7 @@ public final class AddressBook
         {
             final int index = i < count - start ? start + i : start + i - count;
             final String raw = rawAddresses[index];
-            final int address = RawAddress.isValid(raw) ? transport.resolve(raw) : PacketTransport.NULL_ADDRESS;
+            final int address = transport.resolve(raw);
             if (address == PacketTransport.NULL_ADDRESS)
             {
                 areAllApplied = false;
@@ -218,7 +217,7 @@ public final class AddressBook
 
     private void remember(final String raw)
     {
-        final int address = RawAddress.isValid(raw) ? transport.resolve(raw) : PacketTransport.NULL_ADDRESS;
+        final int address = transport.resolve(raw);
         if (address != PacketTransport.NULL_ADDRESS && !peers.discovery().remember(address))
         {
             transport.release(address);

@@ -4,10 +4,9 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.LocalNode;
-import io.hearsay.internal.core.replication.InternalPublisher;
+import io.hearsay.internal.core.push.Outbox;
 import io.hearsay.internal.core.spi.Credentials;
 import io.hearsay.internal.core.table.MemberEntry;
-import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.MemberRecordFlyweight;
 import org.agrona.ExpandableArrayBuffer;
 
@@ -15,10 +14,11 @@ import org.agrona.ExpandableArrayBuffer;
 final class MemberAnnouncer
 {
     private static final long MIN_INTERVAL_NS = CycleClock.MS_NS;
+    private static final int MAX_QUEUED_LENGTH = 256 * 1024;
 
     private final CycleClock clock;
     private final LocalNode localNode;
-    private final InternalPublisher publisher;
+    private final Outbox outbox;
     private final Credentials credentials;
     private final EngineCounters counters;
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
@@ -29,19 +29,20 @@ final class MemberAnnouncer
     private long announcedId;
     private long version;
     private boolean isDue = true;
+    private boolean isLeaving;
     private long announcedNs;
 
     MemberAnnouncer(
         final CycleClock clock,
         final LocalNode localNode,
-        final InternalPublisher publisher,
+        final Outbox outbox,
         final Credentials credentials,
         final EngineCounters counters,
         final MemberEntry entry)
     {
         this.clock = clock;
         this.localNode = localNode;
-        this.publisher = publisher;
+        this.outbox = outbox;
         this.credentials = credentials;
         this.counters = counters;
         this.entry = entry;
@@ -79,10 +80,20 @@ final class MemberAnnouncer
         isDue = true;
     }
 
+    /** Stops announcing changes. */
+    void onLeaving()
+    {
+        isLeaving = true;
+    }
+
     /** Queues this node's record for broadcast if a broadcast is due. Returns true if it was queued. */
     boolean announce()
     {
-        if (announcedId == localNode.id() && (!isDue || clock.nowNs() - announcedNs < MIN_INTERVAL_NS))
+        if (outbox.isBroken())
+        {
+            outbox.open(0); // The record must be the first message of the new stream.
+        }
+        else if (clock.nowNs() < announcementNs())
         {
             return false;
         }
@@ -98,14 +109,27 @@ final class MemberAnnouncer
             // negative if the node's CA is no longer trusted, and 0 would mean that the node has no certificate.
             counters.set(CounterDescriptor.CERTIFICATE_EXPIRY, Math.max(1, credentials.expiryMs()));
         }
-        final int length = MemberRecordFlyweight.put(buffer, announcedId, version, 0, 0, description);
-        isDue = !publisher.publish(BatchFlyweight.MEMBER_TOPIC, buffer, length);
-        return !isDue;
+        outbox.add(buffer, MemberRecordFlyweight.put(buffer, announcedId, version, 0, 0, description));
+        isDue = false;
+        return true;
     }
 
-    /** Returns the time at which {@link #announce()} publishes the next record. */
+    /** Appends the queued records to the broadcast stream, and returns the work count. */
+    int flush()
+    {
+        return outbox.flush();
+    }
+
+    /** Returns the time at which the next record is queued or published. */
     long deadlineNs()
     {
-        return isDue || announcedId != localNode.id() ? announcedNs + MIN_INTERVAL_NS : CycleClock.NEVER;
+        return outbox.isBroken() ? clock.nowNs() :
+            Math.min(announcementNs(), outbox.isEmpty() ? CycleClock.NEVER : clock.retryNs());
+    }
+
+    private long announcementNs()
+    {
+        return isDue && !isLeaving && outbox.usedLength() < MAX_QUEUED_LENGTH ?
+            announcedNs + MIN_INTERVAL_NS : CycleClock.NEVER;
     }
 }

@@ -81,9 +81,14 @@ public final class MemberList implements MemberSource
     }
 
     /** A node that shuts down marks each peer that has acknowledged its departure as left, which is not an event. */
-    public void onLeaving()
+    void onLeaving()
     {
         isLeaving = true;
+    }
+
+    boolean isLeaving()
+    {
+        return isLeaving;
     }
 
     /** Applies a change, and queues its event unless the list already shows it. */

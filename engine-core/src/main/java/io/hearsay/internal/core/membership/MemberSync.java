@@ -1,14 +1,21 @@
 package io.hearsay.internal.core.membership;
 
+import java.nio.ByteOrder;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.function.Consumer;
+
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.PacketSender;
+import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.peer.Peer;
-import io.hearsay.internal.core.replication.InternalPublisher;
+import io.hearsay.internal.core.push.Outbox;
+import io.hearsay.internal.core.push.Publisher;
 import io.hearsay.internal.core.rings.BatchReader;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.MemberRecordFlyweight;
@@ -17,11 +24,6 @@ import io.hearsay.internal.core.wire.RangeFlyweight;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
-
-import java.nio.ByteOrder;
-import java.util.ArrayDeque;
-import java.util.Arrays;
-import java.util.function.Consumer;
 
 import static io.hearsay.internal.core.wire.RangeFlyweight.FIRST_MEMBER_BUCKET;
 import static io.hearsay.internal.core.wire.RangeFlyweight.MEMBER_BUCKET_COUNT;
@@ -49,11 +51,12 @@ public final class MemberSync
     private static final int RANGES_OFFSET = PacketFlyweight.BODY_OFFSET + RangeFlyweight.TO_LENGTH;
 
     private final CycleClock clock;
+    private final Topology topology;
     private final PacketSender sender;
     private final EngineCounters counters;
     private final Members members;
     private final MemberRegistry registry;
-    private final InternalPublisher publisher;
+    private final Publisher publisher;
 
     /** Is null unless the cluster uses certificates. */
     private final RecordVerifier verifier;
@@ -75,20 +78,22 @@ public final class MemberSync
     private boolean isHistoryWanted;
 
     /** The records that have yet to be sent to a peer. */
-    private record Transfer(long peerId, boolean includesHistory, ArrayDeque<KnownMember> members)
+    private record Transfer(Outbox outbox, boolean includesHistory, ArrayDeque<KnownMember> members)
     {
     }
 
     public MemberSync(
         final CycleClock clock,
+        final Topology topology,
         final PacketSender sender,
         final Settings settings,
         final EngineCounters counters,
         final Members members,
-        final InternalPublisher publisher,
+        final Publisher publisher,
         final RecordVerifier verifier)
     {
         this.clock = clock;
+        this.topology = topology;
         this.sender = sender;
         this.counters = counters;
         this.members = members;
@@ -195,7 +200,8 @@ public final class MemberSync
             lookedUp = first == MEMBER_LOOKUP ? registry.find(value) : lookedUp;
         }
 
-        final Transfer queued = transfers.stream().filter(other -> other.peerId == peer.id()).findAny().orElse(null);
+        final Transfer queued =
+            transfers.stream().filter(other -> other.outbox.peerId() == peer.id()).findAny().orElse(null);
         // A queued lookup must not block a request for all records, because a new node sends both at the same time.
         if (queued == null ? transfers.size() == MAX_TRANSFERS : queued.members.size() > 1)
         {
@@ -206,16 +212,24 @@ public final class MemberSync
         if (queued != null)
         {
             transfers.remove(queued);
-            selected.addFirst(queued.members.peek());
+            queued.members.forEach(selected::addFirst);
         }
         if (lookedUp != null)
         {
             selected.addFirst(lookedUp);
         }
-        if (!selected.isEmpty())
+        if (queued != null || !selected.isEmpty())
         {
-            transfers.add(new Transfer(peer.id(), includesHistory, selected));
+            transfers.add(new Transfer(queued == null ? openOutbox(peer) : queued.outbox, includesHistory, selected));
         }
+    }
+
+    private Outbox openOutbox(final Peer peer)
+    {
+        final Outbox outbox =
+            publisher.newPointToPointOutbox(BatchFlyweight.MEMBER_TOPIC, publisher.maxPayloadLength(true));
+        outbox.open(peer.id());
+        return outbox;
     }
 
     /** Returns the records of a set of buckets, followed by the former members. */
@@ -244,18 +258,23 @@ public final class MemberSync
     {
         final int verified = verifier == null ? 0 : verifier.onCycle();
         final Transfer transfer = transfers.poll();
-        if (transfer == null)
+        if (transfer == null || !canSend(transfer.outbox))
         {
             return verified;
         }
 
-        int count = 0;
-        while (count < RECORDS_PER_CYCLE && !transfer.members.isEmpty() && send(transfer, transfer.members.peek()))
+        if (transfer.outbox.isEmpty())
         {
-            transfer.members.poll();
-            count++;
+            for (int i = Math.min(RECORDS_PER_CYCLE, transfer.members.size()); i > 0; i--)
+            {
+                enqueue(transfer, transfer.members.poll());
+            }
         }
-        if (!transfer.members.isEmpty() && publisher.canSendTo(transfer.peerId))
+
+        final int count = transfer.outbox.flush();
+        // A failed peer may never free the space that the rest of the transfer needs.
+        final boolean isStuck = count == 0 && !publisher.streams().isLive(transfer.outbox.peerId());
+        if (!isStuck && !(transfer.members.isEmpty() && transfer.outbox.isEmpty()))
         {
             transfers.add(transfer);
         }
@@ -269,11 +288,15 @@ public final class MemberSync
         return !transfers.isEmpty() ? clock.retryNs() : verifier == null ? CycleClock.NEVER : verifier.deadlineNs();
     }
 
-    private boolean send(final Transfer transfer, final KnownMember member)
+    private boolean canSend(final Outbox outbox)
+    {
+        return !outbox.isBroken() && !topology.isAbsent(outbox.peerId()) && !members.list().isLeaving();
+    }
+
+    private void enqueue(final Transfer transfer, final KnownMember member)
     {
         final int flags = transfer.includesHistory && !member.isCurrent() ? MemberRecordFlyweight.HISTORY : 0;
-        return publisher.sendTo(
-            transfer.peerId, BatchFlyweight.MEMBER_TOPIC, record, member.encode(record, flags, clock.nowNs()));
+        transfer.outbox.add(record, member.encode(record, flags, clock.nowNs()));
     }
 
     /**

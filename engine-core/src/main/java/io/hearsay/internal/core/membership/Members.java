@@ -18,7 +18,7 @@ import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.peer.MemberRing;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
-import io.hearsay.internal.core.replication.InternalPublisher;
+import io.hearsay.internal.core.push.Outbox;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.spi.Credentials;
 import io.hearsay.internal.core.spi.PacketTransport;
@@ -95,7 +95,7 @@ public final class Members
         final EngineCounters counters,
         final ErrorHandler errorHandler,
         final PacketTransport transport,
-        final InternalPublisher publisher,
+        final Outbox outbox,
         final MessageStore store,
         final MemberEntry self)
     {
@@ -111,7 +111,7 @@ public final class Members
         rows = new MemberRows(clock, registry, counters, peerTimeoutNs);
         addresses = new MemberAddresses(
             localNode, peers, transport, registry, this::hasLeft, settings.getInt(EngineOption.MAX_PEERS));
-        announcer = new MemberAnnouncer(clock, localNode, publisher, credentials, counters, sharedOptions.addTo(self));
+        announcer = new MemberAnnouncer(clock, localNode, outbox, credentials, counters, sharedOptions.addTo(self));
         peers.failureListener(this::onFailed);
     }
 
@@ -170,8 +170,8 @@ public final class Members
         return name.isEmpty() || name.equals(address) ? address : name + " at " + address;
     }
 
-    /** Queues this node's record for broadcast if the description or the node ID changed. Returns true if queued. */
-    public boolean announce()
+    /** Queues this node's record for broadcast if the description or the node ID has changed. */
+    public void announce()
     {
         final MemberEntry entry = described.get() == null ? null : described.getAndSet(null);
         if (entry != null)
@@ -179,13 +179,23 @@ public final class Members
             announcer.replace(sharedOptions.addTo(entry));
             isReachabilityChanged = true; // The new entry does not list the unreachable members yet.
         }
-        if (!announcer.announce())
+        if (announcer.announce())
         {
-            return false;
+            merge(localNode.id(), announcer.version(), announcer.description(), 0, false);
         }
+    }
 
-        merge(localNode.id(), announcer.version(), announcer.description(), 0, false);
-        return true;
+    /** Publishes the records that {@link #announce()} has queued, and returns the work count. */
+    public int flush()
+    {
+        return announcer.flush();
+    }
+
+    /** Stops announcing changes and reporting departures, because this node is shutting down. */
+    public void onLeaving()
+    {
+        announcer.onLeaving();
+        list.onLeaving();
     }
 
     /** Publishes this node's record again, because its certificate or its CRLs have changed. */

@@ -1,5 +1,8 @@
 package io.hearsay.internal.core.push;
 
+import java.util.ArrayList;
+import java.util.function.BooleanSupplier;
+
 import io.hearsay.internal.core.congestion.NetworkPath;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
@@ -21,8 +24,9 @@ import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.DirectBuffer;
 
 /**
- * Accepts messages from local clients and appends each message to this node's broadcast stream or to a point-to-point
- * stream. The messages are grouped into batches ({@link LocalBatch}), which wait in the log until they are pushed.
+ * Accepts messages from local clients and from each {@link Outbox}, and appends them to this node's broadcast stream or
+ * to a point-to-point stream. The messages are grouped into batches ({@link LocalBatch}), which wait in the log until
+ * they are pushed.
  * <p>
  * A stream queues only as much as it can send in a few milliseconds. The remaining messages wait in their clients' ring
  * buffers, so that one client's bulk transfer does not delay another client's message for long.
@@ -33,6 +37,7 @@ public final class Publisher
     private static final int MAX_QUEUED_DATAGRAMS = 64;
     private static final long MAX_QUEUE_NS = 4 * CycleClock.MS_NS;
 
+    private final CycleClock clock;
     private final LocalNode localNode;
     private final MessageStore store;
     private final PacketSender sender;
@@ -42,6 +47,7 @@ public final class Publisher
     private final SlowMemberMonitor monitor;
     private final LocalBatch batch;
     private final TableWriter tableWriter;
+    private final ArrayList<FragmentedPublication> fragmentedPublications = new ArrayList<>();
 
     /** The sending state of the open batch's stream, or null if the stream is addressed to this node. */
     private OutboundStream outbound;
@@ -59,6 +65,7 @@ public final class Publisher
         final OriginLifecycle lifecycle,
         final SlowMemberMonitor monitor)
     {
+        this.clock = clock;
         this.localNode = localNode;
         this.store = store;
         this.sender = sender;
@@ -68,6 +75,31 @@ public final class Publisher
         this.monitor = monitor;
         batch = new LocalBatch(clock, store, sender, signer);
         this.tableWriter = tableWriter;
+    }
+
+    /** Creates an outbox for broadcasts on an internal topic. */
+    public Outbox newBroadcastOutbox(final int topic)
+    {
+        return new Outbox(clock, localNode, this, topic, false, maxPayloadLength(false));
+    }
+
+    /** Creates an outbox for point-to-point messages on an internal topic, which fragments above the given length. */
+    public Outbox newPointToPointOutbox(final int topic, final int maxPayloadLength)
+    {
+        return new Outbox(clock, localNode, this, topic, true, maxPayloadLength);
+    }
+
+    /**
+     * Registers a source of fragmented messages, until its {@link FragmentedPublication#close()} is called.
+     *
+     * @param isDrained returns true while the source has nothing to publish.
+     */
+    public FragmentedPublication newFragmentedPublication(final BooleanSupplier isDrained)
+    {
+        final FragmentedPublication publication =
+            new FragmentedPublication(clock, localNode, this, isDrained, fragmentedPublications);
+        fragmentedPublications.add(publication);
+        return publication;
     }
 
     /**
@@ -162,7 +194,7 @@ public final class Publisher
     }
 
     /** Returns true if a stream's queue is half full. Bulk transfers stop there, to leave space for clients. */
-    public boolean isQueueHalfFull(final Origin stream)
+    boolean isQueueHalfFull(final Origin stream)
     {
         return stream.sendWindow() != null && isQueueFull(streams.of(stream), 2);
     }

@@ -159,13 +159,13 @@ final class SyncRequester
             state = check(reconciliation.beginSweep()) ? State.SWEEPING : State.FAILED;
             return 1;
         }
-        if (channel.isBroken() || !isLive.test(channel.peerId()) || clock.nowNs() - activeNs >= TIMEOUT_NS)
+        if (channel.outbox().isBroken() || !isLive.test(channel.peerId()) || clock.nowNs() - activeNs >= TIMEOUT_NS)
         {
             state = State.FAILED;
             return 0;
         }
 
-        final int work = channel.queuedLength() > 0 ? channel.flush() : 0;
+        final int work = channel.outbox().flush();
         activeNs = work > 0 ? clock.nowNs() : activeNs;
         return work;
     }

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
-import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.Topology;
+import io.hearsay.internal.core.push.Outbox;
 import io.hearsay.internal.core.push.Publisher;
 import io.hearsay.internal.core.table.DifferenceScan;
 import io.hearsay.internal.core.table.TableReplica;
@@ -23,7 +23,6 @@ final class SyncResponder
     private static final int MAX_QUEUED_LENGTH = 64 * 1024;
 
     private final CycleClock clock;
-    private final LocalNode localNode;
     private final Topology topology;
     private final TableReplica replica;
     private final Publisher publisher;
@@ -45,7 +44,7 @@ final class SyncResponder
 
     private final class Session
     {
-        private final SyncChannel channel = new SyncChannel(clock, localNode, publisher);
+        private final SyncChannel channel = new SyncChannel(publisher);
         private final DifferenceScan scan = new DifferenceScan(replica);
         private State state;
         private long activeNs;
@@ -53,19 +52,17 @@ final class SyncResponder
 
     SyncResponder(
         final CycleClock clock,
-        final LocalNode localNode,
         final Topology topology,
         final TableReplica replica,
         final Publisher publisher,
         final EngineCounters counters)
     {
         this.clock = clock;
-        this.localNode = localNode;
         this.topology = topology;
         this.replica = replica;
         this.publisher = publisher;
         this.counters = counters;
-        refusals = new SyncChannel(clock, localNode, publisher);
+        refusals = new SyncChannel(publisher);
     }
 
     /** Handles one part of a request. A request replaces an earlier session with the same peer. */
@@ -140,12 +137,12 @@ final class SyncResponder
 
         next = next + 1 < activeCount ? next + 1 : 0;
         final Session session = sessions.get(next);
-        final SyncChannel channel = session.channel;
+        final Outbox outbox = session.channel.outbox();
         // A request can arrive before its sender has replaced the previous node at its address in the peer table.
-        final boolean isAbsent = topology.isAbsent(channel.peerId());
-        final int work = isAbsent || channel.isBroken() ? 0 : serve(session);
+        final boolean isAbsent = topology.isAbsent(outbox.peerId());
+        final int work = isAbsent || outbox.isBroken() ? 0 : serve(session);
         session.activeNs = work > 0 ? clock.nowNs() : session.activeNs;
-        if (session.state == State.FLUSHING && channel.queuedLength() == 0 || channel.isBroken() ||
+        if (session.state == State.FLUSHING && outbox.isEmpty() || outbox.isBroken() ||
             isAbsent && session.state != State.RECEIVING ||
             clock.nowNs() - session.activeNs >= SyncRequester.TIMEOUT_NS)
         {
@@ -164,7 +161,7 @@ final class SyncResponder
     {
         refusals.open(refused.popLong(), (int)refused.popLong());
         refusals.addRefusal();
-        return topology.isAbsent(refusals.peerId()) ? 0 : refusals.flush();
+        return topology.isAbsent(refusals.peerId()) ? 0 : refusals.outbox().flush();
     }
 
     private int serve(final Session session)
@@ -184,12 +181,13 @@ final class SyncResponder
             }
         }
 
-        final int flushed = channel.flush();
-        if (session.state != State.SCANNING || channel.queuedLength() > 0)
+        final Outbox outbox = channel.outbox();
+        final int flushed = outbox.flush();
+        if (session.state != State.SCANNING || !outbox.isEmpty())
         {
             return flushed;
         }
-        for (int i = 0; i < SLOTS_PER_CYCLE && !scan.isDone() && channel.queuedLength() < MAX_QUEUED_LENGTH; i++)
+        for (int i = 0; i < SLOTS_PER_CYCLE && !scan.isDone() && outbox.usedLength() < MAX_QUEUED_LENGTH; i++)
         {
             scan.advance(channel);
         }
@@ -198,6 +196,6 @@ final class SyncResponder
             channel.addEnd();
             session.state = State.FLUSHING;
         }
-        return flushed + 1 + channel.flush();
+        return flushed + 1 + outbox.flush();
     }
 }

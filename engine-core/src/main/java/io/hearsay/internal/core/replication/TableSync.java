@@ -8,7 +8,6 @@ import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
-import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.origin.Origin;
@@ -81,7 +80,6 @@ public final class TableSync
 
     public TableSync(
         final CycleClock clock,
-        final LocalNode localNode,
         final Topology topology,
         final PeerTable peers,
         final PacketSender sender,
@@ -100,8 +98,8 @@ public final class TableSync
         livePeers = publisher.streams().broadcast().members();
         reconciliation = new Reconciliation(table);
         requester = new SyncRequester(
-            clock, new SyncChannel(clock, localNode, publisher), reconciliation, health, isLive, counters);
-        responder = new SyncResponder(clock, localNode, topology, table, publisher, counters);
+            clock, new SyncChannel(publisher), reconciliation, health, isLive, counters);
+        responder = new SyncResponder(clock, topology, table, publisher, counters);
         reader = new BatchReader(
             TableSyncFlyweight.BODY_OFFSET + EntryFlyweight.MAX_LENGTH,
             clock::nowNs,

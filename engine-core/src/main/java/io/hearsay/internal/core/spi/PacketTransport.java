@@ -49,7 +49,7 @@ public interface PacketTransport extends AutoCloseable
     /**
      * Parses an IP literal with a port ({@code ip:port} or {@code [ipv6]:port}). Returns an integer handle that stays
      * valid until {@link #release(int)}, or {@link #NULL_ADDRESS} if the transport cannot use the address. Equal
-     * addresses have the same handle.
+     * addresses have the same handle. The text may be null or hostile.
      */
     int resolve(String rawAddress);
 

@@ -72,7 +72,7 @@ class ClientSessionTest
                 node.errorHandler), null, null);
         return new ClientSession(
             node.clock, node.localNode, node.topology, node.store, node.peers, node.settings, node.counters,
-            node.errorHandler, publisher, List.of(), journalCursor, new FakeMembers(), port);
+            node.errorHandler, publisher, journalCursor, new FakeMembers(), port);
     }
 
     private int appendBatch(final int flags)

@@ -114,6 +114,11 @@ public final class FakeTransport implements PacketTransport
     @Override
     public int resolve(final String rawAddress)
     {
+        if (rawAddress == null || !rawAddress.matches("[\\w.-]+:[1-9]\\d{0,4}"))
+        {
+            return NULL_ADDRESS;
+        }
+
         final int address = Integer.parseInt(rawAddress.substring(rawAddress.lastIndexOf(':') + 1));
         retain(address);
         return address;

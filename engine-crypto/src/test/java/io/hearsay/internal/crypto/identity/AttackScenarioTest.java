@@ -1,8 +1,18 @@
 package io.hearsay.internal.crypto.identity;
 
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.membership.Members;
-import io.hearsay.internal.core.replication.InternalPublisher;
+import io.hearsay.internal.core.push.Outbox;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.table.EntryFlyweight;
 import io.hearsay.internal.core.table.MemberEntry;
@@ -21,19 +31,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-
-import java.lang.reflect.AccessibleObject;
-import java.lang.reflect.Field;
-import java.nio.ByteBuffer;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.List;
-import java.util.Random;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
@@ -128,12 +125,13 @@ class AttackScenarioTest
             record(id(M), version, 0, relabeled)));
         random.longs(200).forEach(id -> records.add(record(id, version, 0, description("id-2"))));
 
-        final UnsafeBuffer addressed = new UnsafeBuffer(0, 0);
+        final Outbox outbox = cluster.node(M).agent().publisher()
+            .newPointToPointOutbox(BatchFlyweight.MEMBER_TOPIC, BatchFlyweight.MAX_PAYLOAD_LENGTH);
+        outbox.open(id(0));
         for (final byte[] record : records)
         {
-            addressed.wrap(record);
-            final InternalPublisher publisher = publisherOf(cluster.node(M));
-            assertTrue(publisher.sendTo(id(0), BatchFlyweight.MEMBER_TOPIC, addressed, record.length));
+            outbox.add(new UnsafeBuffer(record), record.length);
+            assertTrue(outbox.flush() > 0);
             cluster.node(M).wake();
             cluster.nodes.run(MS_NS);
         }
@@ -287,21 +285,6 @@ class AttackScenarioTest
         final byte[] batch = batch(id(M), forgedSequence++, topic, payload);
         cluster.forge(M, id(M), 0, PacketFlyweight.PUSH_MESSAGE, 0, batch);
         cluster.forge(M, id(M), 1, PacketFlyweight.PUSH_MESSAGE, 0, batch);
-    }
-
-    private static InternalPublisher publisherOf(final SimulatedNode node)
-    {
-        try
-        {
-            final Field announcer = Members.class.getDeclaredField("announcer");
-            final Field publisher = announcer.getType().getDeclaredField("publisher");
-            AccessibleObject.setAccessible(new Field[]{announcer, publisher}, true);
-            return (InternalPublisher)publisher.get(announcer.get(node.agent().members()));
-        }
-        catch (final ReflectiveOperationException ex)
-        {
-            throw new AssertionError(ex);
-        }
     }
 
     private byte[] batch(final long origin, final long sequence, final int topic, final byte[] payload)

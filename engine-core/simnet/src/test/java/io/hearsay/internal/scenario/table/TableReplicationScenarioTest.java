@@ -9,12 +9,13 @@ import java.util.stream.IntStream;
 import io.hearsay.internal.core.agent.GossipAgent;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.replication.InternalPublisher;
+import io.hearsay.internal.core.push.Outbox;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.table.EntryFlyweight;
 import io.hearsay.internal.core.table.MergeResult;
 import io.hearsay.internal.core.testing.Sweep;
 import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.FragmentFlyweight;
 import io.hearsay.internal.core.wire.TableSyncFlyweight;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.SimulatedNetwork;
@@ -223,11 +224,13 @@ class TableReplicationScenarioTest
     {
         final SimulatedCluster cluster = start(1, 3, SimulatedLink.LAN.withDelay(MS_NS, MS_NS));
         final GossipAgent attacker = cluster.node(1).agent();
-        final InternalPublisher publisher = new InternalPublisher(attacker.state().topology, attacker::attach);
+        final Outbox outbox =
+            attacker.publisher().newPointToPointOutbox(BatchFlyweight.TABLE_SYNC_TOPIC, FragmentFlyweight.BYTES_LENGTH);
         final TableClient client = new TableClient(cluster, 2);
         IntStream.range(0, 200).forEach((i) -> client.put("key " + i, "v".repeat(1_000)));
         cluster.run(3 * SECOND_NS);
         final SimulatedNode victim = cluster.restart(0);
+        outbox.open(victim.nodeId());
         final SplittableRandom random = new SplittableRandom(1);
         final UnsafeBuffer message = new UnsafeBuffer(new byte[200]);
         for (int i = 0; i < 5_000; i++)
@@ -239,7 +242,12 @@ class TableReplicationScenarioTest
             {
                 TableSyncFlyweight.putPartHeader(message, 0, length - TableSyncFlyweight.PART_OFFSET, 0);
             }
-            publisher.sendTo(victim.nodeId(), BatchFlyweight.TABLE_SYNC_TOPIC, message, length);
+            if (!attacker.state().topology.isAbsent(victim.nodeId()))
+            {
+                outbox.add(message, length);
+                outbox.flush();
+                cluster.node(1).wake();
+            }
             cluster.run(MS_NS / 5);
         }
 

@@ -6,7 +6,6 @@ import java.util.Map;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
-import io.hearsay.internal.core.replication.InternalPublisher;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -57,12 +56,6 @@ final class TableTraffic
                             BatchFlyweight.firstSequence(buffer, batch) + lastCount);
                     }
                 }
-            }
-            else if (RecordDescriptor.isReport(buffer, record) &&
-                RecordDescriptor.isReportFor(buffer, record, InternalPublisher.ID) && lastCount++ == 0)
-            {
-                counts.merge(
-                    CounterDescriptor.MESSAGES_UNDELIVERABLE, RecordDescriptor.last(buffer, record), Long::sum);
             }
         }
     }

@@ -1,29 +1,30 @@
-package io.hearsay.internal.core.clients;
+package io.hearsay.internal.core.push;
 
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.push.Publisher;
-import io.hearsay.internal.core.rings.RingReader;
 import io.hearsay.internal.core.wire.FragmentFlyweight;
 
 /**
- * Tracks the fragmented message that one client is publishing. To limit the reassembly memory on peers, only one client
- * at a time may send fragments to each destination. All broadcasts count as one destination. Other clients can still
- * publish unfragmented messages between the fragments.
+ * Tracks the fragmented message that one client or {@link Outbox} is publishing. To limit the reassembly memory on
+ * peers, only one client at a time may send fragments on each stream. Other clients can still publish unfragmented
+ * messages between the fragments.
  */
-final class FragmentedPublication
+public final class FragmentedPublication
 {
     private static final long NOT_WAITING = Long.MAX_VALUE;
 
     private final CycleClock clock;
     private final LocalNode localNode;
     private final Publisher publisher;
-    private final RingReader reader;
+    /** Returns true while the client has nothing to publish, in which case other clients do not wait for it. */
+    private final BooleanSupplier isDrained;
 
-    /** The instances of this class for all clients of the engine, including this instance. */
+    /** The instances that compete for the streams. */
     private final List<FragmentedPublication> all;
     private long waitingSinceNs = NOT_WAITING;
 
@@ -43,13 +44,13 @@ final class FragmentedPublication
         final CycleClock clock,
         final LocalNode localNode,
         final Publisher publisher,
-        final RingReader reader,
+        final BooleanSupplier isDrained,
         final List<FragmentedPublication> all)
     {
         this.clock = clock;
         this.localNode = localNode;
         this.publisher = publisher;
-        this.reader = reader;
+        this.isDrained = isDrained;
         this.all = all;
     }
 
@@ -57,7 +58,7 @@ final class FragmentedPublication
      * Returns true if a fragment starts a new message or is the next fragment of the message being published. Returns
      * false for the remaining fragments of a broadcast if this node's ID has changed since the first fragment.
      */
-    boolean isNext(final int offset, final int bytesLength, final int messageLength)
+    public boolean isNext(final int offset, final int bytesLength, final int messageLength)
     {
         return FragmentFlyweight.isWithin(offset, bytesLength, messageLength) && bytesLength > 0 &&
             (offset == 0 || offset == publishedLength && messageLength == length &&
@@ -68,7 +69,7 @@ final class FragmentedPublication
      * Tries to start a fragmented message. Returns false if another client is sending fragments to the same
      * destination, or has been waiting longer to do so.
      */
-    boolean begin(final boolean hasDestination, final long receiver)
+    public boolean begin(final boolean hasDestination, final long receiver)
     {
         abandon();
         isPointToPoint = hasDestination;
@@ -79,7 +80,7 @@ final class FragmentedPublication
         {
             final FragmentedPublication other = all.get(i);
             if (other != this && other.isPointToPoint == isPointToPoint && other.destination == destination &&
-                !other.isDrained() &&
+                other.sourceId == sourceId && !other.isDrained.getAsBoolean() &&
                 (other.isOpen() || other.waitingSinceNs < waitingSinceNs))
             {
                 waitingSinceNs = Math.min(waitingSinceNs, clock.nowNs());
@@ -88,12 +89,6 @@ final class FragmentedPublication
         }
 
         return true;
-    }
-
-    /** Returns true if the client's publication ring currently has no readable record. */
-    private boolean isDrained()
-    {
-        return reader.unread() == 0 || reader.isClaimOpen();
     }
 
     private boolean isOpen()
@@ -105,18 +100,18 @@ final class FragmentedPublication
      * Returns the outgoing stream on which the current message's fragments are published. Returns null if a new stream
      * is needed but this node already has the maximum number of streams.
      */
-    Origin stream()
+    public Origin stream()
     {
         return isPointToPoint ? publisher.streamTo(sourceId, destination) : localNode.origin();
     }
 
-    boolean isUndeliverable()
+    public boolean isUndeliverable()
     {
         return isUndeliverable;
     }
 
     /** Fills in the header of the fragment just appended to the log, and advances to the next fragment. */
-    void onAppended(final int offset, final int bytesLength, final int messageLength)
+    public void onAppended(final int offset, final int bytesLength, final int messageLength)
     {
         final long sequence = publisher.lastSequence();
         if (offset == 0)
@@ -137,7 +132,7 @@ final class FragmentedPublication
      * Advances past one fragment of the client's current message. The fragment was either appended to the log, or
      * skipped because the message is undeliverable.
      */
-    void onConsumed(final int offset, final int bytesLength, final int messageLength, final boolean isSkipped)
+    public void onConsumed(final int offset, final int bytesLength, final int messageLength, final boolean isSkipped)
     {
         isUndeliverable = isSkipped;
         waitingSinceNs = NOT_WAITING;
@@ -149,7 +144,7 @@ final class FragmentedPublication
      * Returns the number of broadcast messages that this node has published. If this client is partway through
      * broadcasting a fragmented message, returns the count from just before that message's first fragment.
      */
-    long numberBefore()
+    public long numberBefore()
     {
         return isOpen() && !isPointToPoint ? firstNumber - 1 : publisher.lastNumber();
     }
@@ -158,14 +153,14 @@ final class FragmentedPublication
      * Stops tracking this client's fragmented message, so that another client can start publishing a fragmented
      * message.
      */
-    void end()
+    public void end()
     {
         abandon();
         waitingSinceNs = NOT_WAITING;
     }
 
     /** Ends the current message, and removes this instance when its client is closed. */
-    void close()
+    public void close()
     {
         end();
         all.remove(this);
