@@ -49,7 +49,7 @@ final class PushWiring
         final RelayControl relayControl = new RelayControl(
             node.clock, node.topology, node.peers, node.sender, node.settings, streams.broadcast(), relay, monitor);
         pusher = new Pusher(
-            node.clock, node.peers, node.store, streams, writer, pull.advertiser, monitor, relayControl, signer);
+            node.clock, node.store, streams, writer, pull.advertiser, monitor, relayControl, signer);
         probeTimer = new ProbeTimer(
             node.clock, node.topology, node.peers, node.sender, node.settings, streams, pull.syncWriter, relayControl);
     }

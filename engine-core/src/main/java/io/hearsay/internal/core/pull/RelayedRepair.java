@@ -18,7 +18,7 @@ import io.hearsay.internal.core.peer.PeerTable;
  * Every third request goes to the parent in a repair tree, whose root is the zone's only member that
  * requests from the publisher. For as long as the hole remains, further levels of the tree turn to the publisher.
  */
-final class RelayedRepair
+final class RelayedRepair implements RepairPolicy
 {
     static final long MIN_REORDER_NS = CycleClock.MS_NS;
     static final long MAX_REORDER_NS = 64 * CycleClock.MS_NS;
@@ -35,7 +35,12 @@ final class RelayedRepair
     /** The time in which random requests spread a message from one member to its zone. */
     private static final long SPREAD_NS = 10 * CycleClock.MS_NS;
 
-    static final int ATTEMPTS_PER_PUBLISHER_TURN = 3;
+    /** The holes of a relayed stream are often shared by the neighbors for a few milliseconds. */
+    private static final int QUICK_ROUNDS = 2;
+    private static final int ROUNDS_PER_DOUBLING = 8;
+    /** Extends the wait for a busy neighbor, because each further random neighbor would read its journal as well. */
+    private static final int PATIENCE = 8;
+    private static final int ATTEMPTS_PER_PUBLISHER_TURN = 3;
     private static final int MAX_ESCALATIONS = 15;
 
     /** The binary logarithm of the number of children in the repair tree. */
@@ -72,13 +77,70 @@ final class RelayedRepair
         return Math.max(MIN_REORDER_NS, reorderNs >> Math.min(Integer.SIZE, (nowNs - grownNs) / HALF_LIFE_NS));
     }
 
+    @Override
+    public boolean retriesImmediately(final int timeouts, final boolean isAdvertised)
+    {
+        return timeouts < QUICK_ROUNDS;
+    }
+
+    @Override
+    public int failures(final int attempts)
+    {
+        // Requests to neighbors can fail in quick succession, and do not show whether a message is lost.
+        return attempts / ATTEMPTS_PER_PUBLISHER_TURN;
+    }
+
+    @Override
+    public long reorderNs(final Peer publisher, final long nowNs)
+    {
+        return reorderNs(nowNs);
+    }
+
+    @Override
+    public long detourNs(final long nowNs)
+    {
+        return reorderNs(nowNs);
+    }
+
+    @Override
+    public long publisherLimit(final long ripeUpTo)
+    {
+        return ripeUpTo;
+    }
+
+    @Override
+    public int doublings(final int timeouts, final int silentRounds)
+    {
+        return Math.max(timeouts / ROUNDS_PER_DOUBLING, silentRounds / 2);
+    }
+
+    @Override
+    public int patience(final boolean isKnownToHaveMessages)
+    {
+        return PATIENCE;
+    }
+
+    @Override
+    public Peer selectSource(
+        final PeerTable peers,
+        final Peer publisher,
+        final int attempts,
+        final int timeouts,
+        final long elapsedNs,
+        final long nowNs)
+    {
+        // An overdue publisher may be unable to reach the whole zone, so the messages have to come from another zone.
+        final Peer selected = selectInZone(peers, publisher, attempts, elapsedNs, nowNs);
+        return selected != publisher || !publisher.isOverdue(nowNs) ? selected : null;
+    }
+
     /**
      * Returns the peer that should receive the next request.
      *
      * @param attempts  the number of requests for the first hole so far.
      * @param elapsedNs the time since the first of those requests.
      */
-    static Peer selectSource(
+    private static Peer selectInZone(
         final PeerTable peers, final Peer publisher, final int attempts, final long elapsedNs, final long nowNs)
     {
         if (attempts % ATTEMPTS_PER_PUBLISHER_TURN == ATTEMPTS_PER_PUBLISHER_TURN - 1)

@@ -30,18 +30,6 @@ final class StreamRepair
     private static final int INITIAL_MEAN_LENGTH = 256;
     private static final int MAX_DOUBLINGS = 8;
 
-    /**
-     * The number of unsuccessful rounds after which this node waits between rounds, even if the source responds
-     * immediately that the messages are unavailable.
-     */
-    private static final int QUICK_ROUNDS = 8;
-
-    /** The same limit for a relayed stream, whose holes are often shared by the neighbors for a few milliseconds. */
-    private static final int QUICK_RELAYED_ROUNDS = 2;
-    private static final int RELAYED_ROUNDS_PER_DOUBLING = 8;
-
-    /** Extends the wait for a busy neighbor, because each further random neighbor would read its journal as well. */
-    private static final int RELAYED_PATIENCE_FACTOR = 8;
 
     private final CycleClock clock;
     private final Topology topology;
@@ -63,7 +51,7 @@ final class StreamRepair
     private long ripeningUpTo;
     private long ripeNs;
 
-    private boolean isRelayed;
+    private RepairPolicy policy = DirectRepair.INSTANCE;
     private Peer source;
 
     /** The highest sequence number to request from the source. It keeps members from staying with the publisher. */
@@ -191,9 +179,8 @@ final class StreamRepair
         if (peer == source && (first > next || highest < next))
         {
             isSourceExhausted = true;
-            final int quickRounds = isRelayed ? QUICK_RELAYED_ROUNDS : QUICK_ROUNDS;
-            roundEndNs = roundCount > 0 || timeouts < quickRounds || !isRelayed && availability.isAdvertised(next) ?
-                0 : roundEndNs;
+            roundEndNs =
+                roundCount > 0 || policy.retriesImmediately(timeouts, availability.isAdvertised(next)) ? 0 : roundEndNs;
         }
         else if (!wasAdvertised && availability.isAdvertised(next) && (isSourceExhausted || timeouts > 0))
         {
@@ -235,9 +222,7 @@ final class StreamRepair
             onAdvanced(origin);
             lossDetector.restartTimeout();
         }
-        // Requests to neighbors can fail in quick succession, and do not show whether a message is lost.
-        final int failures = isRelayed ? attempts / RelayedRepair.ATTEMPTS_PER_PUBLISHER_TURN : attempts;
-        if (lossDetector.check(origin, wanted(origin), failures))
+        if (lossDetector.check(origin, wanted(origin), policy.failures(attempts)))
         {
             onAdvanced(origin);
             ackSender.onProgress(origin);
@@ -248,9 +233,10 @@ final class StreamRepair
         final Peer known = peers.find(origin.publisher());
         final Peer publisher = known != null && peers.isLive(known) ? known : null;
         // Message 1 is the member record. It precedes any relay, so neighbors are unlikely to have it.
-        isRelayed = publisher != null && !origin.isPointToPoint() && wanted(origin) > 1 &&
+        final boolean isRelayed = publisher != null && !origin.isPointToPoint() && wanted(origin) > 1 &&
             (relayed.isActive(nowNs) || topology.exceedsDirectLimit() ||
             !peers.ring().isLocal(publisher) && !peers.ring().local().isEmpty());
+        policy = isRelayed ? relayed : DirectRepair.INSTANCE;
         ripen(origin, publisher);
         if (ripeUpTo <= lastContiguous || !writer.isReady())
         {
@@ -293,10 +279,9 @@ final class StreamRepair
     {
         if (clock.nowNs() >= ripeNs)
         {
-            final long reorderNs =
-                isRelayed ? relayed.reorderNs(clock.nowNs()) : publisher == null ? 0 : publisher.rttNs() / 4;
+            final long reorderNs = policy.reorderNs(publisher, clock.nowNs());
             final boolean isInFlight = publisher != null &&
-                clock.nowNs() - pushedNs < publisher.path().rtt().timeoutNs() + (isRelayed ? reorderNs : 0);
+                clock.nowNs() - pushedNs < publisher.path().rtt().timeoutNs() + policy.detourNs(clock.nowNs());
             ripeUpTo = Math.min(ripeningUpTo, wanted(origin));
             ripeningUpTo = isInFlight ? origin.window.highest() : wanted(origin);
             ripeNs = clock.nowNs() + reorderNs;
@@ -338,7 +323,7 @@ final class StreamRepair
             {
                 source = chooseSource(origin, publisher, next);
                 chosenNs = clock.nowNs();
-                sourceLimit = isRelayed && source == publisher ? ripeUpTo : Long.MAX_VALUE;
+                sourceLimit = source == publisher ? policy.publisherLimit(ripeUpTo) : Long.MAX_VALUE;
             }
             isSourceExhausted = false;
             final boolean isAdvertiser = source != null && source == availability.advertiser();
@@ -347,9 +332,7 @@ final class StreamRepair
             outstandingCount = 0;
         }
         final long timeoutNs = source == null ? RttEstimator.GRANULARITY_NS : source.path().rtt().timeoutNs();
-        final int doublings = Math.min(
-            MAX_DOUBLINGS,
-            isRelayed ? Math.max(timeouts / RELAYED_ROUNDS_PER_DOUBLING, silentRounds / 2) : timeouts / 2);
+        final int doublings = Math.min(MAX_DOUBLINGS, policy.doublings(timeouts, silentRounds));
         roundEndNs = clock.nowNs() +
             Math.max(timeoutNs, Math.min(maxRoundNs, timeoutNs << doublings));
         roundCount = 0;
@@ -364,10 +347,10 @@ final class StreamRepair
     private boolean isSourceBusy(final Origin origin, final Peer publisher, final long next)
     {
         return source != null && !isSourceExhausted && requestedUpTo >= next &&
-            (isRelayed || source == publisher || source == availability.advertiser()) &&
             source.path().ackedNs() >= roundStartNs &&
 
-            clock.nowNs() - chosenNs < (isRelayed ? RELAYED_PATIENCE_FACTOR : 1) * maxRoundNs;
+            clock.nowNs() - chosenNs <
+            policy.patience(source == publisher || source == availability.advertiser()) * maxRoundNs;
     }
 
     /**
@@ -382,19 +365,12 @@ final class StreamRepair
         {
             return isAtPublisher ? publisher : null;
         }
-        if (isAtPublisher && isRelayed)
+        final long nowNs = clock.nowNs();
+        final Peer preferred = isAtPublisher ?
+            policy.selectSource(peers, publisher, attempts, timeouts, nowNs - firstAttemptNs, nowNs) : null;
+        if (preferred != null)
         {
-            final long elapsedNs = clock.nowNs() - firstAttemptNs;
-            final Peer selected = RelayedRepair.selectSource(peers, publisher, attempts, elapsedNs, clock.nowNs());
-            if (selected != publisher || !publisher.isOverdue(clock.nowNs()))
-            {
-                return selected;
-            }
-            // The publisher may be unable to reach the whole zone, so the messages have to come from another zone.
-        }
-        else if (isAtPublisher && timeouts % 3 != 2)
-        {
-            return publisher;
+            return preferred;
         }
         final boolean isAdvertised = publisher == null ?
             availability.hasAdvertiser(next) : availability.isAdvertised(next);

@@ -9,6 +9,7 @@ import io.hearsay.internal.core.congestion.RttEstimator;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.node.Topology;
+import io.hearsay.internal.core.peer.MemberState;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerProgress;
 import io.hearsay.internal.core.peer.PeerTable;
@@ -109,11 +110,16 @@ public final class ProbeTimer
         final PeerProgress progress = member.broadcastProgress();
         final long delayNs = relayControl.deliveryNs() + topology.relayedAckIntervalNs();
         return Math.min(
-            !path.isResponsive() || path.pushWindow() == 0 ? 0 :
+            isSuspended(member) || path.pushWindow() == 0 ? 0 :
             path.inFlight() > 0 ? path.waitingSinceNs() : NOT_WAITING,
             progress.acked() < streams.broadcast().origin().sendWindow().sent() ?
             (relayControl.isRelaying() ? progress.stalledSinceNs() + delayNs : progress.waitingSinceNs()) :
             NOT_WAITING);
+    }
+
+    private boolean isSuspended(final Peer member)
+    {
+        return MemberState.of(member, clock.nowNs()) == MemberState.SUSPENDED;
     }
 
     private long pointToPointWaitingSinceNs(final OutboundStream stream)
@@ -141,7 +147,7 @@ public final class ProbeTimer
         {
             return 0;
         }
-        if (member.path().isResponsive() &&
+        if (!isSuspended(member) &&
             clock.nowNs() - Math.max(member.lastSeenNs(), waitingSinceNs) >=
             2 * Math.max(ackTimeoutNs, 2 * timeoutNs(member)))
         {

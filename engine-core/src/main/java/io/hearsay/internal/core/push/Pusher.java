@@ -5,8 +5,8 @@ import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.SendWindow;
+import io.hearsay.internal.core.peer.MemberState;
 import io.hearsay.internal.core.peer.Peer;
-import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.pull.Advertiser;
 import io.hearsay.internal.core.reliability.OutboundStream;
 import io.hearsay.internal.core.reliability.OutboundStreams;
@@ -25,7 +25,6 @@ public final class Pusher
     private static final int MAX_PACKETS_PER_CYCLE = 32;
 
     private final CycleClock clock;
-    private final PeerTable peers;
     private final MessageStore store;
     private final OutboundStreams streams;
     private final PushWriter writer;
@@ -39,7 +38,6 @@ public final class Pusher
 
     public Pusher(
         final CycleClock clock,
-        final PeerTable peers,
         final MessageStore store,
         final OutboundStreams streams,
         final PushWriter writer,
@@ -49,7 +47,6 @@ public final class Pusher
         final BurstSigner signer)
     {
         this.clock = clock;
-        this.peers = peers;
         this.store = store;
         this.streams = streams;
         this.writer = writer;
@@ -114,9 +111,9 @@ public final class Pusher
         for (int i = 0; i < stream.members().size(); i++)
         {
             final Peer member = stream.members().get(i);
-            final MemberState state = MemberState.of(member, peers, clock.nowNs());
+            final MemberState state = MemberState.of(member, clock.nowNs());
             stream.progressOf(member).onPush(state == MemberState.CATCHING_UP, sent);
-            if (state != MemberState.SUSPENDED && member.path().canPush(clock.nowNs()))
+            if (state.isReachable() && member.path().canPush(clock.nowNs()))
             {
                 writer.addTarget(member);
             }

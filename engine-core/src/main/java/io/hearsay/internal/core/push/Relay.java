@@ -11,6 +11,7 @@ import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.peer.MemberRing;
+import io.hearsay.internal.core.peer.MemberState;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.reliability.AckWindows;
@@ -240,7 +241,7 @@ public final class Relay
 
     private boolean isReachable(final Peer peer)
     {
-        return peer.id() != publisher && peer.isVerified() && peer.path().isResponsive();
+        return peer.id() != publisher && MemberState.of(peer, clock.nowNs()).isReachable();
     }
 
     /** Estimates the delay that a relay would add. Its ACKs share an uplink with the packets that it forwards. */

@@ -9,6 +9,7 @@ import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.peer.MemberState;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerProgress;
 import io.hearsay.internal.core.peer.PeerTable;
@@ -199,11 +200,11 @@ public final class RelayControl
         {
             final Peer member = stream.members().get(i);
             final PeerProgress progress = member.broadcastProgress();
-            final MemberState state = MemberState.of(member, peers, nowNs);
+            final MemberState state = MemberState.of(member, nowNs);
             final boolean isBehind = state == MemberState.CATCHING_UP || progress.received() < window.delivered();
             final long stalledNs =
                 nowNs - Math.max(progress.stalledSinceNs(), isBehind ? 0 : window.oldestSentNs(nowNs));
-            final boolean isAwaited = state != MemberState.SUSPENDED && state != MemberState.PROBING &&
+            final boolean isAwaited = state.isAwaited() &&
                 (!member.path().isOpen() || stalledNs < ackTimeoutNs + 4 * member.path().rtt().smoothedNs());
             progress.onPush(isAwaited && isBehind, sent);
             if (!isAwaited || isBehind && (!hasBacklog() || progress.isGaining(sent)))

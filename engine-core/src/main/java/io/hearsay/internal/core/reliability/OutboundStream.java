@@ -9,6 +9,7 @@ import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.SendWindow;
+import io.hearsay.internal.core.peer.MemberState;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerProgress;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -158,7 +159,9 @@ public abstract class OutboundStream
             skipped = Math.max(skipped, progress.highestSkipped());
             final long needed = isServedFromJournal(position) ?
                 sent : Math.max(position, waitingNs < deliveryTimeoutNs ? progress.start() : settled);
-            if ((waitingNs < ackTimeoutNs || member.path().isResponsive()) && needed < responsiveWatermark)
+            final boolean isSilent =
+                waitingNs >= ackTimeoutNs && MemberState.of(member, clock.nowNs()) == MemberState.SUSPENDED;
+            if (!isSilent && needed < responsiveWatermark)
             {
                 responsiveWatermark = needed;
                 slowest = member;
