@@ -7,10 +7,8 @@ import java.util.stream.Stream;
 import io.hearsay.internal.core.clients.ClientSessions;
 import io.hearsay.internal.core.clients.JournalCursor;
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.handshake.CredentialExchange;
-import io.hearsay.internal.core.handshake.KeyExchange;
+import io.hearsay.internal.core.handshake.SecurityPolicy;
 import io.hearsay.internal.core.membership.AddressBook;
-import io.hearsay.internal.core.membership.AdmissionEnforcer;
 import io.hearsay.internal.core.membership.Departure;
 import io.hearsay.internal.core.membership.Members;
 import io.hearsay.internal.core.node.CycleClock;
@@ -63,10 +61,8 @@ public final class GossipAgent implements Agent
     private final IdRenewal idRenewal;
     private final PullWiring pull;
     private final PushWiring push;
-    // The following components are null unless the cluster uses certificates.
-    private final KeyExchange keyExchange;
-    private final CredentialExchange credentialExchange;
-    private final AdmissionEnforcer admissionEnforcer;
+    private final SecurityPolicy security;
+    /** Is null unless broadcasts are signed. */
     private final OriginGate originGate;
 
     private final Prober prober;
@@ -106,8 +102,7 @@ public final class GossipAgent implements Agent
         // Some constructors draw random numbers or register message log cursors. Reordering those constructors changes
         // the results of seeded simulations.
         final ProbeWiring probes = new ProbeWiring(node, transport);
-        keyExchange = probes.keyExchange;
-        credentialExchange = probes.credentialExchange;
+        security = probes.security;
         prober = probes.prober;
         pathMtuProber = probes.pathMtuProber;
         multicastProber = probes.multicastProber;
@@ -119,8 +114,6 @@ public final class GossipAgent implements Agent
         members = membership.members;
         push.monitor.describer(members::describe);
         addressBook = membership.addressBook;
-        admissionEnforcer = membership.admissionEnforcer;
-
         // The wall clock may return the time of the latest monotonic reading, so that reading must come first.
         final long startNs = node.clock.readNs();
         final long clockOffsetUs = epochClock.microTime() - startNs / 1_000;
@@ -214,8 +207,7 @@ public final class GossipAgent implements Agent
             pull.suspicions::deadlineNs,
             pathMtuProber::deadlineNs,
             multicastProber::deadlineNs,
-            keyExchange == null ? null : keyExchange::deadlineNs,
-            keyExchange == null ? null : credentialExchange::deadlineNs,
+            security::deadlineNs,
             originGate == null ? null : originGate::deadlineNs,
             journalCursor == null ? null : journalCursor::deadlineNs,
             gauges::deadlineNs).filter(Objects::nonNull).toArray(LongSupplier[]::new);
@@ -423,10 +415,7 @@ public final class GossipAgent implements Agent
             try
             {
                 clients.close();
-                if (push.signer != null)
-                {
-                    push.signer.close();
-                }
+                push.signer.close();
                 drainToJournal();
                 node.table.checkpoint(true);
                 reportAbandoned();
@@ -493,12 +482,9 @@ public final class GossipAgent implements Agent
         work += push.probeTimer.onCycle();
         push.monitor.onCycle();
         work += pull.lifecycle.onCycle();
-        if (keyExchange != null)
-        {
-            work += admissionEnforcer.onCycle() + credentialExchange.onCycle();
-        }
+        work += security.poll();
         work += prober.onCycle();
-        work += keyExchange == null ? 0 : keyExchange.onCycle();
+        work += security.onCycle();
         work += pull.suspicions.onCycle();
         members.onCycle();
         work += departure.onCycle();

@@ -2,6 +2,10 @@ package io.hearsay.internal.core.agent;
 
 import io.hearsay.internal.core.handshake.CredentialExchange;
 import io.hearsay.internal.core.handshake.KeyExchange;
+import io.hearsay.internal.core.handshake.SecurityPolicy;
+import io.hearsay.internal.core.membership.CertificatePolicy;
+import io.hearsay.internal.core.membership.RecordVerifier;
+import io.hearsay.internal.core.membership.SharedKeyPolicy;
 import io.hearsay.internal.core.probe.MulticastProber;
 import io.hearsay.internal.core.probe.PathMtuProber;
 import io.hearsay.internal.core.probe.Prober;
@@ -13,29 +17,30 @@ import io.hearsay.internal.core.spi.PacketTransport;
  */
 final class ProbeWiring implements KeyExchange.Probes
 {
-    /** This component is null if all nodes encrypt with the shared cluster key. */
-    final KeyExchange keyExchange;
-    final CredentialExchange credentialExchange;
+    final SecurityPolicy security;
     final Prober prober;
     final PathMtuProber pathMtuProber;
     final MulticastProber multicastProber;
 
     ProbeWiring(final NodeComponents node, final PacketTransport transport)
     {
-        keyExchange = node.credentials == null ? null : new KeyExchange(
-            node.clock, node.localNode, node.peers, node.sender, node.credentials, node.random, node.settings,
-            node.counters, node.errorHandler, transport);
-        credentialExchange = node.credentials == null ? null :
-            new CredentialExchange(node.clock, node.peers, node.sender, node.credentials, node.random, node.counters);
-        prober = new Prober(node.clock, node.peers, node.sender, node.counters, keyExchange);
+        security = node.credentials == null ? new SharedKeyPolicy() : newCertificatePolicy(node, transport);
+        prober = new Prober(node.clock, node.peers, node.sender, node.counters, security);
         pathMtuProber =
             new PathMtuProber(node.clock, node.peers, node.sender, node.settings, node.errorHandler, transport, prober);
         multicastProber = new MulticastProber(
             node.clock, node.topology, node.peers, node.sender, node.settings, prober, transport.hasMulticast());
-        if (keyExchange != null)
-        {
-            keyExchange.probes(this);
-        }
+    }
+
+    private static CertificatePolicy newCertificatePolicy(final NodeComponents node, final PacketTransport transport)
+    {
+        final KeyExchange keyExchange = new KeyExchange(
+            node.clock, node.localNode, node.peers, node.sender, node.credentials, node.random, node.settings,
+            node.counters, node.errorHandler, transport);
+        final CredentialExchange exchange =
+            new CredentialExchange(node.clock, node.peers, node.sender, node.credentials, node.random, node.counters);
+        final RecordVerifier verifier = new RecordVerifier(node.clock, node.peers, node.credentials, exchange);
+        return new CertificatePolicy(node.credentials, keyExchange, exchange, verifier, node.counters);
     }
 
     @Override

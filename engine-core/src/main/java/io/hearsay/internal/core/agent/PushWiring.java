@@ -10,7 +10,9 @@ import io.hearsay.internal.core.push.RelayControl;
 import io.hearsay.internal.core.reliability.AckWindows;
 import io.hearsay.internal.core.reliability.OutboundStreams;
 import io.hearsay.internal.core.reliability.SlowMemberMonitor;
+import io.hearsay.internal.core.signing.BroadcastSigner;
 import io.hearsay.internal.core.signing.BurstSigner;
+import io.hearsay.internal.core.signing.NoSigner;
 import io.hearsay.internal.core.table.TableWriter;
 
 /**
@@ -21,7 +23,7 @@ final class PushWiring
     final OutboundStreams streams;
     final SlowMemberMonitor monitor;
     final Publisher publisher;
-    final BurstSigner signer;
+    final BroadcastSigner signer;
     final AckWindows ackWindows;
     final Pusher pusher;
     final Relay relay;
@@ -34,7 +36,8 @@ final class PushWiring
         node.peers.handler(streams);
         node.store.liveness(streams::isLive);
         monitor = new SlowMemberMonitor(node.clock, node.errorHandler);
-        signer = node.authenticator == null ? null : new BurstSigner(node.clock, node.store, node.authenticator);
+        signer = node.authenticator == null ?
+            new NoSigner() : new BurstSigner(node.clock, node.store, node.authenticator);
         publisher = new Publisher(
             node.clock, node.localNode, node.store, node.sender, new TableWriter(node.table, node.tableHealth),
             signer, node.counters, streams, pull.lifecycle, monitor);

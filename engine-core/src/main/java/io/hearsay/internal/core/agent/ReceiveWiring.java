@@ -36,7 +36,7 @@ final class ReceiveWiring
     {
         idRenewal = new IdRenewal(
             node.clock, node.localNode, node.store.origins(), node.peers, node.sender, node.random, node.counters,
-            node.errorHandler, push.streams, pull.lifecycle, pull.advertiser, probes.keyExchange, transport,
+            node.errorHandler, push.streams, pull.lifecycle, pull.advertiser, probes.security, transport,
             clockOffsetUs);
         releaser = new Releaser(
             node.clock, node.store, node.counters, membership.members.list(), node.entryReceiver, membership.tableSync,
@@ -46,7 +46,7 @@ final class ReceiveWiring
             pull.requester, pull.ackSender);
         originGate = node.authenticator == null ? null : new OriginGate(
             node.clock, node.localNode, node.store.origins(), node.peers, node.counters, node.authenticator, acceptor,
-            probes.credentialExchange == null ? (peer, id) -> {} : probes.credentialExchange::requestCredential);
+            probes.security::requestCredential);
         final StreamLeases leases = new StreamLeases(node.clock, node.settings.get(EngineOption.PEER_TIMEOUT));
         final SyncReceiver syncReceiver = new SyncReceiver(
             node.clock, node.localNode, node.rtt, node.store.origins(), node.sender, node.table, node.counters,
@@ -57,13 +57,13 @@ final class ReceiveWiring
             node.clock, node.localNode, node.rtt, node.peers, node.sender, node.settings, node.counters,
             push.ackWindows, push.streams, probes.pathMtuProber, probes.multicastProber);
         final PacketDispatcher dispatcher = new PacketDispatcher(
-            node.localNode, node.peers, node.counters, acceptor, originGate, probes.credentialExchange, pull.ackSender,
+            node.localNode, node.peers, node.counters, acceptor, originGate, probes.security, pull.ackSender,
             ackReceiver, syncReceiver, pull.responder, membership.memberSync, leases, push.relay);
         final Rejections rejections =
             new Rejections(node.peers, node.counters, node.errorHandler, transport, protection);
         packetReceiver = new PacketReceiver(
             node.clock, node.localNode, node.store.origins(), node.peers, node.counters, protection, rejections,
-            dispatcher, idRenewal, probes.keyExchange, probes.prober,
+            dispatcher, idRenewal, probes.security, probes.prober,
             pull.advertiser);
     }
 }

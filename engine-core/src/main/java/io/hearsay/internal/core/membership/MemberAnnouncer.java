@@ -1,11 +1,9 @@
 package io.hearsay.internal.core.membership;
 
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.handshake.SecurityPolicy;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.push.Outbox;
-import io.hearsay.internal.core.spi.Credentials;
 import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.core.wire.MemberRecordFlyweight;
 import org.agrona.ExpandableArrayBuffer;
@@ -19,8 +17,7 @@ final class MemberAnnouncer
     private final CycleClock clock;
     private final LocalNode localNode;
     private final Outbox outbox;
-    private final Credentials credentials;
-    private final EngineCounters counters;
+    private final SecurityPolicy security;
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
     private MemberEntry entry;
     private byte[] description;
@@ -36,15 +33,13 @@ final class MemberAnnouncer
         final CycleClock clock,
         final LocalNode localNode,
         final Outbox outbox,
-        final Credentials credentials,
-        final EngineCounters counters,
+        final SecurityPolicy security,
         final MemberEntry entry)
     {
         this.clock = clock;
         this.localNode = localNode;
         this.outbox = outbox;
-        this.credentials = credentials;
-        this.counters = counters;
+        this.security = security;
         this.entry = entry;
     }
 
@@ -101,14 +96,7 @@ final class MemberAnnouncer
         version = Math.max(clock.nowUs(), announcedId == localNode.id() ? version + 1 : 1);
         announcedId = localNode.id();
         announcedNs = clock.nowNs();
-        description =
-            credentials == null ? entry.value() : SignedDescription.encode(credentials, announcedId, version, entry);
-        if (credentials != null)
-        {
-            // The record contains the expiry time, so every change of that time causes an announcement. The time is
-            // negative if the node's CA is no longer trusted, and 0 would mean that the node has no certificate.
-            counters.set(CounterDescriptor.CERTIFICATE_EXPIRY, Math.max(1, credentials.expiryMs()));
-        }
+        description = security.describe(announcedId, version, entry);
         outbox.add(buffer, MemberRecordFlyweight.put(buffer, announcedId, version, 0, 0, description));
         isDue = false;
         return true;

@@ -9,6 +9,7 @@ import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.handshake.SecurityPolicy;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.node.Topology;
@@ -58,8 +59,7 @@ public final class MemberSync
     private final MemberRegistry registry;
     private final Publisher publisher;
 
-    /** Is null unless the cluster uses certificates. */
-    private final RecordVerifier verifier;
+    private final SecurityPolicy security;
     private final BatchReader reader;
     private final long recentlyAbsentNs;
     private final ArrayDeque<Transfer> transfers = new ArrayDeque<>();
@@ -90,7 +90,7 @@ public final class MemberSync
         final EngineCounters counters,
         final Members members,
         final Publisher publisher,
-        final RecordVerifier verifier)
+        final SecurityPolicy security)
     {
         this.clock = clock;
         this.topology = topology;
@@ -98,7 +98,7 @@ public final class MemberSync
         this.counters = counters;
         this.members = members;
         this.publisher = publisher;
-        this.verifier = verifier;
+        this.security = security;
         registry = members.registry();
         members.list().recordRequester(this::lookUp);
         recentlyAbsentNs = 2 * settings.get(EngineOption.PEER_TIMEOUT);
@@ -256,11 +256,10 @@ public final class MemberSync
     /** Sends the next requested records. Peers are served round-robin. */
     public int onCycle()
     {
-        final int verified = verifier == null ? 0 : verifier.onCycle();
         final Transfer transfer = transfers.poll();
         if (transfer == null || !canSend(transfer.outbox))
         {
-            return verified;
+            return 0;
         }
 
         if (transfer.outbox.isEmpty())
@@ -279,13 +278,13 @@ public final class MemberSync
             transfers.add(transfer);
         }
 
-        return verified + count;
+        return count;
     }
 
     /** Returns the time at which a transfer continues. */
     public long deadlineNs()
     {
-        return !transfers.isEmpty() ? clock.retryNs() : verifier == null ? CycleClock.NEVER : verifier.deadlineNs();
+        return transfers.isEmpty() ? CycleClock.NEVER : clock.retryNs();
     }
 
     private boolean canSend(final Outbox outbox)
@@ -342,13 +341,9 @@ public final class MemberSync
         {
             apply.accept(true);
         }
-        else if (verifier == null)
-        {
-            apply.accept(SignedDescription.identityIn(description).isEmpty()); // Only a certificate proves an identity.
-        }
         else
         {
-            verifier.verify(source.publisher(), id, version, description, apply);
+            security.verify(source.publisher(), id, version, description, apply);
         }
     }
 

@@ -12,6 +12,7 @@ import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.handshake.SecurityPolicy;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.MessageStore;
@@ -20,7 +21,6 @@ import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.push.Outbox;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
-import io.hearsay.internal.core.spi.Credentials;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.table.MemberEntry;
 import org.agrona.ErrorHandler;
@@ -58,7 +58,7 @@ public final class Members
     private final CycleClock clock;
     private final LocalNode localNode;
     private final PeerTable peers;
-    private final Credentials credentials;
+    private final SecurityPolicy security;
     private final EngineCounters counters;
     private final SharedOptions sharedOptions;
     private final PacketTransport transport;
@@ -90,7 +90,7 @@ public final class Members
         final CycleClock clock,
         final LocalNode localNode,
         final PeerTable peers,
-        final Credentials credentials,
+        final SecurityPolicy security,
         final Settings settings,
         final EngineCounters counters,
         final ErrorHandler errorHandler,
@@ -102,7 +102,7 @@ public final class Members
         this.clock = clock;
         this.localNode = localNode;
         this.peers = peers;
-        this.credentials = credentials;
+        this.security = security;
         this.counters = counters;
         this.sharedOptions = new SharedOptions(settings, errorHandler);
         this.transport = transport;
@@ -111,7 +111,7 @@ public final class Members
         rows = new MemberRows(clock, registry, counters, peerTimeoutNs);
         addresses = new MemberAddresses(
             localNode, peers, transport, registry, this::hasLeft, settings.getInt(EngineOption.MAX_PEERS));
-        announcer = new MemberAnnouncer(clock, localNode, outbox, credentials, counters, sharedOptions.addTo(self));
+        announcer = new MemberAnnouncer(clock, localNode, outbox, security, sharedOptions.addTo(self));
         peers.failureListener(this::onFailed);
     }
 
@@ -158,7 +158,7 @@ public final class Members
     /** Returns an entry for a node whose record has not arrived. It contains the node's identity, if that is known. */
     MemberEntry placeholderOf(final long id)
     {
-        final String identity = credentials == null ? null : credentials.identity(id);
+        final String identity = security.identity(id);
         return identity == null ? MemberEntry.UNKNOWN : MemberEntry.UNKNOWN.with(MemberEntry.IDENTITY, identity);
     }
 
@@ -500,7 +500,7 @@ public final class Members
     /** Returns true if a member has announced its departure or its certificate has been revoked. */
     private boolean hasLeft(final KnownMember member)
     {
-        return member.hasLeft() || credentials != null && credentials.isRevoked(member.id());
+        return member.hasLeft() || security.isRevoked(member.id());
     }
 
     boolean hasLeft(final long id)

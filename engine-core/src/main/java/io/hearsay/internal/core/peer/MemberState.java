@@ -1,7 +1,6 @@
 package io.hearsay.internal.core.peer;
 
 import io.hearsay.internal.core.node.CycleClock;
-import io.hearsay.internal.core.peer.Peer;
 
 /**
  * Determines how a member affects pushes, relaying, retention and probing, like the state of {@code tracker.Progress}

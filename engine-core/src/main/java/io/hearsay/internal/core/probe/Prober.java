@@ -2,7 +2,7 @@ package io.hearsay.internal.core.probe;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
-import io.hearsay.internal.core.handshake.KeyExchange;
+import io.hearsay.internal.core.handshake.SecurityPolicy;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.peer.Peer;
@@ -18,21 +18,20 @@ public final class Prober
     private final PeerTable peers;
     private final PacketSender sender;
     private final EngineCounters counters;
-    /** Exchanges per-node encryption keys with peers. Null if all nodes encrypt with the shared cluster key. */
-    private final KeyExchange keyExchange;
+    private final SecurityPolicy security;
 
     public Prober(
         final CycleClock clock,
         final PeerTable peers,
         final PacketSender sender,
         final EngineCounters counters,
-        final KeyExchange keyExchange)
+        final SecurityPolicy security)
     {
         this.clock = clock;
         this.peers = peers;
         this.sender = sender;
         this.counters = counters;
-        this.keyExchange = keyExchange;
+        this.security = security;
     }
 
     public int onCycle()
@@ -45,14 +44,7 @@ public final class Prober
             {
                 break;
             }
-            if (keyExchange == null)
-            {
-                probe(address, null, 0);
-            }
-            else
-            {
-                probeOrConnect(address);
-            }
+            probeOrConnect(address);
             probes++;
         }
 
@@ -69,14 +61,14 @@ public final class Prober
     private void probeOrConnect(final int address)
     {
         final Peer peer = peers.at(address) != null ? peers.at(address) : peers.aliasedPeer(address);
-        final boolean hasSession = peer != null && keyExchange.hasSession(peer.id());
-        if (hasSession)
+        final boolean canSend = security.canSendTo(peer);
+        if (canSend)
         {
-            probe(address, null, peer.id());
+            probe(address, null, peer == null ? 0 : peer.id());
         }
-        if (!hasSession || !peers.isLive(peer) || peer.unackedProbes() > 2)
+        if (!canSend || peer == null || !peers.isLive(peer) || peer.unackedProbes() > 2)
         {
-            keyExchange.connect(address);
+            security.connect(address);
         }
     }
 

@@ -30,7 +30,6 @@ final class StreamRepair
     private static final int INITIAL_MEAN_LENGTH = 256;
     private static final int MAX_DOUBLINGS = 8;
 
-
     private final CycleClock clock;
     private final Topology topology;
     private final MessageStore store;

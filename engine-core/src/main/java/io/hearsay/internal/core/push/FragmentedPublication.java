@@ -6,7 +6,6 @@ import java.util.function.BooleanSupplier;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.origin.Origin;
-import io.hearsay.internal.core.push.Publisher;
 import io.hearsay.internal.core.wire.FragmentFlyweight;
 
 /**

@@ -6,7 +6,7 @@ import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.origin.Origin;
-import io.hearsay.internal.core.signing.BurstSigner;
+import io.hearsay.internal.core.signing.BroadcastSigner;
 import io.hearsay.internal.core.wire.AuthenticatorDescriptor;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.FragmentFlyweight;
@@ -26,7 +26,7 @@ final class LocalBatch
     private final CycleClock clock;
     private final MessageStore store;
     private final PacketSender sender;
-    private final BurstSigner signer;
+    private final BroadcastSigner signer;
     private final MessageLog log;
 
     /** The stream of the open batch, or null if no batch is open. */
@@ -43,7 +43,7 @@ final class LocalBatch
         final CycleClock clock,
         final MessageStore store,
         final PacketSender sender,
-        final BurstSigner signer)
+        final BroadcastSigner signer)
     {
         this.clock = clock;
         this.store = store;
@@ -201,6 +201,6 @@ final class LocalBatch
     /** Returns the number of bytes that a signature adds to a batch. Point-to-point batches are never signed. */
     int authenticatorLength(final boolean isPointToPoint)
     {
-        return signer == null || isPointToPoint ? 0 : AuthenticatorDescriptor.OVERHEAD;
+        return isPointToPoint ? 0 : signer.overheadLength();
     }
 }

@@ -18,7 +18,7 @@ import io.hearsay.internal.core.reliability.OutboundStream;
 import io.hearsay.internal.core.reliability.OutboundStreams;
 import io.hearsay.internal.core.reliability.SlowMemberMonitor;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
-import io.hearsay.internal.core.signing.BurstSigner;
+import io.hearsay.internal.core.signing.BroadcastSigner;
 import io.hearsay.internal.core.table.TableWriter;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.DirectBuffer;
@@ -59,7 +59,7 @@ public final class Publisher
         final MessageStore store,
         final PacketSender sender,
         final TableWriter tableWriter,
-        final BurstSigner signer,
+        final BroadcastSigner signer,
         final EngineCounters counters,
         final OutboundStreams streams,
         final OriginLifecycle lifecycle,

@@ -11,7 +11,7 @@ import io.hearsay.internal.core.pull.Advertiser;
 import io.hearsay.internal.core.reliability.OutboundStream;
 import io.hearsay.internal.core.reliability.OutboundStreams;
 import io.hearsay.internal.core.reliability.SlowMemberMonitor;
-import io.hearsay.internal.core.signing.BurstSigner;
+import io.hearsay.internal.core.signing.BroadcastSigner;
 
 /**
  * Pushes the new messages of the streams that this node publishes. Each message is pushed once; a member that misses it
@@ -32,8 +32,7 @@ public final class Pusher
     private final SlowMemberMonitor monitor;
     private final RelayControl relayControl;
 
-    /** Is null if broadcasts are not signed. */
-    private final BurstSigner signer;
+    private final BroadcastSigner signer;
     private int first;
 
     public Pusher(
@@ -44,7 +43,7 @@ public final class Pusher
         final Advertiser advertiser,
         final SlowMemberMonitor monitor,
         final RelayControl relayControl,
-        final BurstSigner signer)
+        final BroadcastSigner signer)
     {
         this.clock = clock;
         this.store = store;
@@ -59,7 +58,7 @@ public final class Pusher
     public int onCycle()
     {
         relayControl.update();
-        final int bursts = signer == null ? 0 : signer.onCycle(relayControl.isRelaying());
+        final int bursts = signer.onCycle(relayControl.isRelaying());
         int packets = 0;
         first = first + 1 < streams.size() ? first + 1 : 0;
         for (int i = 0; i < streams.size(); i++)
@@ -83,7 +82,7 @@ public final class Pusher
     /** Returns the time at which unsent messages are tried again, unless an ACK arrives first. */
     public long deadlineNs()
     {
-        long deadlineNs = signer == null ? CycleClock.NEVER : signer.deadlineNs(relayControl.isRelaying());
+        long deadlineNs = signer.deadlineNs(relayControl.isRelaying());
         for (int i = 0; i < streams.size(); i++)
         {
             final OutboundStream stream = streams.get(i);
@@ -138,7 +137,7 @@ public final class Pusher
 
     private boolean isSigned(final Origin origin, final long sequence)
     {
-        return signer == null || !RecordDescriptor.is(
+        return signer.overheadLength() == 0 || !RecordDescriptor.is(
             store.log().buffer(), store.index().get(origin.index(), sequence), RecordDescriptor.UNSIGNED);
     }
 

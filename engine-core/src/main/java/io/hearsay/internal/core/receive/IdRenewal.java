@@ -1,9 +1,11 @@
 package io.hearsay.internal.core.receive;
 
+import java.util.random.RandomGenerator;
+
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.counters.EngineCounters;
-import io.hearsay.internal.core.handshake.KeyExchange;
+import io.hearsay.internal.core.handshake.SecurityPolicy;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.PacketSender;
@@ -16,8 +18,6 @@ import io.hearsay.internal.core.reliability.OutboundStreams;
 import io.hearsay.internal.core.spi.PacketTransport;
 import org.agrona.ErrorHandler;
 import org.agrona.collections.LongArrayList;
-
-import java.util.random.RandomGenerator;
 
 /**
  * Changes this node's ID to prevent the reuse of a nonce or a message sequence number. In each of these cases, the node
@@ -63,11 +63,7 @@ public final class IdRenewal
     private final OutboundStreams streams;
     private final OriginLifecycle lifecycle;
     private final Advertiser advertiser;
-    /**
-     * The component that exchanges per-node encryption keys with peers, or null if all nodes encrypt with the shared
-     * cluster key.
-     */
-    private final KeyExchange keyExchange;
+    private final SecurityPolicy security;
     private final PacketTransport transport;
 
     /** Pairs of a recent former ID and the first packet number that this node did not use under it, oldest first. */
@@ -75,10 +71,6 @@ public final class IdRenewal
     private long clockOffsetUs;
     private long conflictNs;
     private String cause;
-
-    /** With certificates, a new ID is generated in the background. It is 0 until it is ready. */
-    private long generatedId;
-    private boolean isGenerating;
 
     public IdRenewal(
         final CycleClock clock,
@@ -92,7 +84,7 @@ public final class IdRenewal
         final OutboundStreams streams,
         final OriginLifecycle lifecycle,
         final Advertiser advertiser,
-        final KeyExchange keyExchange,
+        final SecurityPolicy security,
         final PacketTransport transport,
         final long clockOffsetUs)
     {
@@ -107,7 +99,7 @@ public final class IdRenewal
         this.streams = streams;
         this.lifecycle = lifecycle;
         this.advertiser = advertiser;
-        this.keyExchange = keyExchange;
+        this.security = security;
         this.transport = transport;
         this.clockOffsetUs = clockOffsetUs;
     }
@@ -173,7 +165,7 @@ public final class IdRenewal
      */
     public void onCycle()
     {
-        final String cloneAddress = keyExchange == null ? null : keyExchange.pollCloneAddress();
+        final String cloneAddress = security.pollCloneAddress();
         if (cloneAddress != null && isPauseOver())
         {
             onConflict(cloneAddress);
@@ -189,15 +181,25 @@ public final class IdRenewal
         {
             halt("the packet or sequence numbers of the previous ID were exhausted. No action is required.");
         }
-        if (cause != null && (keyExchange == null || generatedId != 0))
+        final long newId = cause == null ? 0 : security.pollNewId(this::randomId);
+        if (newId != 0)
         {
-            renew();
+            renew(newId);
         }
-        else if (cause != null && !isGenerating)
+    }
+
+    private long randomId()
+    {
+        long id;
+        do
         {
-            isGenerating = true;
-            keyExchange.renewId(id -> generatedId = id);
+            // Mix the current time into the new node ID, because all VMs that are restored from one snapshot generate
+            // the same random numbers.
+            id = random.nextLong() ^ clock.nowUs();
         }
+        while (id == 0 || origins.find(id) != null || peers.find(id) != null);
+
+        return id;
     }
 
     private void halt(final String reason)
@@ -210,19 +212,14 @@ public final class IdRenewal
      * Changes the node ID. Messages published under the old ID remain in the log, where peers that missed them can
      * still fetch them through anti-entropy.
      */
-    private void renew()
+    private void renew(final long id)
     {
         final Origin before = localNode.origin();
-        changeId();
+        changeId(id);
         lifecycle.onRenewal();
         streams.onRenewal();
         advertiser.advertise(before.index());
-        if (keyExchange != null)
-        {
-            keyExchange.onIdRenewed();
-            generatedId = 0;
-            isGenerating = false;
-        }
+        security.onIdRenewed();
         counters.increment(CounterDescriptor.IDS_RENEWED);
         errorHandler.onError(new IllegalStateException(
             "Node ID changed to " + Long.toHexString(localNode.id()) + " because " + cause));
@@ -235,23 +232,15 @@ public final class IdRenewal
      * The stream is added even if the table is full, because waiting for space could deadlock. Evicting another stream
      * may require requesting its missing messages first, and this node cannot send requests until its ID has changed.
      */
-    private void changeId()
+    private void changeId(final long id)
     {
         counters.table(CounterScope.ORIGIN).free(localNode.origin().index());
-        long id = localNode.id();
         if (formerIds.size() == 2 * MAX_FORMER_IDS)
         {
             formerIds.subList(0, 2).clear();
         }
-        formerIds.addLong(id);
+        formerIds.addLong(localNode.id());
         formerIds.addLong(sender.nextPacketNumber());
-        do
-        {
-            // Mix the current time into the new node ID, because all VMs that are restored from one snapshot generate
-            // the same random numbers.
-            id = generatedId != 0 ? generatedId : random.nextLong() ^ clock.nowUs();
-        }
-        while (generatedId == 0 && (id == 0 || origins.find(id) != null || peers.find(id) != null));
         localNode.switchTo(origins.add(id, clock.nowNs()));
         localNode.origin().startNew(clock.nowNs());
         peers.localId(id);

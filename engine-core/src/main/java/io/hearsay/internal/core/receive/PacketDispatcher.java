@@ -1,8 +1,10 @@
 package io.hearsay.internal.core.receive;
 
+import java.util.function.Consumer;
+
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
-import io.hearsay.internal.core.handshake.CredentialExchange;
+import io.hearsay.internal.core.handshake.SecurityPolicy;
 import io.hearsay.internal.core.membership.MemberSync;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.peer.PeerTable;
@@ -11,8 +13,6 @@ import io.hearsay.internal.core.push.Relay;
 import io.hearsay.internal.core.reliability.AckSender;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.RangeFlyweight;
-
-import java.util.function.Consumer;
 
 import static java.nio.ByteOrder.BIG_ENDIAN;
 
@@ -25,7 +25,7 @@ public final class PacketDispatcher
     private final PeerTable peers;
     private final EngineCounters counters;
     private final Consumer<Packet> acceptor;
-    private final CredentialExchange credentialExchange;
+    private final SecurityPolicy security;
     private final AckSender ackSender;
     private final AckReceiver ackReceiver;
     private final SyncReceiver syncReceiver;
@@ -40,7 +40,7 @@ public final class PacketDispatcher
         final EngineCounters counters,
         final Acceptor acceptor,
         final OriginGate originGate,
-        final CredentialExchange credentialExchange,
+        final SecurityPolicy security,
         final AckSender ackSender,
         final AckReceiver ackReceiver,
         final SyncReceiver syncReceiver,
@@ -53,7 +53,7 @@ public final class PacketDispatcher
         this.peers = peers;
         this.counters = counters;
         this.acceptor = originGate == null ? acceptor::accept : originGate::accept;
-        this.credentialExchange = credentialExchange;
+        this.security = security;
         this.ackSender = ackSender;
         this.ackReceiver = ackReceiver;
         this.syncReceiver = syncReceiver;
@@ -74,7 +74,7 @@ public final class PacketDispatcher
             case PacketFlyweight.PUSH_ACK -> ackReceiver.onAck(packet);
             case PacketFlyweight.PULL_SYNC -> onSync(packet);
             case PacketFlyweight.PULL_REQUEST -> onRequest(packet);
-            case PacketFlyweight.CREDENTIALS -> credentialExchange.onPacket(packet.peer, packet.buffer, packet.body);
+            case PacketFlyweight.CREDENTIALS -> security.onCredentials(packet.peer, packet.buffer, packet.body);
             default -> onMessages(packet);
         }
         final boolean isAckEliciting = packet.isRouted() ?

@@ -3,7 +3,7 @@ package io.hearsay.internal.core.receive;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.counters.LatencyDescriptor;
-import io.hearsay.internal.core.handshake.KeyExchange;
+import io.hearsay.internal.core.handshake.SecurityPolicy;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.origin.Origin;
@@ -35,8 +35,7 @@ public final class PacketReceiver implements PacketHandler
     private final Packet packet = new Packet();
     private final PacketDispatcher dispatcher;
     private final IdRenewal idRenewal;
-    /** Is null unless the cluster uses certificates. */
-    private final KeyExchange keyExchange;
+    private final SecurityPolicy security;
     private final Prober prober;
     private final Advertiser advertiser;
 
@@ -50,7 +49,7 @@ public final class PacketReceiver implements PacketHandler
         final Rejections rejections,
         final PacketDispatcher dispatcher,
         final IdRenewal idRenewal,
-        final KeyExchange keyExchange,
+        final SecurityPolicy security,
         final Prober prober,
         final Advertiser advertiser)
     {
@@ -63,7 +62,7 @@ public final class PacketReceiver implements PacketHandler
         this.rejections = rejections;
         this.dispatcher = dispatcher;
         this.idRenewal = idRenewal;
-        this.keyExchange = keyExchange;
+        this.security = security;
         this.prober = prober;
         this.advertiser = advertiser;
     }
@@ -81,7 +80,7 @@ public final class PacketReceiver implements PacketHandler
             return;
         }
 
-        if (keyExchange != null && PacketFlyweight.sender(buffer, offset) == localNode.id() &&
+        if (security.usesSessions() && PacketFlyweight.sender(buffer, offset) == localNode.id() &&
             PacketFlyweight.type(buffer, offset) != PacketFlyweight.KEY_EXCHANGE)
         {
             counters.increment(CounterDescriptor.REFLECTED); // A node has no session with itself.
@@ -92,9 +91,9 @@ public final class PacketReceiver implements PacketHandler
         if (paddedLength < 0)
         {
             rejections.onRejected(address, paddedLength, buffer, offset);
-            if (keyExchange != null && paddedLength == PacketProtection.UNKNOWN_KEY)
+            if (paddedLength == PacketProtection.UNKNOWN_KEY)
             {
-                keyExchange.connect(address);
+                security.connect(address);
             }
             return;
         }
@@ -121,7 +120,7 @@ public final class PacketReceiver implements PacketHandler
         else if (isHandshake)
         {
             peers.onBytes(address, length);
-            keyExchange.onPacket(address, buffer, packet.body);
+            security.onHandshake(address, buffer, packet.body);
         }
         else
         {
@@ -153,7 +152,7 @@ public final class PacketReceiver implements PacketHandler
     private CounterDescriptor checkHeader(final DirectBuffer buffer, final int offset, final int length)
     {
         final CounterDescriptor violation = PacketValidator.checkHeader(buffer, offset, length);
-        if (violation != null || keyExchange != null)
+        if (violation != null || security.usesSessions())
         {
             return violation;
         }

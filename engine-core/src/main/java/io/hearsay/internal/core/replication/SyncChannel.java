@@ -16,7 +16,6 @@ final class SyncChannel implements DifferenceScan.Output
     /** The longest payload that fits into a batch with a signature. */
     private static final int MAX_LENGTH = FragmentFlyweight.BYTES_LENGTH;
 
-
     private final Outbox outbox;
     private final MutableDirectBuffer queue;
 

@@ -25,7 +25,7 @@ import static io.hearsay.internal.core.wire.AuthenticatorDescriptor.MAX_BATCHES;
  * <p>
  * A burst is cut when it is full or the background thread is idle, so bursts grow with the load.
  */
-public final class BurstSigner
+public final class BurstSigner implements BroadcastSigner
 {
     private static final int MAX_BURSTS = 8;
 
@@ -58,7 +58,14 @@ public final class BurstSigner
         }
     }
 
+    @Override
+    public int overheadLength()
+    {
+        return AuthenticatorDescriptor.OVERHEAD;
+    }
+
     /** Queues a batch that has been appended to the log with an empty authenticator. */
+    @Override
     public void onBatch(final long origin, final long firstSequence)
     {
         waitingOrigins.addLong(origin);
@@ -66,6 +73,7 @@ public final class BurstSigner
     }
 
     /** Starts the bursts that are due, copies finished signatures to the log, and returns the work count. */
+    @Override
     public int onCycle(final boolean isRelaying)
     {
         int work = 0;
@@ -85,6 +93,7 @@ public final class BurstSigner
         return work;
     }
 
+    @Override
     public long deadlineNs(final boolean isRelaying)
     {
         if (!signing.isEmpty())
@@ -96,6 +105,7 @@ public final class BurstSigner
     }
 
     /** Signs all remaining batches on the calling thread, so that a closing node can journal them. */
+    @Override
     public void close()
     {
         final byte[] signature = new byte[OriginAuthenticator.SIGNATURE_LENGTH];

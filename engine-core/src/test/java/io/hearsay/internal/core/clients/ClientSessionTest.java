@@ -11,6 +11,7 @@ import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.push.Publisher;
 import io.hearsay.internal.core.reliability.OutboundStreams;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
+import io.hearsay.internal.core.signing.NoSigner;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.table.TableWriter;
 import io.hearsay.internal.core.testing.AcceptingJournal;
@@ -66,7 +67,7 @@ class ClientSessionTest
     {
         final Publisher publisher = new Publisher(
             node.clock, node.localNode, node.store, node.sender, new TableWriter(node.table, node.tableHealth),
-            null, node.counters,
+            new NoSigner(), node.counters,
             new OutboundStreams(
                 node.clock, node.localNode, node.store, node.peers, node.sender, node.settings, node.counters,
                 node.errorHandler), null, null);

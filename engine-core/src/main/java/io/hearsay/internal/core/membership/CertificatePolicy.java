@@ -1,0 +1,165 @@
+package io.hearsay.internal.core.membership;
+
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.handshake.CredentialExchange;
+import io.hearsay.internal.core.handshake.KeyExchange;
+import io.hearsay.internal.core.handshake.SecurityPolicy;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.spi.Credentials;
+import io.hearsay.internal.core.table.MemberEntry;
+import org.agrona.DirectBuffer;
+
+/** Admits nodes by their certificates, establishes a session with each peer, and signs and verifies member records. */
+public final class CertificatePolicy implements SecurityPolicy
+{
+    private final Credentials credentials;
+    private final KeyExchange keyExchange;
+    private final CredentialExchange credentialExchange;
+    private final RecordVerifier verifier;
+    private final EngineCounters counters;
+
+    private AdmissionEnforcer enforcer;
+    /** A new ID is generated in the background. It is 0 until it is ready. */
+    private long generatedId;
+    private boolean isGeneratingId;
+
+    public CertificatePolicy(
+        final Credentials credentials,
+        final KeyExchange keyExchange,
+        final CredentialExchange credentialExchange,
+        final RecordVerifier verifier,
+        final EngineCounters counters)
+    {
+        this.credentials = credentials;
+        this.keyExchange = keyExchange;
+        this.credentialExchange = credentialExchange;
+        this.verifier = verifier;
+        this.counters = counters;
+    }
+
+    /** Completes the policy with the components that depend on it. Must be called before the first duty cycle. */
+    public void bind(
+        final CycleClock clock, final PeerTable peers, final KeyExchange.Probes probes, final Members members)
+    {
+        keyExchange.probes(probes);
+        enforcer = new AdmissionEnforcer(clock, peers, credentials, keyExchange, credentialExchange, members);
+    }
+
+    @Override
+    public boolean usesSessions()
+    {
+        return true;
+    }
+
+    @Override
+    public boolean canSendTo(final Peer peer)
+    {
+        return peer != null && credentials.hasSession(peer.id());
+    }
+
+    @Override
+    public void connect(final int address)
+    {
+        keyExchange.connect(address);
+    }
+
+    @Override
+    public void onHandshake(final int address, final DirectBuffer buffer, final int body)
+    {
+        keyExchange.onPacket(address, buffer, body);
+    }
+
+    @Override
+    public void onCredentials(final Peer peer, final DirectBuffer buffer, final int body)
+    {
+        credentialExchange.onPacket(peer, buffer, body);
+    }
+
+    @Override
+    public void requestCredential(final Peer peer, final long nodeId)
+    {
+        credentialExchange.requestCredential(peer, nodeId);
+    }
+
+    @Override
+    public String pollCloneAddress()
+    {
+        return keyExchange.pollCloneAddress();
+    }
+
+    @Override
+    public long pollNewId(final LongSupplier randomIds)
+    {
+        if (!isGeneratingId)
+        {
+            isGeneratingId = true;
+            keyExchange.renewId(id -> generatedId = id);
+        }
+
+        return generatedId;
+    }
+
+    @Override
+    public void onIdRenewed()
+    {
+        keyExchange.onIdRenewed();
+        generatedId = 0;
+        isGeneratingId = false;
+    }
+
+    @Override
+    public String identity(final long nodeId)
+    {
+        return credentials.identity(nodeId);
+    }
+
+    @Override
+    public boolean isRevoked(final long nodeId)
+    {
+        return credentials.isRevoked(nodeId);
+    }
+
+    @Override
+    public byte[] describe(final long id, final long version, final MemberEntry entry)
+    {
+        // The record contains the expiry time, so every change of that time causes an announcement. The time is
+        // negative if the node's CA is no longer trusted, and 0 would mean that the node has no certificate.
+        counters.set(CounterDescriptor.CERTIFICATE_EXPIRY, Math.max(1, credentials.expiryMs()));
+        return SignedDescription.encode(credentials, id, version, entry);
+    }
+
+    @Override
+    public void verify(
+        final long source,
+        final long id,
+        final long version,
+        final byte[] description,
+        final Consumer<Boolean> callback)
+    {
+        verifier.verify(source, id, version, description, callback);
+    }
+
+    @Override
+    public int poll()
+    {
+        return enforcer.onCycle() + credentialExchange.onCycle();
+    }
+
+    @Override
+    public int onCycle()
+    {
+        return keyExchange.onCycle() + verifier.onCycle();
+    }
+
+    @Override
+    public long deadlineNs()
+    {
+        return Math.min(Math.min(keyExchange.deadlineNs(), credentialExchange.deadlineNs()), verifier.deadlineNs());
+    }
+}
