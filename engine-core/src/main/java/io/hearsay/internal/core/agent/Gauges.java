@@ -9,7 +9,6 @@ import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.LogBudget;
-import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.node.RttStats;
 import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.peer.Peer;
@@ -55,32 +54,26 @@ final class Gauges
     private boolean isCurrent;
 
     Gauges(
-        final CycleClock clock,
-        final RttStats rtt,
-        final MessageStore store,
-        final PeerTable peers,
-        final EngineCounters counters,
-        final OutboundStreams streams,
-        final AckWindows ackWindows,
+        final NodeComponents node,
+        final PushWiring push,
         final ClientSessions clients,
         final JournalCursor journalCursor,
-        final StatusTables tables,
-        final TableHealth tableHealth)
+        final StatusTables tables)
     {
-        this.clock = clock;
-        this.rtt = rtt;
-        this.log = store.log();
-        this.budget = store.budget();
-        this.origins = store.origins();
-        this.journal = store.journal();
-        this.peers = peers;
-        this.counters = counters;
-        this.streams = streams;
-        this.ackWindows = ackWindows;
+        clock = node.clock;
+        rtt = node.rtt;
+        log = node.store.log();
+        budget = node.store.budget();
+        origins = node.store.origins();
+        journal = node.store.journal();
+        peers = node.peers;
+        counters = node.counters;
+        tableHealth = node.tableHealth;
+        streams = push.streams;
+        ackWindows = push.ackWindows;
         this.clients = clients;
         this.journalCursor = journalCursor;
         this.tables = tables;
-        this.tableHealth = tableHealth;
         topics = new TopicSampler(log, counters.topics(), clock.nowNs());
     }
 

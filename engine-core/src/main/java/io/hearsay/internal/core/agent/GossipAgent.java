@@ -125,15 +125,12 @@ public final class GossipAgent implements Agent
         packetReceiver = inbound.packetReceiver;
 
         final PeriodicSync periodicSync = new PeriodicSync(
-            node.clock, node.store, node.peers, node.sender, node.table, node.random,
-            node.settings, node.counters, pull.syncWriter, node.clock.readNs());
+            node.env, node.store, node.peers, node.sender, node.table, pull.syncWriter, node.clock.readNs());
         journalCursor = node.store.journal() == null ? null :
-            new JournalCursor(node.clock, node.store, node.settings, node.counters);
+            new JournalCursor(node.env, node.store);
         clients = new ClientSessions(
-            node.clock, node.localNode, node.topology, node.store, node.peers, node.settings, node.counters,
-            node.errorHandler, push.publisher, journalCursor, members.list());
-        departure = new Departure(
-            node.clock, node.peers, node.sender, node.settings, node.counters, clients, push.streams, pull.ackSender);
+            node.env, node.localNode, node.topology, node.store, push.publisher, journalCursor, members.list());
+        departure = new Departure(node.env, node.peers, node.sender, clients, push.streams, pull.ackSender);
 
         gauges = newGauges();
         tableMaintenance = membership.tableMaintenance;
@@ -145,10 +142,8 @@ public final class GossipAgent implements Agent
     private Gauges newGauges()
     {
         final StatusTables statusTables = new StatusTables(
-            node.clock, node.localNode, node.store.origins(), node.peers, node.sender, node.counters, transport);
-        return new Gauges(
-            node.clock, node.rtt, node.store, node.peers, node.counters, push.streams, push.ackWindows, clients,
-            journalCursor, statusTables, node.tableHealth);
+            node.env, node.localNode, node.store.origins(), node.peers, node.sender, transport);
+        return new Gauges(node, push, clients, journalCursor, statusTables);
     }
 
     /** Returns the steps of the duty cycle in execution order. */

@@ -28,19 +28,14 @@ final class MembershipWiring
         final MemberEntry self)
     {
         tableSync = new TableSync(
-            node.clock, node.topology, node.peers, node.sender, node.table, node.tableHealth,
-            push.publisher, node.settings, node.counters);
+            node.env, node.topology, node.peers, node.sender, node.table, node.tableHealth, push.publisher);
         tableMaintenance = new TableMaintenance(node.table, node.localNode::id, push.streams::isLive, node.counters);
         members = new Members(
-            node.clock, node.localNode, node.peers, probes.security, node.settings, node.counters, node.errorHandler,
-            transport, push.publisher.newBroadcastOutbox(BatchFlyweight.MEMBER_TOPIC), node.store, self);
-        memberSync = new MemberSync(
-            node.clock, node.topology, node.sender, node.settings, node.counters, members, push.publisher,
-            probes.security);
+            node.env, node.localNode, node.peers, probes.security, transport,
+            push.publisher.newBroadcastOutbox(BatchFlyweight.MEMBER_TOPIC), node.store, self);
+        memberSync = new MemberSync(node.env, node.topology, node.sender, members, push.publisher, probes.security);
         pull.syncWriter.memberDigestWriter(memberSync::putDigest);
-        addressBook = new AddressBook(
-            node.clock, node.localNode, node.peers, node.settings, node.counters, node.errorHandler, transport,
-            members);
+        addressBook = new AddressBook(node.env, node.localNode, node.peers, transport, members);
         if (probes.security instanceof CertificatePolicy certificates)
         {
             certificates.bind(node.clock, node.peers, probes, members);

@@ -1,9 +1,12 @@
 package io.hearsay.internal.core.agent;
 
+import java.util.random.RandomGenerator;
+
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.GossipContext;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.MessageStore;
@@ -21,14 +24,13 @@ import io.hearsay.internal.core.table.TableHealth;
 import io.hearsay.internal.core.table.TableReplica;
 import org.agrona.ErrorHandler;
 
-import java.util.random.RandomGenerator;
-
 /**
  * Creates and holds the stateful components that the protocol classes of one node share. This holder is used only by
- * tests and by the code that constructs the agent. Every other class receives just the components that it needs.
+ * tests and by constructors in this package. Every other class receives just the components that it needs.
  */
 public final class NodeComponents
 {
+    public final Env env;
     public final CycleClock clock;
     public final LocalNode localNode;
     public final Topology topology;
@@ -57,9 +59,10 @@ public final class NodeComponents
         authenticator = context.authenticator();
         credentials = context.protection() instanceof PairwiseProtection pairwise ? pairwise.credentials() : null;
         clock = new CycleClock(context.nanoClock());
+        env = new Env(clock, settings, counters, errorHandler, random);
 
         final long nodeId = credentials == null ? context.nodeId() : credentials.nodeId();
-        store = new MessageStore(clock, context.journal(), settings, counters, context.logMemory());
+        store = new MessageStore(env, context.journal(), context.logMemory());
         localNode = new LocalNode(store.origins().add(nodeId, CycleClock.START_NS));
         localNode.origin().start(0, CycleClock.START_NS);
         final TableClock tableClock = new TableClock(clock.readNs(), context.epochClock().microTime());

@@ -25,20 +25,17 @@ final class ProbeWiring implements KeyExchange.Probes
     ProbeWiring(final NodeComponents node, final PacketTransport transport)
     {
         security = node.credentials == null ? new SharedKeyPolicy() : newCertificatePolicy(node, transport);
-        prober = new Prober(node.clock, node.peers, node.sender, node.counters, security);
-        pathMtuProber =
-            new PathMtuProber(node.clock, node.peers, node.sender, node.settings, node.errorHandler, transport, prober);
+        prober = new Prober(node.env, node.peers, node.sender, security);
+        pathMtuProber = new PathMtuProber(node.env, node.peers, node.sender, transport, prober);
         multicastProber = new MulticastProber(
-            node.clock, node.topology, node.peers, node.sender, node.settings, prober, transport.hasMulticast());
+            node.env, node.topology, node.peers, node.sender, prober, transport.hasMulticast());
     }
 
     private static CertificatePolicy newCertificatePolicy(final NodeComponents node, final PacketTransport transport)
     {
         final KeyExchange keyExchange = new KeyExchange(
-            node.clock, node.localNode, node.peers, node.sender, node.credentials, node.random, node.settings,
-            node.counters, node.errorHandler, transport);
-        final CredentialExchange exchange =
-            new CredentialExchange(node.clock, node.peers, node.sender, node.credentials, node.random, node.counters);
+            node.env, node.localNode, node.peers, node.sender, node.credentials, transport);
+        final CredentialExchange exchange = new CredentialExchange(node.env, node.peers, node.sender, node.credentials);
         final RecordVerifier verifier = new RecordVerifier(node.clock, node.peers, node.credentials, exchange);
         return new CertificatePolicy(node.credentials, keyExchange, exchange, verifier, node.counters);
     }

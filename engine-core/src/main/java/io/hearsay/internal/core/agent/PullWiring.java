@@ -26,22 +26,19 @@ final class PullWiring
 
     PullWiring(final NodeComponents node, final PacketTransport transport)
     {
-        ackSender = new AckSender(node.clock, node.localNode, node.topology, node.store, node.peers, node.sender,
-            node.counters, transport::receiveBufferLength);
-        lifecycle = new OriginLifecycle(node.clock, node.localNode, node.store, node.settings);
-        startPositions =
-            new StartPositions(node.clock, node.store, node.peers, node.settings, node.counters, ackSender);
-        syncWriter =
-            new SyncWriter(node.clock, node.localNode, node.store, node.peers, node.sender, node.table, node.counters);
-        advertiser = new Advertiser(node.clock, node.topology, node.rtt, node.store.origins(), node.peers, node.sender,
-            node.counters, syncWriter);
+        ackSender = new AckSender(
+            node.env, node.localNode, node.topology, node.store, node.peers, node.sender,
+            transport::receiveBufferLength);
+        lifecycle = new OriginLifecycle(node.env, node.localNode, node.store);
+        startPositions = new StartPositions(node.env, node.store, node.peers, ackSender);
+        syncWriter = new SyncWriter(node.env, node.localNode, node.store, node.peers, node.sender, node.table);
+        advertiser = new Advertiser(
+            node.env, node.topology, node.rtt, node.store.origins(), node.peers, node.sender, syncWriter);
         requester = new PullRequester(
-            node.clock, node.topology, node.store, node.peers, node.sender, node.settings, node.counters, ackSender,
-            advertiser);
+            node.env, node.topology, node.store, node.peers, node.sender, ackSender, advertiser);
         lifecycle.addHandler(startPositions);
         lifecycle.addHandler(requester);
         suspicions = new Suspicions(node.clock, node.peers, node.sender, syncWriter);
-        responder = new PullResponder(
-            node.clock, node.localNode, node.store, node.peers, node.sender, node.settings, node.counters, syncWriter);
+        responder = new PullResponder(node.env, node.localNode, node.store, node.peers, node.sender, syncWriter);
     }
 }

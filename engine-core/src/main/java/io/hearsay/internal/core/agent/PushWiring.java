@@ -31,29 +31,27 @@ final class PushWiring
 
     PushWiring(final NodeComponents node, final PullWiring pull)
     {
-        streams = new OutboundStreams(node.clock, node.localNode, node.store, node.peers, node.sender, node.settings,
-            node.counters, node.errorHandler);
+        streams = new OutboundStreams(node.env, node.localNode, node.store, node.peers, node.sender);
         node.peers.handler(streams);
         node.store.liveness(streams::isLive);
-        monitor = new SlowMemberMonitor(node.clock, node.errorHandler);
+        monitor = streams.monitor();
         signer = node.authenticator == null ?
             new NoSigner() : new BurstSigner(node.clock, node.store, node.authenticator);
         publisher = new Publisher(
-            node.clock, node.localNode, node.store, node.sender, new TableWriter(node.table, node.tableHealth),
-            signer, node.counters, streams, pull.lifecycle, monitor);
+            node.env, node.localNode, node.store, node.sender, new TableWriter(node.table, node.tableHealth), signer,
+            streams, pull.lifecycle);
         ackWindows = new AckWindows(
             node.settings.getInt(EngineOption.ACK_WINDOWS),
             pull.advertiser::advertise,
             node.counters);
         final PushWriter writer = new PushWriter(
-            node.clock, node.topology, node.store.log(), node.peers, node.sender, node.counters, ackWindows);
-        relay = new Relay(
-            node.clock, node.topology, node.store.origins(), node.peers, node.sender, node.counters, ackWindows);
+            node.env, node.topology, node.store.log(), node.peers, node.sender, ackWindows);
+        relay = new Relay(node.env, node.topology, node.store.origins(), node.peers, node.sender, ackWindows);
         final RelayControl relayControl = new RelayControl(
-            node.clock, node.topology, node.peers, node.sender, node.settings, streams.broadcast(), relay, monitor);
+            node.env, node.topology, node.peers, node.sender, streams.broadcast(), relay, monitor);
         pusher = new Pusher(
             node.clock, node.store, streams, writer, pull.advertiser, monitor, relayControl, signer);
         probeTimer = new ProbeTimer(
-            node.clock, node.topology, node.peers, node.sender, node.settings, streams, pull.syncWriter, relayControl);
+            node.env, node.topology, node.peers, node.sender, streams, pull.syncWriter, relayControl);
     }
 }

@@ -1,16 +1,24 @@
 package io.hearsay.internal.core.agent;
 
+import java.util.function.Consumer;
+
 import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.receive.Acceptor;
 import io.hearsay.internal.core.receive.AckReceiver;
 import io.hearsay.internal.core.receive.IdRenewal;
+import io.hearsay.internal.core.receive.MessageReceiver;
 import io.hearsay.internal.core.receive.OriginGate;
 import io.hearsay.internal.core.receive.PacketDispatcher;
 import io.hearsay.internal.core.receive.PacketReceiver;
+import io.hearsay.internal.core.receive.ProbeReceiver;
 import io.hearsay.internal.core.receive.Rejections;
 import io.hearsay.internal.core.receive.Releaser;
+import io.hearsay.internal.core.receive.RequestReceiver;
+import io.hearsay.internal.core.receive.StatusReceiver;
 import io.hearsay.internal.core.receive.StreamLeases;
 import io.hearsay.internal.core.receive.SyncReceiver;
+import io.hearsay.internal.core.receive.SyncReplier;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.spi.PacketTransport;
 
@@ -34,36 +42,59 @@ final class ReceiveWiring
         final MembershipWiring membership,
         final long clockOffsetUs)
     {
+        final Consumer<Origin> onRenewal = previous ->
+        {
+            pull.lifecycle.onRenewal();
+            push.streams.onRenewal();
+            pull.advertiser.advertise(previous.index());
+        };
         idRenewal = new IdRenewal(
-            node.clock, node.localNode, node.store.origins(), node.peers, node.sender, node.random, node.counters,
-            node.errorHandler, push.streams, pull.lifecycle, pull.advertiser, probes.security, transport,
+            node.env, node.localNode, node.store.origins(), node.peers, node.sender, onRenewal, probes.security,
             clockOffsetUs);
         releaser = new Releaser(
-            node.clock, node.store, node.counters, membership.members.list(), node.entryReceiver, membership.tableSync,
+            node.env, node.store, membership.members.list(), node.entryReceiver, membership.tableSync,
             membership.memberSync, pull.responder, pull.ackSender);
         final Acceptor acceptor = new Acceptor(
-            node.clock, node.localNode, node.store, releaser, node.counters, pull.lifecycle, pull.startPositions,
-            pull.requester, pull.ackSender);
+            node.env, node.localNode, node.store, releaser, pull.lifecycle, pull.startPositions, pull.requester,
+            pull.ackSender);
         originGate = node.authenticator == null ? null : new OriginGate(
-            node.clock, node.localNode, node.store.origins(), node.peers, node.counters, node.authenticator, acceptor,
+            node.env, node.localNode, node.store.origins(), node.peers, node.authenticator, acceptor,
             probes.security::requestCredential);
-        final StreamLeases leases = new StreamLeases(node.clock, node.settings.get(EngineOption.PEER_TIMEOUT));
-        final SyncReceiver syncReceiver = new SyncReceiver(
-            node.clock, node.localNode, node.rtt, node.store.origins(), node.sender, node.table, node.counters,
-            pull.lifecycle, pull.startPositions, pull.requester, pull.syncWriter, membership.tableSync,
-            membership.memberSync, leases,
-            pull.suspicions);
-        final AckReceiver ackReceiver = new AckReceiver(
-            node.clock, node.localNode, node.rtt, node.peers, node.sender, node.settings, node.counters,
-            push.ackWindows, push.streams, probes.pathMtuProber, probes.multicastProber);
-        final PacketDispatcher dispatcher = new PacketDispatcher(
-            node.localNode, node.peers, node.counters, acceptor, originGate, probes.security, pull.ackSender,
-            ackReceiver, syncReceiver, pull.responder, membership.memberSync, leases, push.relay);
-        final Rejections rejections =
-            new Rejections(node.peers, node.counters, node.errorHandler, transport, protection);
+        final Rejections rejections = new Rejections(node.env, node.peers, transport, protection);
         packetReceiver = new PacketReceiver(
-            node.clock, node.localNode, node.store.origins(), node.peers, node.counters, protection, rejections,
-            dispatcher, idRenewal, probes.security, probes.prober,
+            node.env, node.localNode, node.peers, protection, rejections,
+            newDispatcher(node, probes, pull, push, membership, acceptor), idRenewal, probes.security);
+    }
+
+    private PacketDispatcher newDispatcher(
+        final NodeComponents node,
+        final ProbeWiring probes,
+        final PullWiring pull,
+        final PushWiring push,
+        final MembershipWiring membership,
+        final Acceptor acceptor)
+    {
+        final MessageReceiver messageReceiver = new MessageReceiver(
+            node.counters, node.localNode, node.peers, push.relay, pull.ackSender, acceptor, originGate);
+        final ProbeReceiver probeReceiver = new ProbeReceiver(
+            node.clock, node.rtt, node.peers, node.sender, pull.ackSender, probes.prober, probes.multicastProber,
             pull.advertiser);
+        final AckReceiver ackReceiver = new AckReceiver(
+            node.env, node.localNode, node.rtt, node.sender, push.ackWindows, push.streams, probes.pathMtuProber,
+            probeReceiver);
+        final RequestReceiver requestReceiver =
+            new RequestReceiver(node.counters, node.localNode, pull.responder, membership.memberSync);
+
+        final StreamLeases leases = new StreamLeases(node.clock, node.settings.get(EngineOption.PEER_TIMEOUT));
+        final SyncReplier replier =
+            new SyncReplier(node.clock, node.rtt, node.store.origins(), node.sender, node.table, pull.syncWriter);
+        final StatusReceiver statusReceiver = new StatusReceiver(
+            node.clock, node.localNode, pull.lifecycle, pull.startPositions, pull.requester, leases, replier);
+        final SyncReceiver syncReceiver = new SyncReceiver(
+            node.counters, membership.tableSync, membership.memberSync, pull.suspicions, statusReceiver, replier);
+
+        return new PacketDispatcher(
+            messageReceiver, ackReceiver, syncReceiver, requestReceiver, probeReceiver, probes.security,
+            pull.ackSender, leases);
     }
 }

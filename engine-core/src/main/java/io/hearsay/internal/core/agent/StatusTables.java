@@ -3,8 +3,8 @@ package io.hearsay.internal.core.agent;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.counters.CounterTable;
-import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.origin.Origin;
@@ -54,22 +54,21 @@ final class StatusTables
     private int originCount;
 
     StatusTables(
-        final CycleClock clock,
+        final Env env,
         final LocalNode localNode,
         final OriginTable origins,
         final PeerTable peers,
         final PacketSender sender,
-        final EngineCounters counters,
         final PacketTransport transport)
     {
-        this.clock = clock;
+        clock = env.clock();
         this.localNode = localNode;
         this.origins = origins;
         this.peers = peers;
         this.sender = sender;
         this.transport = transport;
-        peerRows = counters.table(CounterScope.PEER);
-        originRows = counters.table(CounterScope.ORIGIN);
+        peerRows = env.counters().table(CounterScope.PEER);
+        originRows = env.counters().table(CounterScope.ORIGIN);
     }
 
     void onCycle()

@@ -1,10 +1,10 @@
 package io.hearsay.internal.core.clients;
 
 import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterTable;
 import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.origin.Origin;
@@ -51,10 +51,9 @@ final class ClientPublication implements ControlledMessageHandler
     private long publishBackPressured;
 
     ClientPublication(
+        final Env env,
         final LocalNode localNode,
         final Topology topology,
-        final Settings settings,
-        final EngineCounters counters,
         final Publisher publisher,
         final ClientPort port,
         final RingReader reader,
@@ -62,13 +61,13 @@ final class ClientPublication implements ControlledMessageHandler
     {
         this.localNode = localNode;
         this.topology = topology;
-        this.counters = counters;
+        counters = env.counters();
         this.publisher = publisher;
         this.port = port;
         this.reader = reader;
         this.receipts = receipts;
         fragmented = publisher.newFragmentedPublication(() -> reader.unread() == 0 || reader.isClaimOpen());
-        publishLimit = settings.getInt(EngineOption.PUBLISH_LIMIT);
+        publishLimit = env.settings().getInt(EngineOption.PUBLISH_LIMIT);
     }
 
     FragmentedPublication fragmented()

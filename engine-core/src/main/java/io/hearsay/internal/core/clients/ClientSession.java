@@ -4,19 +4,19 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.counters.CounterTable;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.node.Topology;
-import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.push.FragmentedPublication;
 import io.hearsay.internal.core.push.Publisher;
+import io.hearsay.internal.core.reliability.BroadcastStream;
 import io.hearsay.internal.core.rings.RingReader;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.spi.MessageJournal;
@@ -49,7 +49,7 @@ final class ClientSession
     private final MessageStore store;
     private final MessageLog log;
     private final MessageJournal journal;
-    private final PeerTable peers;
+    private final BroadcastStream broadcast;
     private final EngineCounters counters;
     private final ErrorHandler errorHandler;
     private final ClientPort port;
@@ -83,39 +83,34 @@ final class ClientSession
     private long deliveryBackPressured;
 
     ClientSession(
-        final CycleClock clock,
+        final Env env,
         final LocalNode localNode,
         final Topology topology,
         final MessageStore store,
-        final PeerTable peers,
-        final Settings settings,
-        final EngineCounters counters,
-        final ErrorHandler errorHandler,
         final Publisher publisher,
         final JournalCursor journalCursor,
         final MemberSource members,
         final ClientPort port)
     {
-        this.clock = clock;
+        clock = env.clock();
         this.store = store;
         this.log = store.log();
         this.journal = store.journal();
-        this.peers = peers;
-        this.counters = counters;
-        this.errorHandler = errorHandler;
+        counters = env.counters();
+        errorHandler = env.errorHandler();
         this.port = port;
         this.journalCursor = journalCursor;
-        claimTimeoutNs = settings.get(EngineOption.CLIENT_LIVENESS_TIMEOUT);
+        claimTimeoutNs = env.settings().get(EngineOption.CLIENT_LIVENESS_TIMEOUT);
         stall = new StallDetector(claimTimeoutNs, log.capacity());
         reader = new RingReader(port.publication());
-        claim = new OpenClaim(clock, reader);
-        receipts = new ReceiptMarks(publisher.streams().broadcast(), port);
-        publication = new ClientPublication(
-            localNode, topology, settings, counters, publisher, port, reader, receipts);
+        claim = new OpenClaim(env.clock(), reader);
+        broadcast = publisher.streams().broadcast();
+        receipts = new ReceiptMarks(broadcast, port);
+        publication = new ClientPublication(env, localNode, topology, publisher, port, reader, receipts);
         final TopicFilter topics = new TopicFilter(port.topics());
         followsJournal = port.replays() && !topics.isEmpty();
         ring = topics.isEmpty() ? null : new DeliveryRing(port.delivery());
-        delivery = ring == null ? null : new Delivery(clock, log, counters, port, ring, members, topics);
+        delivery = ring == null ? null : new Delivery(env, log, port, ring, members, topics);
     }
 
     long id()
@@ -450,7 +445,7 @@ final class ClientSession
             // If the engine is shutting down, delay closing this client for as long as peers may still acknowledge the
             // client's messages.
             final boolean isWaiting = detachReason == ClientPort.CLOSED_BY_ENGINE && receipts.hasPending() &&
-                peers.livePeerCount() > 0;
+                !broadcast.members().isEmpty();
             isPublished = !isWaiting;
             closeReason = isWaiting || finalDelivery != null ? OPEN : detachReason;
             return 0;

@@ -3,17 +3,14 @@ package io.hearsay.internal.core.clients;
 import java.util.ArrayList;
 
 import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.config.Settings;
-import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.node.Topology;
-import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.push.Publisher;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.spi.MessageJournal;
-import org.agrona.ErrorHandler;
 
 /**
  * Manages the sessions of up to {@code maxClients} clients. Publication rings are drained round-robin, so that no
@@ -23,15 +20,11 @@ public final class ClientSessions
 {
     private static final int STATUS_ROWS_PER_UPDATE = 4;
 
-    private final CycleClock clock;
+    private final Env env;
     private final LocalNode localNode;
     private final Topology topology;
     private final MessageStore store;
     private final MessageJournal journal;
-    private final PeerTable peers;
-    private final Settings settings;
-    private final EngineCounters counters;
-    private final ErrorHandler errorHandler;
     private final Publisher publisher;
     private final MemberSource members;
 
@@ -43,31 +36,23 @@ public final class ClientSessions
     private int statusIndex;
 
     public ClientSessions(
-        final CycleClock clock,
+        final Env env,
         final LocalNode localNode,
         final Topology topology,
         final MessageStore store,
-        final PeerTable peers,
-        final Settings settings,
-        final EngineCounters counters,
-        final ErrorHandler errorHandler,
         final Publisher publisher,
         final JournalCursor journalCursor,
         final MemberSource members)
     {
-        this.clock = clock;
+        this.env = env;
         this.localNode = localNode;
         this.topology = topology;
         this.store = store;
         this.journal = store.journal();
-        this.peers = peers;
-        this.settings = settings;
-        this.counters = counters;
-        this.errorHandler = errorHandler;
         this.publisher = publisher;
         this.members = members;
         this.journalCursor = journalCursor;
-        maxClients = settings.getInt(EngineOption.MAX_CLIENTS);
+        maxClients = env.settings().getInt(EngineOption.MAX_CLIENTS);
     }
 
     public int count()
@@ -102,8 +87,7 @@ public final class ClientSessions
     private ClientSession add(final ClientPort port)
     {
         final ClientSession session = new ClientSession(
-            clock, localNode, topology, store, peers, settings, counters, errorHandler, publisher,
-            journalCursor, members, port);
+            env, localNode, topology, store, publisher, journalCursor, members, port);
         // The client may be one that was evicted. Its new messages must not overtake those in its previous session.
         session.publishAfter(sessions.stream().filter(ClientSession::isEvicted).toList());
         sessions.add(session);

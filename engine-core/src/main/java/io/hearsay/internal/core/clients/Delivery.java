@@ -2,11 +2,10 @@ package io.hearsay.internal.core.clients;
 
 import java.util.ArrayDeque;
 
-import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.log.LogCursor;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
-import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.wire.BatchFlyweight;
@@ -45,9 +44,8 @@ final class Delivery
     private int deliveredCount;
 
     Delivery(
-        final CycleClock clock,
+        final Env env,
         final MessageLog log,
-        final EngineCounters counters,
         final ClientPort port,
         final DeliveryRing ring,
         final MemberSource members,
@@ -63,8 +61,8 @@ final class Delivery
         followsJournal = port.replays();
         attachedAt = log.head();
         start = port.fromRetained() && !followsJournal ? log.tail() : attachedAt;
-        missed = new MissedMessages(counters, ring);
-        latency = new DeliveryLatency(clock, log, counters);
+        missed = new MissedMessages(env.counters(), ring);
+        latency = new DeliveryLatency(env, log);
         cursor = port.isObserver() ? new LogCursor(this::onUnreadEvicted) : new LogCursor();
         log.add(cursor, start);
         writeSnapshot(); // The client's first poll returns the members.

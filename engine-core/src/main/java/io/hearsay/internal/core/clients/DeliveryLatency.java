@@ -5,6 +5,7 @@ import io.hearsay.internal.core.counters.LatencyDescriptor;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 
 /**
  * Records the time from publication to delivery in the latency histogram.
@@ -15,11 +16,11 @@ final class DeliveryLatency
     private final MessageLog log;
     private final EngineCounters counters;
 
-    DeliveryLatency(final CycleClock clock, final MessageLog log, final EngineCounters counters)
+    DeliveryLatency(final Env env, final MessageLog log)
     {
-        this.clock = clock;
+        clock = env.clock();
         this.log = log;
-        this.counters = counters;
+        counters = env.counters();
     }
 
     /**

@@ -1,13 +1,13 @@
 package io.hearsay.internal.core.clients;
 
 import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.log.LogCursor;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.spi.MessageJournal;
@@ -44,19 +44,15 @@ public final class JournalCursor
     private boolean isSuspended;
     private long skippedCount;
 
-    public JournalCursor(
-        final CycleClock clock,
-        final MessageStore store,
-        final Settings settings,
-        final EngineCounters counters)
+    public JournalCursor(final Env env, final MessageStore store)
     {
-        this.clock = clock;
+        clock = env.clock();
         this.store = store;
         this.log = store.log();
         this.journal = store.journal();
-        this.counters = counters;
-        stall = new StallDetector(settings.get(EngineOption.CLIENT_LIVENESS_TIMEOUT), log.capacity());
-        skippedStreams = new SkippedStreams(journal, settings.getInt(EngineOption.ORIGIN_TOMBSTONES));
+        counters = env.counters();
+        stall = new StallDetector(env.settings().get(EngineOption.CLIENT_LIVENESS_TIMEOUT), log.capacity());
+        skippedStreams = new SkippedStreams(journal, env.settings().getInt(EngineOption.ORIGIN_TOMBSTONES));
         log.add(cursor, log.head());
     }
 

@@ -1,13 +1,14 @@
 package io.hearsay.internal.core.handshake;
 
+import java.nio.ByteBuffer;
+import java.util.random.RandomGenerator;
+
 import io.hearsay.internal.core.ids.Sha256Digest;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.wire.ControlFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
-
-import java.nio.ByteBuffer;
-import java.util.random.RandomGenerator;
 
 /** Sends control messages in fragments. The caller retransmits whole messages. */
 final class ControlSender
@@ -16,11 +17,11 @@ final class ControlSender
     private final PacketSender sender;
     private final RandomGenerator random;
 
-    ControlSender(final CycleClock clock, final PacketSender sender, final RandomGenerator random)
+    ControlSender(final Env env, final PacketSender sender)
     {
-        this.clock = clock;
+        clock = env.clock();
         this.sender = sender;
-        this.random = random;
+        random = env.random();
     }
 
     static long idOf(final byte[] message)

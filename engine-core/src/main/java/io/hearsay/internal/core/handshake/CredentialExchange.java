@@ -1,9 +1,13 @@
 package io.hearsay.internal.core.handshake;
 
+import java.nio.ByteBuffer;
+import java.util.random.RandomGenerator;
+
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.ids.SecretHash;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
@@ -12,9 +16,6 @@ import io.hearsay.internal.core.wire.ControlFlyweight;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.LongHashSet;
-
-import java.nio.ByteBuffer;
-import java.util.random.RandomGenerator;
 
 /**
  * Exchanges CRLs and the credentials of third nodes with peers. The exchange uses neither the message log nor the
@@ -50,19 +51,14 @@ public final class CredentialExchange
     private int livePeerCount;
 
     public CredentialExchange(
-        final CycleClock clock,
-        final PeerTable peers,
-        final PacketSender packetSender,
-        final Credentials credentials,
-        final RandomGenerator random,
-        final EngineCounters counters)
+        final Env env, final PeerTable peers, final PacketSender packetSender, final Credentials credentials)
     {
-        this.clock = clock;
+        clock = env.clock();
         this.peers = peers;
         this.credentials = credentials;
-        this.random = random;
-        this.counters = counters;
-        sender = new ControlSender(clock, packetSender, random);
+        random = env.random();
+        counters = env.counters();
+        sender = new ControlSender(env, packetSender);
         assembler = new ControlAssembler(() -> onResult(false));
     }
 

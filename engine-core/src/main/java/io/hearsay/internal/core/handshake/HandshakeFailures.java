@@ -1,14 +1,15 @@
 package io.hearsay.internal.core.handshake;
 
+import java.util.HashSet;
+import java.util.Set;
+
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.PacketTransport;
 import org.agrona.ErrorHandler;
-
-import java.util.HashSet;
-import java.util.Set;
 
 /** Counts failed handshakes, and reports each reason once per address and hour. */
 final class HandshakeFailures
@@ -27,17 +28,12 @@ final class HandshakeFailures
     private int unlistedCount;
     private long periodStartNs;
 
-    HandshakeFailures(
-        final CycleClock clock,
-        final PeerTable peers,
-        final EngineCounters counters,
-        final ErrorHandler errorHandler,
-        final PacketTransport transport)
+    HandshakeFailures(final Env env, final PeerTable peers, final PacketTransport transport)
     {
-        this.clock = clock;
+        clock = env.clock();
         this.peers = peers;
-        this.counters = counters;
-        this.errorHandler = errorHandler;
+        counters = env.counters();
+        errorHandler = env.errorHandler();
         this.transport = transport;
     }
 

@@ -1,18 +1,19 @@
 package io.hearsay.internal.core.handshake;
 
+import java.nio.ByteBuffer;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.Credentials;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.wire.ControlFlyweight;
 import org.agrona.collections.IntHashSet;
-
-import java.nio.ByteBuffer;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
-import java.util.Map;
 
 /**
  * Responds to handshake requests that are signed by an admitted node. A request is processed only once. Its
@@ -47,22 +48,21 @@ final class HandshakeResponder
     }
 
     HandshakeResponder(
-        final CycleClock clock,
+        final Env env,
         final PeerTable peers,
         final Credentials credentials,
         final ControlSender sender,
         final HandshakeFailures failures,
         final PacketTransport transport,
-        final long maxClockSkewNs,
-        final EngineCounters counters)
+        final long maxClockSkewNs)
     {
-        this.clock = clock;
+        clock = env.clock();
         this.peers = peers;
         this.credentials = credentials;
         this.sender = sender;
         this.failures = failures;
         this.transport = transport;
-        this.counters = counters;
+        counters = env.counters();
         retentionNs = 2 * maxClockSkewNs;
     }
 

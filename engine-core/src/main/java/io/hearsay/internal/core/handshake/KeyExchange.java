@@ -1,10 +1,15 @@
 package io.hearsay.internal.core.handshake;
 
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.LongConsumer;
+
 import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.peer.Peer;
@@ -13,15 +18,8 @@ import io.hearsay.internal.core.spi.Credentials;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.wire.ControlFlyweight;
 import org.agrona.DirectBuffer;
-import org.agrona.ErrorHandler;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.collections.Long2ObjectHashMap;
-
-import java.nio.ByteBuffer;
-import java.util.Arrays;
-import java.util.List;
-import java.util.function.LongConsumer;
-import java.util.random.RandomGenerator;
 
 /**
  * Establishes sessions with other nodes in a cluster with certificates. The initiator retransmits its request until it
@@ -90,29 +88,24 @@ public final class KeyExchange
     }
 
     public KeyExchange(
-        final CycleClock clock,
+        final Env env,
         final LocalNode localNode,
         final PeerTable peers,
         final PacketSender packetSender,
         final Credentials credentials,
-        final RandomGenerator random,
-        final Settings settings,
-        final EngineCounters counters,
-        final ErrorHandler errorHandler,
         final PacketTransport transport)
     {
-        this.clock = clock;
+        clock = env.clock();
         this.localNode = localNode;
         this.peers = peers;
         this.credentials = credentials;
-        this.counters = counters;
+        counters = env.counters();
         this.transport = transport;
-        final long maxClockSkewNs = settings.get(EngineOption.MAX_CLOCK_SKEW);
+        final long maxClockSkewNs = env.settings().get(EngineOption.MAX_CLOCK_SKEW);
         maxRequestAgeNs = Math.min(MAX_REQUEST_AGE_NS, maxClockSkewNs / 2);
-        sender = new ControlSender(clock, packetSender, random);
-        failures = new HandshakeFailures(clock, peers, counters, errorHandler, transport);
-        responder = new HandshakeResponder(
-            clock, peers, credentials, sender, failures, transport, maxClockSkewNs, counters);
+        sender = new ControlSender(env, packetSender);
+        failures = new HandshakeFailures(env, peers, transport);
+        responder = new HandshakeResponder(env, peers, credentials, sender, failures, transport, maxClockSkewNs);
         knownFragments = new ControlAssembler(failures::count);
         unknownFragments = new ControlAssembler(failures::count);
     }

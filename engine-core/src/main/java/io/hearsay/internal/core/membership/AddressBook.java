@@ -8,10 +8,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.peer.PeerTable;
@@ -69,23 +69,20 @@ public final class AddressBook
     private volatile boolean areAllApplied;
 
     public AddressBook(
-        final CycleClock clock,
+        final Env env,
         final LocalNode localNode,
         final PeerTable peers,
-        final Settings settings,
-        final EngineCounters counters,
-        final ErrorHandler errorHandler,
         final PacketTransport transport,
         final Members members)
     {
-        this.clock = clock;
+        clock = env.clock();
         this.localNode = localNode;
         this.peers = peers;
-        this.counters = counters;
-        this.errorHandler = errorHandler;
+        counters = env.counters();
+        errorHandler = env.errorHandler();
         this.members = members;
         this.transport = transport;
-        rotationIntervalNs = PROBES_PER_ROTATION * settings.get(EngineOption.PROBE_INTERVAL);
+        rotationIntervalNs = PROBES_PER_ROTATION * env.settings().get(EngineOption.PROBE_INTERVAL);
     }
 
     /**

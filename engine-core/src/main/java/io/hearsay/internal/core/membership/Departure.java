@@ -2,10 +2,10 @@ package io.hearsay.internal.core.membership;
 
 import io.hearsay.internal.core.clients.ClientSessions;
 import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
@@ -52,24 +52,22 @@ public final class Departure
     private int nextAddress;
 
     public Departure(
-        final CycleClock clock,
+        final Env env,
         final PeerTable peers,
         final PacketSender sender,
-        final Settings settings,
-        final EngineCounters counters,
         final ClientSessions clients,
         final OutboundStreams streams,
         final AckSender ackSender)
     {
-        this.clock = clock;
+        clock = env.clock();
         this.peers = peers;
         this.sender = sender;
-        this.counters = counters;
+        counters = env.counters();
         this.clients = clients;
         this.streams = streams;
         this.ackSender = ackSender;
-        closeTimeoutNs = settings.get(EngineOption.CLOSE_TIMEOUT);
-        ackTimeoutNs = settings.get(EngineOption.ACK_TIMEOUT);
+        closeTimeoutNs = env.settings().get(EngineOption.CLOSE_TIMEOUT);
+        ackTimeoutNs = env.settings().get(EngineOption.ACK_TIMEOUT);
     }
 
     public void begin()

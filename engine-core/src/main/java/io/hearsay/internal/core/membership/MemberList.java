@@ -12,10 +12,10 @@ import java.util.stream.Stream;
 import io.hearsay.internal.core.clients.MemberChange;
 import io.hearsay.internal.core.clients.MemberSource;
 import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.origin.Origin;
@@ -58,20 +58,19 @@ public final class MemberList implements MemberSource
     private boolean isLeaving;
 
     MemberList(
-        final CycleClock clock,
+        final Env env,
         final LocalNode localNode,
         final MessageStore store,
         final PeerTable peers,
-        final Settings settings,
         final Members members)
     {
-        this.clock = clock;
+        clock = env.clock();
         this.localNode = localNode;
         this.store = store;
         this.peers = peers;
         this.members = members;
-        entryTimeoutNs = settings.get(EngineOption.ACK_TIMEOUT);
-        peerTimeoutNs = settings.get(EngineOption.PEER_TIMEOUT);
+        entryTimeoutNs = env.settings().get(EngineOption.ACK_TIMEOUT);
+        peerTimeoutNs = env.settings().get(EngineOption.PEER_TIMEOUT);
     }
 
     /** Sets the function that requests a node's record from a peer. */

@@ -5,9 +5,9 @@ import java.util.List;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.counters.CounterTable;
-import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.counters.MemberDescriptions;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.table.MemberEntry;
 
 /**
@@ -22,14 +22,13 @@ final class MemberRows
     private final MemberDescriptions descriptions;
     private final long peerTimeoutNs;
 
-    MemberRows(
-        final CycleClock clock, final MemberRegistry registry, final EngineCounters counters, final long peerTimeoutNs)
+    MemberRows(final Env env, final MemberRegistry registry, final long peerTimeoutNs)
     {
-        this.clock = clock;
+        clock = env.clock();
         this.registry = registry;
         this.peerTimeoutNs = peerTimeoutNs;
-        rows = counters.table(CounterScope.MEMBER);
-        descriptions = counters.memberDescriptions();
+        rows = env.counters().table(CounterScope.MEMBER);
+        descriptions = env.counters().memberDescriptions();
     }
 
     void onDescriptionChanged(final KnownMember member)

@@ -6,11 +6,11 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 
 import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.handshake.SecurityPolicy;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.origin.Origin;
@@ -83,30 +83,28 @@ public final class MemberSync
     }
 
     public MemberSync(
-        final CycleClock clock,
+        final Env env,
         final Topology topology,
         final PacketSender sender,
-        final Settings settings,
-        final EngineCounters counters,
         final Members members,
         final Publisher publisher,
         final SecurityPolicy security)
     {
-        this.clock = clock;
+        clock = env.clock();
         this.topology = topology;
         this.sender = sender;
-        this.counters = counters;
+        counters = env.counters();
         this.members = members;
         this.publisher = publisher;
         this.security = security;
         registry = members.registry();
         members.list().recordRequester(this::lookUp);
-        recentlyAbsentNs = 2 * settings.get(EngineOption.PEER_TIMEOUT);
+        recentlyAbsentNs = 2 * env.settings().get(EngineOption.PEER_TIMEOUT);
         reader = new BatchReader(
             MemberRecordFlyweight.HEADER_LENGTH + MemberRecordFlyweight.MAX_DESCRIPTION_LENGTH,
-            clock::nowNs,
+            env.clock()::nowNs,
             this::onRecord,
-            (stream, first, last) -> counters.increment(CounterDescriptor.MEMBER_RECORDS_REJECTED));
+            (stream, first, last) -> env.counters().increment(CounterDescriptor.MEMBER_RECORDS_REJECTED));
     }
 
     /** Writes the digest of the current members as a range, which also shows whether any former members are known. */

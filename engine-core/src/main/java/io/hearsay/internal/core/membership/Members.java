@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 
 import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.handshake.SecurityPolicy;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.peer.MemberRing;
@@ -23,7 +23,6 @@ import io.hearsay.internal.core.push.Outbox;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.table.MemberEntry;
-import org.agrona.ErrorHandler;
 
 /**
  * Maintains the list of cluster members from their records and the verdicts of the failure detector.
@@ -87,31 +86,28 @@ public final class Members
     private int uncheckedCount;
 
     public Members(
-        final CycleClock clock,
+        final Env env,
         final LocalNode localNode,
         final PeerTable peers,
         final SecurityPolicy security,
-        final Settings settings,
-        final EngineCounters counters,
-        final ErrorHandler errorHandler,
         final PacketTransport transport,
         final Outbox outbox,
         final MessageStore store,
         final MemberEntry self)
     {
-        this.clock = clock;
+        clock = env.clock();
         this.localNode = localNode;
         this.peers = peers;
         this.security = security;
-        this.counters = counters;
-        this.sharedOptions = new SharedOptions(settings, errorHandler);
+        counters = env.counters();
+        this.sharedOptions = new SharedOptions(env.settings(), env.errorHandler());
         this.transport = transport;
-        list = new MemberList(clock, localNode, store, peers, settings, this);
-        peerTimeoutNs = settings.get(EngineOption.PEER_TIMEOUT);
-        rows = new MemberRows(clock, registry, counters, peerTimeoutNs);
+        list = new MemberList(env, localNode, store, peers, this);
+        peerTimeoutNs = env.settings().get(EngineOption.PEER_TIMEOUT);
+        rows = new MemberRows(env, registry, peerTimeoutNs);
         addresses = new MemberAddresses(
-            localNode, peers, transport, registry, this::hasLeft, settings.getInt(EngineOption.MAX_PEERS));
-        announcer = new MemberAnnouncer(clock, localNode, outbox, security, sharedOptions.addTo(self));
+            localNode, peers, transport, registry, this::hasLeft, env.settings().getInt(EngineOption.MAX_PEERS));
+        announcer = new MemberAnnouncer(env.clock(), localNode, outbox, security, sharedOptions.addTo(self));
         peers.failureListener(this::onFailed);
     }
 

@@ -4,7 +4,6 @@ import java.util.Arrays;
 import java.util.function.LongPredicate;
 
 import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.log.EvictionHandler;
@@ -56,22 +55,18 @@ public final class MessageStore implements EvictionHandler
     private long evictionScanNs = Long.MIN_VALUE;
     private final int[] visitsLeft = new int[Spared.values().length];
 
-    public MessageStore(
-        final CycleClock clock,
-        final MessageJournal journal,
-        final Settings settings,
-        final EngineCounters counters,
-        final UnsafeBuffer logMemory)
+    public MessageStore(final Env env, final MessageJournal journal, final UnsafeBuffer logMemory)
     {
-        this.clock = clock;
+        clock = env.clock();
         this.journal = journal;
-        this.counters = counters;
-        final int logLength = settings.getInt(EngineOption.LOG_LENGTH);
-        final int maxOrigins = settings.getInt(EngineOption.MAX_ORIGINS);
+        counters = env.counters();
+        final int logLength = env.settings().getInt(EngineOption.LOG_LENGTH);
+        final int maxOrigins = env.settings().getInt(EngineOption.MAX_ORIGINS);
         log = logMemory == null ?
             new MessageLog(logLength, this) : new MessageLog(requireLength(logMemory, logLength), this);
         index = new RetainedIndex(RetainedIndex.pageCount(logLength, maxOrigins));
-        origins = new OriginTable(maxOrigins, settings.getInt(EngineOption.ORIGIN_TOMBSTONES), journal != null, index);
+        origins =
+            new OriginTable(maxOrigins, env.settings().getInt(EngineOption.ORIGIN_TOMBSTONES), journal != null, index);
         ranges = new RetainedRanges(index, journal);
         budget = new LogBudget(log);
     }

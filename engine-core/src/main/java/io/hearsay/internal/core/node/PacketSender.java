@@ -151,6 +151,12 @@ public final class PacketSender
         return pairwise == null ? 0 : pairwise.macsLength();
     }
 
+    /** Returns an address as text for a log message. */
+    public String describe(final int address)
+    {
+        return transport.describe(address);
+    }
+
     public int maxDatagramLength()
     {
         return maxDatagramLength;

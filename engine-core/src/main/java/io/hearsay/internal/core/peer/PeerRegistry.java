@@ -29,7 +29,7 @@ final class PeerRegistry
     private final LocalAddresses localAddresses;
     private final FailureDetector<Peer> detector;
     private final ProbeSchedule probes;
-    private final OpenProbes openProbes;
+    private final OpenProbes openProbes = new OpenProbes();
     private final EngineCounters counters;
     private final SentPackets sentPackets;
     private final Consumer<Peer> removalHandler;
@@ -51,20 +51,23 @@ final class PeerRegistry
         final LocalAddresses localAddresses,
         final FailureDetector<Peer> detector,
         final ProbeSchedule probes,
-        final OpenProbes openProbes,
         final EngineCounters counters,
         final SentPackets sentPackets,
-                final Consumer<Peer> removalHandler)
+        final Consumer<Peer> removalHandler)
     {
         this.transport = transport;
         this.addresses = addresses;
         this.localAddresses = localAddresses;
         this.detector = detector;
         this.probes = probes;
-        this.openProbes = openProbes;
         this.counters = counters;
         this.sentPackets = sentPackets;
         this.removalHandler = removalHandler;
+    }
+
+    OpenProbes openProbes()
+    {
+        return openProbes;
     }
 
     Peer find(final long id)

@@ -49,7 +49,7 @@ public final class PeerTable
     private final PeerRegistry registry;
     private final DiscoveredAddresses discovery;
     private final MemberRing ring = new MemberRing();
-    private final OpenProbes openProbes = new OpenProbes();
+    private final OpenProbes openProbes;
     private final IdlePeerReaper idlePeerReaper;
     private final SentPackets sentPackets;
     private final int maxPeers;
@@ -77,7 +77,8 @@ public final class PeerTable
         probes = new ProbeSchedule(addresses, localAddresses, detector, settings);
         sentPackets = new SentPackets(PACKETS_PER_ACK_WINDOW * settings.getInt(EngineOption.ACK_WINDOWS) + MIN_PACKETS);
         registry = new PeerRegistry(
-            transport, addresses, localAddresses, detector, probes, openProbes, counters, sentPackets, this::onRemoved);
+            transport, addresses, localAddresses, detector, probes, counters, sentPackets, this::onRemoved);
+        openProbes = registry.openProbes();
         discovery = new DiscoveredAddresses(addresses, localAddresses, registry, probes, counters, maxPeers);
         idlePeerReaper = new IdlePeerReaper(addresses, registry, detector, counters, settings.get(PEER_TIMEOUT));
     }

@@ -1,8 +1,8 @@
 package io.hearsay.internal.core.probe;
 
 import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.peer.Peer;
@@ -33,22 +33,21 @@ public final class MulticastProber
     private int peerCount;
 
     public MulticastProber(
-        final CycleClock clock,
+        final Env env,
         final Topology topology,
         final PeerTable peers,
         final PacketSender sender,
-        final Settings settings,
         final Prober prober,
         final boolean hasMulticast)
     {
-        this.clock = clock;
+        clock = env.clock();
         this.topology = topology;
         this.peers = peers;
         this.sender = sender;
         this.prober = prober;
         this.hasMulticast = hasMulticast;
-        minIntervalNs = Math.min(MAX_INTERVAL_NS, settings.get(EngineOption.PROBE_INTERVAL));
-        nextNs = clock.nowNs();
+        minIntervalNs = Math.min(MAX_INTERVAL_NS, env.settings().get(EngineOption.PROBE_INTERVAL));
+        nextNs = env.clock().nowNs();
     }
 
     public int onCycle()

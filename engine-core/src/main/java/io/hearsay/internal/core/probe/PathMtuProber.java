@@ -3,8 +3,8 @@ package io.hearsay.internal.core.probe;
 import java.util.ArrayList;
 
 import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.peer.PathMtu;
 import io.hearsay.internal.core.peer.Peer;
@@ -46,21 +46,19 @@ public final class PathMtuProber
     private int lapShortest;
 
     public PathMtuProber(
-        final CycleClock clock,
+        final Env env,
         final PeerTable peers,
         final PacketSender sender,
-        final Settings settings,
-        final ErrorHandler errorHandler,
         final PacketTransport transport,
         final Prober prober)
     {
-        this.clock = clock;
+        clock = env.clock();
         this.peers = peers;
         this.sender = sender;
-        this.errorHandler = errorHandler;
+        errorHandler = env.errorHandler();
         this.transport = transport;
         this.prober = prober;
-        ackTimeoutNs = settings.get(EngineOption.ACK_TIMEOUT);
+        ackTimeoutNs = env.settings().get(EngineOption.ACK_TIMEOUT);
         beginLap();
     }
 

@@ -4,6 +4,7 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.handshake.SecurityPolicy;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
@@ -20,17 +21,12 @@ public final class Prober
     private final EngineCounters counters;
     private final SecurityPolicy security;
 
-    public Prober(
-        final CycleClock clock,
-        final PeerTable peers,
-        final PacketSender sender,
-        final EngineCounters counters,
-        final SecurityPolicy security)
+    public Prober(final Env env, final PeerTable peers, final PacketSender sender, final SecurityPolicy security)
     {
-        this.clock = clock;
+        clock = env.clock();
         this.peers = peers;
         this.sender = sender;
-        this.counters = counters;
+        counters = env.counters();
         this.security = security;
     }
 

@@ -5,6 +5,7 @@ import java.util.BitSet;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.node.RttStats;
 import io.hearsay.internal.core.node.Topology;
@@ -36,21 +37,20 @@ public final class Advertiser
     private long dueNs;
 
     public Advertiser(
-        final CycleClock clock,
+        final Env env,
         final Topology topology,
         final RttStats rtt,
         final OriginTable origins,
         final PeerTable peers,
         final PacketSender sender,
-        final EngineCounters counters,
         final SyncWriter writer)
     {
-        this.clock = clock;
+        clock = env.clock();
         this.rtt = rtt;
         this.origins = origins;
         this.peers = peers;
         this.sender = sender;
-        this.counters = counters;
+        counters = env.counters();
         this.writer = writer;
         targets = new int[topology.fanout()];
     }
@@ -59,6 +59,19 @@ public final class Advertiser
     public void advertise(final int originIndex)
     {
         pending.set(originIndex);
+    }
+
+    /**
+     * Starts advertising a departed publisher's messages to peers. The publisher can no longer retransmit, so peers
+     * that missed a message must fetch it from the remaining nodes.
+     */
+    public void onPublisherLeft(final long originId)
+    {
+        final Origin origin = origins.find(originId);
+        if (origin != null)
+        {
+            advertise(origin.index());
+        }
     }
 
     public int onCycle()

@@ -1,10 +1,10 @@
 package io.hearsay.internal.core.pull;
 
 import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.spi.MessageJournal;
@@ -74,20 +74,15 @@ final class JournalResponder implements MessageJournal.ReadHandler
     private Read inPacket;
 
     JournalResponder(
-        final CycleClock clock,
-        final MessageJournal journal,
-        final PacketSender sender,
-        final Settings settings,
-        final EngineCounters counters,
-        final ResponseWriter writer)
+        final Env env, final MessageJournal journal, final PacketSender sender, final ResponseWriter writer)
     {
-        this.clock = clock;
+        clock = env.clock();
         this.journal = journal;
         this.sender = sender;
-        this.counters = counters;
+        counters = env.counters();
         this.writer = writer;
-        readTimeoutNs = settings.get(EngineOption.GAP_TIMEOUT) / READ_TIMEOUTS_PER_GAP_TIMEOUT;
-        progressNs = clock.nowNs();
+        readTimeoutNs = env.settings().get(EngineOption.GAP_TIMEOUT) / READ_TIMEOUTS_PER_GAP_TIMEOUT;
+        progressNs = env.clock().nowNs();
     }
 
     /**

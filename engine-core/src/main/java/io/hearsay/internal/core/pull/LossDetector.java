@@ -1,11 +1,11 @@
 package io.hearsay.internal.core.pull;
 
 import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.peer.PeerTable;
@@ -46,21 +46,15 @@ final class LossDetector
     /** True if an advertised hole has timed out, so that advertisements do not delay the other overdue holes. */
     private boolean isAdvertisingFutile;
 
-    LossDetector(
-        final CycleClock clock,
-        final MessageStore store,
-        final PeerTable peers,
-        final Settings settings,
-        final EngineCounters counters,
-        final Availability availability)
+    LossDetector(final Env env, final MessageStore store, final PeerTable peers, final Availability availability)
     {
-        this.clock = clock;
+        clock = env.clock();
         this.store = store;
         this.peers = peers;
-        this.counters = counters;
+        counters = env.counters();
         this.availability = availability;
-        gapTimeoutNs = settings.get(EngineOption.GAP_TIMEOUT);
-        graceNs = Math.min(gapTimeoutNs, settings.get(EngineOption.PROBE_INTERVAL));
+        gapTimeoutNs = env.settings().get(EngineOption.GAP_TIMEOUT);
+        graceNs = Math.min(gapTimeoutNs, env.settings().get(EngineOption.PROBE_INTERVAL));
     }
 
     /** Restarts the timeout, because the stream has advanced or this node was unable to request messages. */

@@ -3,8 +3,8 @@ package io.hearsay.internal.core.pull;
 import java.util.ArrayList;
 
 import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.origin.Origin;
@@ -30,14 +30,13 @@ public final class OriginLifecycle
     private int next;
     private long scannedNs;
 
-    public OriginLifecycle(
-        final CycleClock clock, final LocalNode localNode, final MessageStore store, final Settings settings)
+    public OriginLifecycle(final Env env, final LocalNode localNode, final MessageStore store)
     {
-        this.clock = clock;
+        clock = env.clock();
         this.localNode = localNode;
         this.store = store;
         origins = store.origins();
-        originLingerNs = settings.get(EngineOption.ORIGIN_LINGER);
+        originLingerNs = env.settings().get(EngineOption.ORIGIN_LINGER);
     }
 
     public void addHandler(final OriginHandler handler)

@@ -1,14 +1,13 @@
 package io.hearsay.internal.core.pull;
 
 import java.util.function.Predicate;
-import java.util.random.RandomGenerator;
 
 import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.origin.Origin;
@@ -69,30 +68,27 @@ public final class PeriodicSync
     private int quietCount;
 
     public PeriodicSync(
-        final CycleClock clock,
+        final Env env,
         final MessageStore store,
         final PeerTable peers,
         final PacketSender sender,
         final TableReplica table,
-        final RandomGenerator random,
-        final Settings settings,
-        final EngineCounters counters,
         final SyncWriter writer,
         final long startNs)
     {
-        this.clock = clock;
+        clock = env.clock();
         origins = store.origins();
         log = store.log();
         this.peers = peers;
         this.sender = sender;
         this.table = table;
-        this.counters = counters;
+        counters = env.counters();
         this.writer = writer;
-        intervalNs = settings.get(EngineOption.SYNC_INTERVAL);
+        intervalNs = env.settings().get(EngineOption.SYNC_INTERVAL);
         quietIntervalNs = Math.max(intervalNs, Math.min(QUIET_FACTOR * intervalNs, MAX_QUIET_INTERVAL_NS));
         // A random initial delay prevents nodes that start together from all sending their anti-entropy packets at the
         // same time.
-        dueNs = startNs + 1 + (long)(random.nextDouble() * intervalNs);
+        dueNs = startNs + 1 + (long)(env.random().nextDouble() * intervalNs);
     }
 
     public int onCycle()

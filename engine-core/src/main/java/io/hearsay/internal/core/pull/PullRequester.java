@@ -3,9 +3,8 @@ package io.hearsay.internal.core.pull;
 import java.util.Arrays;
 import java.util.function.Supplier;
 
-import io.hearsay.internal.core.config.Settings;
-import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.node.Topology;
@@ -36,22 +35,20 @@ public final class PullRequester implements OriginHandler
     private StreamRepair[] repairs = new StreamRepair[0];
 
     public PullRequester(
-        final CycleClock clock,
+        final Env env,
         final Topology topology,
         final MessageStore store,
         final PeerTable peers,
         final PacketSender sender,
-        final Settings settings,
-        final EngineCounters counters,
         final AckSender ackSender,
         final Advertiser advertiser)
     {
-        this.clock = clock;
+        clock = env.clock();
         origins = store.origins();
         this.peers = peers;
         this.advertiser = advertiser;
-        final RequestWriter writer = new RequestWriter(clock, peers, sender, counters);
-        factory = () -> new StreamRepair(clock, topology, store, peers, settings, counters, writer, ackSender);
+        final RequestWriter writer = new RequestWriter(env, peers, sender);
+        factory = () -> new StreamRepair(env, topology, store, peers, writer, ackSender);
     }
 
     @Override

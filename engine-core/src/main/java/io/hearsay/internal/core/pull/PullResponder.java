@@ -1,11 +1,11 @@
 package io.hearsay.internal.core.pull;
 
-import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.node.PacketSender;
@@ -56,16 +56,14 @@ public final class PullResponder
     private int next;
 
     public PullResponder(
-        final CycleClock clock,
+        final Env env,
         final LocalNode localNode,
         final MessageStore store,
         final PeerTable peers,
         final PacketSender sender,
-        final Settings settings,
-        final EngineCounters counters,
         final SyncWriter writer)
     {
-        this.clock = clock;
+        clock = env.clock();
         this.localNode = localNode;
         this.log = store.log();
         this.retainedIndex = store.index();
@@ -73,11 +71,10 @@ public final class PullResponder
         this.origins = store.origins();
         this.peers = peers;
         this.sender = sender;
-        this.counters = counters;
+        counters = env.counters();
         this.writer = writer;
-        responseWriter = new ResponseWriter(clock, peers, sender, counters);
-        journalResponder =
-            new JournalResponder(clock, store.journal(), sender, settings, counters, responseWriter);
+        responseWriter = new ResponseWriter(env, peers, sender);
+        journalResponder = new JournalResponder(env, store.journal(), sender, responseWriter);
     }
 
     /**

@@ -3,6 +3,7 @@ package io.hearsay.internal.core.pull;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.peer.Peer;
@@ -30,13 +31,12 @@ final class RequestWriter
     private long wireId;
     private int at;
 
-    RequestWriter(
-        final CycleClock clock, final PeerTable peers, final PacketSender sender, final EngineCounters counters)
+    RequestWriter(final Env env, final PeerTable peers, final PacketSender sender)
     {
-        this.clock = clock;
+        clock = env.clock();
         this.peers = peers;
         this.sender = sender;
-        this.counters = counters;
+        counters = env.counters();
     }
 
     boolean isReady()

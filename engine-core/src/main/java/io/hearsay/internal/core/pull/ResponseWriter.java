@@ -3,6 +3,7 @@ package io.hearsay.internal.core.pull;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
@@ -35,17 +36,13 @@ final class ResponseWriter
     private int capacity;
     private int length;
 
-    ResponseWriter(
-        final CycleClock clock,
-        final PeerTable peers,
-        final PacketSender sender,
-        final EngineCounters counters)
+    ResponseWriter(final Env env, final PeerTable peers, final PacketSender sender)
     {
-        this.clock = clock;
+        clock = env.clock();
         this.peers = peers;
         this.sender = sender;
-        this.counters = counters;
-        unlistedDueNs = clock.nowNs();
+        counters = env.counters();
+        unlistedDueNs = env.clock().nowNs();
     }
 
     /** Returns true if the path's windows and the rate limit allow a response packet to a peer now. */

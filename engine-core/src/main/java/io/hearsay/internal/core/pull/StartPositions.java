@@ -1,11 +1,11 @@
 package io.hearsay.internal.core.pull;
 
 import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.peer.PeerTable;
@@ -40,20 +40,14 @@ public final class StartPositions implements OriginHandler
     private final Int2ObjectHashMap<Pending> pendingByIndex = new Int2ObjectHashMap<>();
     private boolean isRestored;
 
-    public StartPositions(
-        final CycleClock clock,
-        final MessageStore store,
-        final PeerTable peers,
-        final Settings settings,
-        final EngineCounters counters,
-        final AckSender ackSender)
+    public StartPositions(final Env env, final MessageStore store, final PeerTable peers, final AckSender ackSender)
     {
-        this.clock = clock;
+        clock = env.clock();
         this.store = store;
         this.peers = peers;
-        this.counters = counters;
+        counters = env.counters();
         this.ackSender = ackSender;
-        peerTimeoutNs = settings.get(EngineOption.PEER_TIMEOUT);
+        peerTimeoutNs = env.settings().get(EngineOption.PEER_TIMEOUT);
     }
 
     /** Records that this node has restored its positions from a journal. */

@@ -1,12 +1,12 @@
 package io.hearsay.internal.core.pull;
 
 import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.congestion.RttEstimator;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.origin.Origin;
@@ -78,24 +78,22 @@ final class StreamRepair
     private int silentRounds;
 
     StreamRepair(
-        final CycleClock clock,
+        final Env env,
         final Topology topology,
         final MessageStore store,
         final PeerTable peers,
-        final Settings settings,
-        final EngineCounters counters,
         final RequestWriter writer,
         final AckSender ackSender)
     {
-        this.clock = clock;
+        clock = env.clock();
         this.topology = topology;
         this.store = store;
         this.peers = peers;
-        this.counters = counters;
+        counters = env.counters();
         this.writer = writer;
         this.ackSender = ackSender;
-        lossDetector = new LossDetector(clock, store, peers, settings, counters, availability);
-        maxRoundNs = settings.get(EngineOption.ACK_TIMEOUT);
+        lossDetector = new LossDetector(env, store, peers, availability);
+        maxRoundNs = env.settings().get(EngineOption.ACK_TIMEOUT);
         reset();
     }
 

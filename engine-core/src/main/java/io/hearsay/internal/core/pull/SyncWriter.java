@@ -5,6 +5,7 @@ import java.util.function.ObjIntConsumer;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.node.PacketSender;
@@ -38,21 +39,20 @@ public final class SyncWriter
     private int at;
 
     public SyncWriter(
-        final CycleClock clock,
+        final Env env,
         final LocalNode localNode,
         final MessageStore store,
         final PeerTable peers,
         final PacketSender sender,
-        final TableReplica table,
-        final EngineCounters counters)
+        final TableReplica table)
     {
-        this.clock = clock;
+        clock = env.clock();
         this.localNode = localNode;
         this.store = store;
         this.peers = peers;
         this.sender = sender;
         this.table = table;
-        this.counters = counters;
+        counters = env.counters();
         buffer = sender.packet();
     }
 

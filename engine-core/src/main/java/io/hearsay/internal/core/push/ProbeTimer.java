@@ -3,10 +3,10 @@ package io.hearsay.internal.core.push;
 import java.util.ArrayList;
 
 import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.congestion.NetworkPath;
 import io.hearsay.internal.core.congestion.RttEstimator;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.peer.MemberState;
@@ -39,23 +39,22 @@ public final class ProbeTimer
     private int next;
 
     public ProbeTimer(
-        final CycleClock clock,
+        final Env env,
         final Topology topology,
         final PeerTable peers,
         final PacketSender sender,
-        final Settings settings,
         final OutboundStreams streams,
         final SyncWriter writer,
         final RelayControl relayControl)
     {
-        this.clock = clock;
+        clock = env.clock();
         this.topology = topology;
         this.peers = peers;
         this.sender = sender;
         this.streams = streams;
         this.writer = writer;
         this.relayControl = relayControl;
-        ackTimeoutNs = settings.get(EngineOption.ACK_TIMEOUT);
+        ackTimeoutNs = env.settings().get(EngineOption.ACK_TIMEOUT);
     }
 
     public int onCycle()

@@ -8,6 +8,7 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.node.PacketSender;
@@ -54,26 +55,24 @@ public final class Publisher
     private boolean isCongested;
 
     public Publisher(
-        final CycleClock clock,
+        final Env env,
         final LocalNode localNode,
         final MessageStore store,
         final PacketSender sender,
         final TableWriter tableWriter,
         final BroadcastSigner signer,
-        final EngineCounters counters,
         final OutboundStreams streams,
-        final OriginLifecycle lifecycle,
-        final SlowMemberMonitor monitor)
+        final OriginLifecycle lifecycle)
     {
-        this.clock = clock;
+        clock = env.clock();
         this.localNode = localNode;
         this.store = store;
         this.sender = sender;
-        this.counters = counters;
+        counters = env.counters();
         this.streams = streams;
         this.lifecycle = lifecycle;
-        this.monitor = monitor;
-        batch = new LocalBatch(clock, store, sender, signer);
+        monitor = streams.monitor();
+        batch = new LocalBatch(env.clock(), store, sender, signer);
         this.tableWriter = tableWriter;
     }
 

@@ -6,6 +6,7 @@ import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.origin.Origin;
@@ -40,20 +41,19 @@ public final class PushWriter
     private int entriesLength;
 
     public PushWriter(
-        final CycleClock clock,
+        final Env env,
         final Topology topology,
         final MessageLog log,
         final PeerTable peers,
         final PacketSender sender,
-        final EngineCounters counters,
         final AckWindows ackWindows)
     {
-        this.clock = clock;
+        clock = env.clock();
         this.topology = topology;
         this.log = log;
         this.peers = peers;
         this.sender = sender;
-        this.counters = counters;
+        counters = env.counters();
         this.ackWindows = ackWindows;
         targets = new Peer[Topology.MAX_DIRECT_MEMBERS];
     }

@@ -6,6 +6,7 @@ import io.hearsay.internal.core.congestion.NetworkPath;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.origin.Origin;
@@ -66,21 +67,20 @@ public final class Relay
     private long timeoutNs;
 
     public Relay(
-        final CycleClock clock,
+        final Env env,
         final Topology topology,
         final OriginTable origins,
         final PeerTable peers,
         final PacketSender sender,
-        final EngineCounters counters,
         final AckWindows ackWindows)
     {
-        this.clock = clock;
+        clock = env.clock();
         this.topology = topology;
         this.origins = origins;
         this.peers = peers;
         this.ring = peers.ring();
         this.sender = sender;
-        this.counters = counters;
+        counters = env.counters();
         this.ackWindows = ackWindows;
     }
 

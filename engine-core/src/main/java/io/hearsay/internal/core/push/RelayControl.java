@@ -3,9 +3,9 @@ package io.hearsay.internal.core.push;
 import java.util.ArrayList;
 
 import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.congestion.RelayWindow;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.origin.Origin;
@@ -58,23 +58,22 @@ public final class RelayControl
     private Peer limiting;
 
     public RelayControl(
-        final CycleClock clock,
+        final Env env,
         final Topology topology,
         final PeerTable peers,
         final PacketSender sender,
-        final Settings settings,
         final BroadcastStream stream,
         final Relay relay,
         final SlowMemberMonitor monitor)
     {
-        this.clock = clock;
+        clock = env.clock();
         this.topology = topology;
         this.peers = peers;
         this.sender = sender;
         this.stream = stream;
         this.relay = relay;
         this.monitor = monitor;
-        ackTimeoutNs = settings.get(EngineOption.ACK_TIMEOUT);
+        ackTimeoutNs = env.settings().get(EngineOption.ACK_TIMEOUT);
     }
 
     /** Applies the members' ACKs and chooses the route for the packets of this duty cycle. */

@@ -5,6 +5,7 @@ import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.origin.Origin;
@@ -41,21 +42,20 @@ public final class Acceptor
     private int acceptedCount;
 
     public Acceptor(
-        final CycleClock clock,
+        final Env env,
         final LocalNode localNode,
         final MessageStore store,
         final Releaser releaser,
-        final EngineCounters counters,
         final OriginLifecycle lifecycle,
         final StartPositions startPositions,
         final PullRequester requester,
         final AckSender ackSender)
     {
-        this.clock = clock;
+        clock = env.clock();
         this.localNode = localNode;
         this.store = store;
         this.releaser = releaser;
-        this.counters = counters;
+        counters = env.counters();
         this.lifecycle = lifecycle;
         this.startPositions = startPositions;
         this.requester = requester;

@@ -3,17 +3,15 @@ package io.hearsay.internal.core.receive;
 import java.util.function.LongConsumer;
 
 import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.congestion.NetworkPath;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.node.RttStats;
 import io.hearsay.internal.core.peer.Peer;
-import io.hearsay.internal.core.peer.PeerTable;
-import io.hearsay.internal.core.probe.MulticastProber;
 import io.hearsay.internal.core.probe.PathMtuProber;
 import io.hearsay.internal.core.reliability.AckWindows;
 import io.hearsay.internal.core.reliability.OutboundStreams;
@@ -21,47 +19,41 @@ import io.hearsay.internal.core.wire.AckFlyweight;
 import org.agrona.DirectBuffer;
 
 /**
- * Processes PushAck packets. A cumulative ACK updates the path and the member's progress. The ACK of a probe confirms
- * what the probe tested: the peer's address, the path MTU or multicast reachability.
+ * Processes PushAck packets. A cumulative ACK updates the path and the member's progress.
  */
 public final class AckReceiver
 {
     private final CycleClock clock;
     private final LocalNode localNode;
     private final RttStats rtt;
-    private final PeerTable peers;
     private final PacketSender sender;
     private final EngineCounters counters;
     private final OutboundStreams streams;
     private final PathMtuProber pathMtuProber;
-    private final MulticastProber multicastProber;
+    private final ProbeReceiver probeReceiver;
     private final LongConsumer onPacketResolved;
     private final long ackTimeoutNs;
 
     public AckReceiver(
-        final CycleClock clock,
+        final Env env,
         final LocalNode localNode,
         final RttStats rtt,
-        final PeerTable peers,
         final PacketSender sender,
-        final Settings settings,
-        final EngineCounters counters,
         final AckWindows ackWindows,
         final OutboundStreams streams,
         final PathMtuProber pathMtuProber,
-        final MulticastProber multicastProber)
+        final ProbeReceiver probeReceiver)
     {
-        this.clock = clock;
+        clock = env.clock();
         this.localNode = localNode;
         this.rtt = rtt;
-        this.peers = peers;
         this.sender = sender;
-        this.counters = counters;
+        counters = env.counters();
         this.streams = streams;
         this.pathMtuProber = pathMtuProber;
-        this.multicastProber = multicastProber;
+        this.probeReceiver = probeReceiver;
         onPacketResolved = ackWindows::onAck;
-        ackTimeoutNs = settings.get(EngineOption.ACK_TIMEOUT);
+        ackTimeoutNs = env.settings().get(EngineOption.ACK_TIMEOUT);
     }
 
     void onAck(final Packet packet)
@@ -73,7 +65,7 @@ public final class AckReceiver
         }
         final long number = AckFlyweight.packetNumber(packet.buffer, packet.body);
         final boolean isExpected = packet.bodyLength == AckFlyweight.PROBE_LENGTH ?
-            onProbeAck(packet.sender, packet.address, number) : onCumulativeAck(packet, number);
+            probeReceiver.onProbeAck(packet.sender, packet.address, number) : onCumulativeAck(packet, number);
         counters.increment(isExpected ? CounterDescriptor.ACKS_RECEIVED : CounterDescriptor.ACKS_UNSOLICITED);
     }
 
@@ -116,27 +108,6 @@ public final class AckReceiver
             }
         }
         rtt.onAck(peer);
-        return true;
-    }
-
-    private boolean onProbeAck(final long senderId, final int address, final long packetNumber)
-    {
-        final long sentNs = peers.onProbeAck(senderId, address, packetNumber, clock.nowNs());
-        final Peer peer = peers.at(address);
-        if (sentNs == PeerTable.NO_PROBE)
-        {
-            return peer != null && peer.id() == senderId && (multicastProber.onAck(peer, packetNumber) ||
-                peer.pathMtu() != null && peer.pathMtu().onAck(packetNumber));
-        }
-        if (sender.hasLeavingFlag(packetNumber))
-        {
-            peers.onDeparted(senderId, clock.nowNs());
-        }
-        else if (sentNs != PeerTable.LATE)
-        {
-            peer.path().rtt().onProbeAck(sentNs, clock.receivedNs());
-            rtt.onAck(peer);
-        }
         return true;
     }
 }

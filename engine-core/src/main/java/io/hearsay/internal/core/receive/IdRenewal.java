@@ -1,5 +1,6 @@
 package io.hearsay.internal.core.receive;
 
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
@@ -7,15 +8,12 @@ import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.handshake.SecurityPolicy;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.peer.PeerTable;
-import io.hearsay.internal.core.pull.Advertiser;
-import io.hearsay.internal.core.pull.OriginLifecycle;
-import io.hearsay.internal.core.reliability.OutboundStreams;
-import io.hearsay.internal.core.spi.PacketTransport;
 import org.agrona.ErrorHandler;
 import org.agrona.collections.LongArrayList;
 
@@ -60,11 +58,9 @@ public final class IdRenewal
     private final RandomGenerator random;
     private final EngineCounters counters;
     private final ErrorHandler errorHandler;
-    private final OutboundStreams streams;
-    private final OriginLifecycle lifecycle;
-    private final Advertiser advertiser;
+    /** Receives the broadcast stream of the previous ID after each change. */
+    private final Consumer<Origin> listener;
     private final SecurityPolicy security;
-    private final PacketTransport transport;
 
     /** Pairs of a recent former ID and the first packet number that this node did not use under it, oldest first. */
     private final LongArrayList formerIds = new LongArrayList();
@@ -73,34 +69,25 @@ public final class IdRenewal
     private String cause;
 
     public IdRenewal(
-        final CycleClock clock,
+        final Env env,
         final LocalNode localNode,
         final OriginTable origins,
         final PeerTable peers,
         final PacketSender sender,
-        final RandomGenerator random,
-        final EngineCounters counters,
-        final ErrorHandler errorHandler,
-        final OutboundStreams streams,
-        final OriginLifecycle lifecycle,
-        final Advertiser advertiser,
+        final Consumer<Origin> listener,
         final SecurityPolicy security,
-        final PacketTransport transport,
         final long clockOffsetUs)
     {
-        this.clock = clock;
+        clock = env.clock();
         this.localNode = localNode;
         this.origins = origins;
         this.peers = peers;
         this.sender = sender;
-        this.random = random;
-        this.counters = counters;
-        this.errorHandler = errorHandler;
-        this.streams = streams;
-        this.lifecycle = lifecycle;
-        this.advertiser = advertiser;
+        random = env.random();
+        counters = env.counters();
+        errorHandler = env.errorHandler();
+        this.listener = listener;
         this.security = security;
-        this.transport = transport;
         this.clockOffsetUs = clockOffsetUs;
     }
 
@@ -119,7 +106,7 @@ public final class IdRenewal
         counters.increment(CounterDescriptor.ID_CONFLICTS);
         if (isPauseOver())
         {
-            onConflict(transport.describe(address));
+            onConflict(sender.describe(address));
         }
     }
 
@@ -216,9 +203,7 @@ public final class IdRenewal
     {
         final Origin before = localNode.origin();
         changeId(id);
-        lifecycle.onRenewal();
-        streams.onRenewal();
-        advertiser.advertise(before.index());
+        listener.accept(before);
         security.onIdRenewed();
         counters.increment(CounterDescriptor.IDS_RENEWED);
         errorHandler.onError(new IllegalStateException(

@@ -1,8 +1,11 @@
 package io.hearsay.internal.core.receive;
 
+import java.util.function.ObjLongConsumer;
+
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.OriginTable;
@@ -15,8 +18,6 @@ import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.ExpandableRingBuffer;
 import org.agrona.MutableDirectBuffer;
-
-import java.util.function.ObjLongConsumer;
 
 /**
  * Authenticates the batches of a packet before the {@link Acceptor} stores them. The packet's encryption authenticates
@@ -49,20 +50,19 @@ public final class OriginGate
      * @param credentialRequester requests the credential of a node ID from a peer.
      */
     public OriginGate(
-        final CycleClock clock,
+        final Env env,
         final LocalNode localNode,
         final OriginTable origins,
         final PeerTable peers,
-        final EngineCounters counters,
         final OriginAuthenticator authenticator,
         final Acceptor acceptor,
         final ObjLongConsumer<Peer> credentialRequester)
     {
-        this.clock = clock;
+        clock = env.clock();
         this.localNode = localNode;
         this.origins = origins;
         this.peers = peers;
-        this.counters = counters;
+        counters = env.counters();
         this.acceptor = acceptor;
         this.credentialRequester = credentialRequester;
         verifier = new BurstVerifier(authenticator);

@@ -5,13 +5,9 @@ import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.counters.LatencyDescriptor;
 import io.hearsay.internal.core.handshake.SecurityPolicy;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.LocalNode;
-import io.hearsay.internal.core.origin.Origin;
-import io.hearsay.internal.core.origin.OriginTable;
-import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
-import io.hearsay.internal.core.probe.Prober;
-import io.hearsay.internal.core.pull.Advertiser;
 import io.hearsay.internal.core.spi.PacketHandler;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.wire.PacketFlyweight;
@@ -27,7 +23,6 @@ public final class PacketReceiver implements PacketHandler
 {
     private final CycleClock clock;
     private final LocalNode localNode;
-    private final OriginTable origins;
     private final PeerTable peers;
     private final EngineCounters counters;
     private final PacketProtection protection;
@@ -36,35 +31,26 @@ public final class PacketReceiver implements PacketHandler
     private final PacketDispatcher dispatcher;
     private final IdRenewal idRenewal;
     private final SecurityPolicy security;
-    private final Prober prober;
-    private final Advertiser advertiser;
 
     public PacketReceiver(
-        final CycleClock clock,
+        final Env env,
         final LocalNode localNode,
-        final OriginTable origins,
         final PeerTable peers,
-        final EngineCounters counters,
         final PacketProtection protection,
         final Rejections rejections,
         final PacketDispatcher dispatcher,
         final IdRenewal idRenewal,
-        final SecurityPolicy security,
-        final Prober prober,
-        final Advertiser advertiser)
+        final SecurityPolicy security)
     {
-        this.clock = clock;
+        clock = env.clock();
         this.localNode = localNode;
-        this.origins = origins;
         this.peers = peers;
-        this.counters = counters;
+        counters = env.counters();
         this.protection = protection;
         this.rejections = rejections;
         this.dispatcher = dispatcher;
         this.idRenewal = idRenewal;
         this.security = security;
-        this.prober = prober;
-        this.advertiser = advertiser;
     }
 
     @Override
@@ -131,21 +117,6 @@ public final class PacketReceiver implements PacketHandler
             }
             counters.histogram(LatencyDescriptor.HOP).record(clock.nowUs() - packet.sentAtUs);
             dispatcher.onPacket(packet);
-            if (packet.isLeaving && peers.onDeparted(packet.sender, clock.nowNs()))
-            {
-                onOriginLeft(packet.sender);
-            }
-            final Peer unverified = peers.toVerify(packet.sender, address, clock.nowNs());
-            if (unverified != null)
-            {
-                prober.probe(address, unverified, packet.sender);
-            }
-
-            // The anti-amplification limit may allow only one packet, so verifying the address comes first.
-            if (packet.isProbe())
-            {
-                dispatcher.onProbe(packet);
-            }
         }
     }
 
@@ -161,18 +132,5 @@ public final class PacketReceiver implements PacketHandler
         return PacketFlyweight.type(buffer, offset) >= PacketFlyweight.KEY_EXCHANGE ? CounterDescriptor.MALFORMED_TYPE :
             (PacketFlyweight.flags(buffer, offset) & PacketFlyweight.HAS_MACS) != 0 ?
             CounterDescriptor.MALFORMED_BODY : null;
-    }
-
-    /**
-     * Starts advertising a departed publisher's messages to peers. The publisher can no longer retransmit, so peers
-     * that missed a message must fetch it from the remaining nodes.
-     */
-    private void onOriginLeft(final long originId)
-    {
-        final Origin origin = origins.find(originId);
-        if (origin != null)
-        {
-            advertiser.advertise(origin.index());
-        }
     }
 }

@@ -2,6 +2,7 @@ package io.hearsay.internal.core.receive;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.PacketProtection;
@@ -39,15 +40,11 @@ public final class Rejections
     private final Long2LongCounterMap counts = new Long2LongCounterMap(0);
 
     public Rejections(
-        final PeerTable peers,
-        final EngineCounters counters,
-        final ErrorHandler errorHandler,
-        final PacketTransport transport,
-        final PacketProtection protection)
+        final Env env, final PeerTable peers, final PacketTransport transport, final PacketProtection protection)
     {
         this.peers = peers;
-        this.counters = counters;
-        this.errorHandler = errorHandler;
+        counters = env.counters();
+        errorHandler = env.errorHandler();
         this.transport = transport;
         this.protection = protection;
     }

@@ -1,11 +1,11 @@
 package io.hearsay.internal.core.receive;
 
-import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.membership.MemberList;
 import io.hearsay.internal.core.membership.MemberSync;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.pull.PullResponder;
@@ -38,9 +38,8 @@ public final class Releaser
     private final IntArrayList indexes = new IntArrayList();
 
     public Releaser(
-        final CycleClock clock,
+        final Env env,
         final MessageStore store,
-        final EngineCounters counters,
         final MemberList members,
         final EntryReceiver entryReceiver,
         final TableSync tableSync,
@@ -48,14 +47,14 @@ public final class Releaser
         final PullResponder responder,
         final AckSender ackSender)
     {
-        this.clock = clock;
+        clock = env.clock();
         this.store = store;
         this.members = members;
         this.entryReceiver = entryReceiver;
         this.tableSync = tableSync;
         this.memberSync = memberSync;
         this.ackSender = ackSender;
-        rereader = new FragmentRereader(store, responder, counters, this::onReleased);
+        rereader = new FragmentRereader(store, responder, env.counters(), this::onReleased);
         log = store.log().buffer();
     }
 

@@ -7,6 +7,7 @@ import java.util.function.LongToIntFunction;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.node.PacketSender;
@@ -51,22 +52,21 @@ public final class AckSender
      * @param socketBufferLength the size of the socket receive buffer that the kernel granted.
      */
     public AckSender(
-        final CycleClock clock,
+        final Env env,
         final LocalNode localNode,
         final Topology topology,
         final MessageStore store,
         final PeerTable peers,
         final PacketSender sender,
-        final EngineCounters counters,
         final IntSupplier socketBufferLength)
     {
-        this.clock = clock;
+        clock = env.clock();
         this.localNode = localNode;
         this.topology = topology;
         this.store = store;
         this.peers = peers;
         this.sender = sender;
-        this.counters = counters;
+        counters = env.counters();
         origins = store.origins();
         this.socketBufferLength = socketBufferLength;
     }

@@ -1,11 +1,10 @@
 package io.hearsay.internal.core.reliability;
 
 import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.log.RecordDescriptor;
-import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.SendWindow;
@@ -44,20 +43,14 @@ public final class BroadcastStream extends OutboundStream
     private long lastIsolated;
     private boolean hasStoppedWaiting;
 
-    BroadcastStream(
-        final CycleClock clock,
-        final MessageStore store,
-        final PeerTable peers,
-        final Settings settings,
-        final EngineCounters counters,
-        final ErrorHandler errorHandler)
+    BroadcastStream(final Env env, final MessageStore store, final PeerTable peers)
     {
-        super(clock, store, settings);
+        super(env, store);
         this.store = store;
         this.peers = peers;
-        this.counters = counters;
-        this.errorHandler = errorHandler;
-        minMembers = settings.getInt(EngineOption.MIN_MEMBERS);
+        counters = env.counters();
+        errorHandler = env.errorHandler();
+        minMembers = env.settings().getInt(EngineOption.MIN_MEMBERS);
     }
 
     /** Returns the receipt number of the broadcast with the given sequence number. */

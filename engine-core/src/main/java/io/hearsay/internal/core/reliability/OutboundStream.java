@@ -3,9 +3,9 @@ package io.hearsay.internal.core.reliability;
 import java.util.ArrayList;
 
 import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.SendWindow;
@@ -53,12 +53,12 @@ public abstract class OutboundStream
     private long responsiveWatermark;
     private Peer slowest;
 
-    OutboundStream(final CycleClock clock, final MessageStore store, final Settings settings)
+    OutboundStream(final Env env, final MessageStore store)
     {
-        this.clock = clock;
+        clock = env.clock();
         this.store = store;
-        deliveryTimeoutNs = settings.get(EngineOption.DELIVERY_TIMEOUT);
-        ackTimeoutNs = settings.get(EngineOption.ACK_TIMEOUT);
+        deliveryTimeoutNs = env.settings().get(EngineOption.DELIVERY_TIMEOUT);
+        ackTimeoutNs = env.settings().get(EngineOption.ACK_TIMEOUT);
     }
 
     public abstract PeerProgress progressOf(Peer member);

@@ -2,10 +2,10 @@ package io.hearsay.internal.core.reliability;
 
 import java.util.ArrayList;
 
-import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.node.PacketSender;
@@ -16,7 +16,6 @@ import io.hearsay.internal.core.peer.PeerProgress;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.wire.AckFlyweight;
 import org.agrona.DirectBuffer;
-import org.agrona.ErrorHandler;
 import org.agrona.collections.ArrayListUtil;
 
 /**
@@ -28,14 +27,15 @@ public final class OutboundStreams implements PeerHandler
     /** The precision with which an idle agent applies the timeouts of unacknowledged messages. */
     private static final long TIMEOUT_PRECISION_NS = 10 * CycleClock.MS_NS;
 
+    private final Env env;
     private final CycleClock clock;
     private final LocalNode localNode;
     private final MessageStore store;
     private final PeerTable peers;
     private final PacketSender sender;
-    private final Settings settings;
     private final EngineCounters counters;
     private final BroadcastStream broadcast;
+    private final SlowMemberMonitor monitor;
 
     /** The broadcast stream, followed by the active point-to-point streams. */
     private final ArrayList<OutboundStream> streams = new ArrayList<>();
@@ -44,23 +44,21 @@ public final class OutboundStreams implements PeerHandler
     private long updatedNs;
 
     public OutboundStreams(
-        final CycleClock clock,
+        final Env env,
         final LocalNode localNode,
         final MessageStore store,
         final PeerTable peers,
-        final PacketSender sender,
-        final Settings settings,
-        final EngineCounters counters,
-        final ErrorHandler errorHandler)
+        final PacketSender sender)
     {
-        this.clock = clock;
+        this.env = env;
+        clock = env.clock();
         this.localNode = localNode;
         this.store = store;
         this.peers = peers;
         this.sender = sender;
-        this.settings = settings;
-        this.counters = counters;
-        broadcast = new BroadcastStream(clock, store, peers, settings, counters, errorHandler);
+        counters = env.counters();
+        monitor = new SlowMemberMonitor(env.clock(), env.errorHandler());
+        broadcast = new BroadcastStream(env, store, peers);
         broadcast.begin(localNode.origin());
         streams.add(broadcast);
     }
@@ -68,6 +66,12 @@ public final class OutboundStreams implements PeerHandler
     public BroadcastStream broadcast()
     {
         return broadcast;
+    }
+
+    /** Returns the monitor of the members for which the streams have to wait. */
+    public SlowMemberMonitor monitor()
+    {
+        return monitor;
     }
 
     public int size()
@@ -91,7 +95,7 @@ public final class OutboundStreams implements PeerHandler
             }
         }
         final PointToPointStream stream = unused.isEmpty() ?
-            new PointToPointStream(clock, store, peers.expected(), settings, counters) :
+            new PointToPointStream(env, store, peers.expected()) :
             unused.remove(unused.size() - 1);
         stream.begin(origin);
         streams.add(stream);

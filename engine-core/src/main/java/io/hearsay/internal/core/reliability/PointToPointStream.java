@@ -1,11 +1,10 @@
 package io.hearsay.internal.core.reliability;
 
-import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.failuredetection.ExpectedPeers;
 import io.hearsay.internal.core.log.RecordDescriptor;
-import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerProgress;
@@ -27,17 +26,12 @@ final class PointToPointStream extends OutboundStream
     private final ExpectedPeers expected;
     private final EngineCounters counters;
 
-    PointToPointStream(
-        final CycleClock clock,
-        final MessageStore store,
-        final ExpectedPeers expected,
-        final Settings settings,
-        final EngineCounters counters)
+    PointToPointStream(final Env env, final MessageStore store, final ExpectedPeers expected)
     {
-        super(clock, store, settings);
+        super(env, store);
         this.store = store;
         this.expected = expected;
-        this.counters = counters;
+        counters = env.counters();
     }
 
     @Override

@@ -5,6 +5,7 @@ import java.util.function.LongPredicate;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.table.MergeResult;
 import io.hearsay.internal.core.table.Reconciliation;
 import io.hearsay.internal.core.table.TableHealth;
@@ -38,19 +39,18 @@ final class SyncRequester
     private long overheadLength;
 
     SyncRequester(
-        final CycleClock clock,
+        final Env env,
         final SyncChannel channel,
         final Reconciliation reconciliation,
         final TableHealth health,
-        final LongPredicate isLive,
-        final EngineCounters counters)
+        final LongPredicate isLive)
     {
-        this.clock = clock;
+        clock = env.clock();
         this.channel = channel;
         this.reconciliation = reconciliation;
         this.health = health;
         this.isLive = isLive;
-        this.counters = counters;
+        counters = env.counters();
     }
 
     State state()

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.push.Outbox;
 import io.hearsay.internal.core.push.Publisher;
@@ -50,18 +51,13 @@ final class SyncResponder
         private long activeNs;
     }
 
-    SyncResponder(
-        final CycleClock clock,
-        final Topology topology,
-        final TableReplica replica,
-        final Publisher publisher,
-        final EngineCounters counters)
+    SyncResponder(final Env env, final Topology topology, final TableReplica replica, final Publisher publisher)
     {
-        this.clock = clock;
+        clock = env.clock();
         this.topology = topology;
         this.replica = replica;
         this.publisher = publisher;
-        this.counters = counters;
+        counters = env.counters();
         refusals = new SyncChannel(publisher);
     }
 

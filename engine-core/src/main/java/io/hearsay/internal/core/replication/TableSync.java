@@ -6,8 +6,8 @@ import java.util.function.LongPredicate;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
-import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.origin.Origin;
@@ -79,17 +79,15 @@ public final class TableSync
     private long sourceId;
 
     public TableSync(
-        final CycleClock clock,
+        final Env env,
         final Topology topology,
         final PeerTable peers,
         final PacketSender sender,
         final TableReplica table,
         final TableHealth health,
-        final Publisher publisher,
-        final Settings settings,
-        final EngineCounters counters)
+        final Publisher publisher)
     {
-        this.clock = clock;
+        clock = env.clock();
         this.peers = peers;
         this.sender = sender;
         this.table = table;
@@ -97,14 +95,14 @@ public final class TableSync
         isLive = publisher.streams()::isLive;
         livePeers = publisher.streams().broadcast().members();
         reconciliation = new Reconciliation(table);
-        requester = new SyncRequester(
-            clock, new SyncChannel(publisher), reconciliation, health, isLive, counters);
-        responder = new SyncResponder(clock, topology, table, publisher, counters);
+        requester = new SyncRequester(env, new SyncChannel(publisher), reconciliation, health, isLive);
+        responder = new SyncResponder(env, topology, table, publisher);
         reader = new BatchReader(
             TableSyncFlyweight.BODY_OFFSET + EntryFlyweight.MAX_LENGTH,
-            clock::nowNs,
+            env.clock()::nowNs,
             this::onMessage,
             (stream, first, last) -> health.onMalformed());
+        final Settings settings = env.settings();
         contactDeadlineNs = CycleClock.START_NS +
             Math.min(2 * settings.get(EngineOption.PROBE_INTERVAL), settings.get(EngineOption.PEER_TIMEOUT));
     }

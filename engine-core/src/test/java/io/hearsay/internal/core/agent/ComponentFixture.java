@@ -69,8 +69,8 @@ public final class ComponentFixture
 
     public AckSender newAckSender(final int socketBufferLength)
     {
-        return new AckSender(node.clock, node.localNode, node.topology, node.store, node.peers, node.sender,
-            node.counters, () -> socketBufferLength);
+        return new AckSender(
+            node.env, node.localNode, node.topology, node.store, node.peers, node.sender, () -> socketBufferLength);
     }
 
     /** Appends a record with one message. Returns false if the log is full. */

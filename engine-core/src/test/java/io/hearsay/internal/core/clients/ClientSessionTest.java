@@ -27,7 +27,7 @@ class ClientSessionTest
 
     private final NodeComponents node =
         new NodeComponents(new NodeFixture().context(new Settings(), new AcceptingJournal()));
-    private final JournalCursor journalCursor = new JournalCursor(node.clock, node.store, node.settings, node.counters);
+    private final JournalCursor journalCursor = new JournalCursor(node.env, node.store);
 
     @Test
     void shouldDeliverGapsButNoMessagesToJournalFollower()
@@ -66,14 +66,10 @@ class ClientSessionTest
     private ClientSession newSession(final TestPort port)
     {
         final Publisher publisher = new Publisher(
-            node.clock, node.localNode, node.store, node.sender, new TableWriter(node.table, node.tableHealth),
-            new NoSigner(), node.counters,
-            new OutboundStreams(
-                node.clock, node.localNode, node.store, node.peers, node.sender, node.settings, node.counters,
-                node.errorHandler), null, null);
+            node.env, node.localNode, node.store, node.sender, new TableWriter(node.table, node.tableHealth),
+            new NoSigner(), new OutboundStreams(node.env, node.localNode, node.store, node.peers, node.sender), null);
         return new ClientSession(
-            node.clock, node.localNode, node.topology, node.store, node.peers, node.settings, node.counters,
-            node.errorHandler, publisher, journalCursor, new FakeMembers(), port);
+            node.env, node.localNode, node.topology, node.store, publisher, journalCursor, new FakeMembers(), port);
     }
 
     private int appendBatch(final int flags)

@@ -22,7 +22,7 @@ class JournalCursorTest
     private final NodeFixture fixture = new NodeFixture();
     private final NodeComponents node = new NodeComponents(
         fixture.context(new Settings().set(EngineOption.LOG_LENGTH, 1 << 20), new RecordingJournal()));
-    private final JournalCursor cursor = new JournalCursor(node.clock, node.store, node.settings, node.counters);
+    private final JournalCursor cursor = new JournalCursor(node.env, node.store);
     private boolean isFull;
 
     @Test

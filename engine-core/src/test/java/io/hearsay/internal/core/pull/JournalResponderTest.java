@@ -41,8 +41,8 @@ class JournalResponderTest
     private final ScriptedJournal journal = new ScriptedJournal();
     private final NodeComponents node = new NodeComponents(fixture.context(new Settings(), journal));
     private final PullResponder responder = new PullResponder(
-        node.clock, node.localNode, node.store, node.peers, node.sender, node.settings, node.counters,
-        new SyncWriter(node.clock, node.localNode, node.store, node.peers, node.sender, node.table, node.counters));
+        node.env, node.localNode, node.store, node.peers, node.sender,
+        new SyncWriter(node.env, node.localNode, node.store, node.peers, node.sender, node.table));
 
     JournalResponderTest()
     {

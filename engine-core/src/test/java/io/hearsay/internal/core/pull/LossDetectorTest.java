@@ -26,8 +26,7 @@ class LossDetectorTest
     private final ComponentFixture fixture = new ComponentFixture(new Settings());
     private final NodeComponents node = fixture.node;
     private final Availability availability = new Availability();
-    private final LossDetector detector =
-        new LossDetector(node.clock, node.store, node.peers, node.settings, node.counters, availability);
+    private final LossDetector detector = new LossDetector(node.env, node.store, node.peers, availability);
     private final Origin origin = fixture.addStream(9);
     private final Peer other = fixture.addPeer(3);
     private int attempts = 3;

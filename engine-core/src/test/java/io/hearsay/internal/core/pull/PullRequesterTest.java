@@ -18,10 +18,9 @@ class PullRequesterTest
 {
     private final ComponentFixture fixture = new ComponentFixture(new Settings());
     private final NodeComponents node = fixture.node;
-    private final PullRequester requester = new PullRequester(node.clock, node.topology, node.store, node.peers,
-        node.sender, node.settings, node.counters, fixture.newAckSender(Integer.MAX_VALUE),
-        new Advertiser(node.clock, node.topology, node.rtt, node.store.origins(), node.peers, node.sender,
-        node.counters, null));
+    private final PullRequester requester = new PullRequester(
+        node.env, node.topology, node.store, node.peers, node.sender, fixture.newAckSender(Integer.MAX_VALUE),
+        new Advertiser(node.env, node.topology, node.rtt, node.store.origins(), node.peers, node.sender, null));
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

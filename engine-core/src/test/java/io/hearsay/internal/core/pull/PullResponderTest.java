@@ -24,8 +24,8 @@ class PullResponderTest
     private final NodeFixture fixture = new NodeFixture();
     private final NodeComponents node = new NodeComponents(fixture.context(new Settings()));
     private final PullResponder responder = new PullResponder(
-        node.clock, node.localNode, node.store, node.peers, node.sender, node.settings, node.counters,
-        new SyncWriter(node.clock, node.localNode, node.store, node.peers, node.sender, node.table, node.counters));
+        node.env, node.localNode, node.store, node.peers, node.sender,
+        new SyncWriter(node.env, node.localNode, node.store, node.peers, node.sender, node.table));
 
     @Test
     void shouldStartSearchAtLowestRetainedSequence()

@@ -34,8 +34,7 @@ class StartPositionsTest
         new ComponentFixture(new Settings().set(EngineOption.ORIGIN_TOMBSTONES, 16), new StartJournal());
     private final NodeComponents node = fixture.node;
     private final AckSender ackSender = fixture.newAckSender(Integer.MAX_VALUE);
-    private final StartPositions positions =
-        new StartPositions(node.clock, node.store, node.peers, node.settings, node.counters, ackSender);
+    private final StartPositions positions = new StartPositions(node.env, node.store, node.peers, ackSender);
     private final Origin origin = node.store.origins().add(9, fixture.nowNs());
 
     @BeforeEach

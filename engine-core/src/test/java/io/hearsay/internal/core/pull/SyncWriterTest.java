@@ -25,7 +25,7 @@ class SyncWriterTest
 {
     private final NodeComponents node = new NodeComponents(new NodeFixture().context(new Settings()));
     private final SyncWriter writer =
-        new SyncWriter(node.clock, node.localNode, node.store, node.peers, node.sender, node.table, node.counters);
+        new SyncWriter(node.env, node.localNode, node.store, node.peers, node.sender, node.table);
     private final Origin origin = node.store.origins().add(9, 0);
 
     @Test

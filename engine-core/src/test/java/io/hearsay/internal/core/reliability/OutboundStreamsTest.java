@@ -312,8 +312,7 @@ class OutboundStreamsTest
     {
         fixture = new ComponentFixture(settings);
         final NodeComponents node = fixture.node;
-        streams = new OutboundStreams(node.clock, node.localNode, node.store, node.peers, node.sender, node.settings,
-            node.counters, node.errorHandler);
+        streams = new OutboundStreams(node.env, node.localNode, node.store, node.peers, node.sender);
         node.peers.handler(streams);
         broadcast = streams.broadcast();
         window = broadcast.origin().sendWindow();

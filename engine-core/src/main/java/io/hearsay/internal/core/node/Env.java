@@ -1,0 +1,16 @@
+package io.hearsay.internal.core.node;
+
+import java.util.random.RandomGenerator;
+
+import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.counters.EngineCounters;
+import org.agrona.ErrorHandler;
+
+/**
+ * The environment that all components of a node share. It contains no protocol state, so a constructor's other
+ * parameters still show which components depend on each other. A component copies the parts that it uses into fields.
+ */
+public record Env(
+    CycleClock clock, Settings settings, EngineCounters counters, ErrorHandler errorHandler, RandomGenerator random)
+{
+}

@@ -1,0 +1,104 @@
+package io.hearsay.internal.core.receive;
+
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.PacketSender;
+import io.hearsay.internal.core.node.RttStats;
+import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.probe.MulticastProber;
+import io.hearsay.internal.core.probe.Prober;
+import io.hearsay.internal.core.pull.Advertiser;
+import io.hearsay.internal.core.reliability.AckSender;
+
+/**
+ * Handles a packet's effects on the contact with its sender: departures, address verification and probes. The ACK of a
+ * probe confirms what the probe tested: the peer's address, the path MTU or multicast reachability.
+ */
+public final class ProbeReceiver
+{
+    private final CycleClock clock;
+    private final RttStats rtt;
+    private final PeerTable peers;
+    private final PacketSender sender;
+    private final AckSender ackSender;
+    private final Prober prober;
+    private final MulticastProber multicastProber;
+    private final Advertiser advertiser;
+
+    public ProbeReceiver(
+        final CycleClock clock,
+        final RttStats rtt,
+        final PeerTable peers,
+        final PacketSender sender,
+        final AckSender ackSender,
+        final Prober prober,
+        final MulticastProber multicastProber,
+        final Advertiser advertiser)
+    {
+        this.clock = clock;
+        this.rtt = rtt;
+        this.peers = peers;
+        this.sender = sender;
+        this.ackSender = ackSender;
+        this.prober = prober;
+        this.multicastProber = multicastProber;
+        this.advertiser = advertiser;
+    }
+
+    /** Must be called for every authenticated packet, after its body has been processed. */
+    void onPacket(final Packet packet)
+    {
+        if (packet.isLeaving && peers.onDeparted(packet.sender, clock.nowNs()))
+        {
+            advertiser.onPublisherLeft(packet.sender);
+        }
+
+        final Peer unverified = peers.toVerify(packet.sender, packet.address, clock.nowNs());
+        if (unverified != null)
+        {
+            prober.probe(packet.address, unverified, packet.sender);
+        }
+
+        // The anti-amplification limit may allow only one packet, so verifying the address comes first.
+        if (packet.isProbe())
+        {
+            onProbe(packet);
+        }
+    }
+
+    private void onProbe(final Packet packet)
+    {
+        if (peers.shouldAckProbeAt(packet.peer, packet.address))
+        {
+            // If two nodes restart or move at the same time, each has an outdated address for the other. ACKs that were
+            // sent only to recorded addresses would never arrive.
+            ackSender.ackProbe(packet.sender, packet.address, packet.number);
+        }
+        else if (packet.peer != null)
+        {
+            ackSender.ackProbe(packet.sender, packet.peer.address(), packet.number);
+        }
+    }
+
+    /** Returns false if the ACK matches no probe. */
+    boolean onProbeAck(final long senderId, final int address, final long packetNumber)
+    {
+        final long sentNs = peers.onProbeAck(senderId, address, packetNumber, clock.nowNs());
+        final Peer peer = peers.at(address);
+        if (sentNs == PeerTable.NO_PROBE)
+        {
+            return peer != null && peer.id() == senderId && (multicastProber.onAck(peer, packetNumber) ||
+                peer.pathMtu() != null && peer.pathMtu().onAck(packetNumber));
+        }
+        if (sender.hasLeavingFlag(packetNumber))
+        {
+            peers.onDeparted(senderId, clock.nowNs());
+        }
+        else if (sentNs != PeerTable.LATE)
+        {
+            peer.path().rtt().onProbeAck(sentNs, clock.receivedNs());
+            rtt.onAck(peer);
+        }
+        return true;
+    }
+}
