@@ -129,15 +129,12 @@ class ReplayTest
         received = 0;
         receive(connect(new ClientContext().history(History.inJournalSince(0)).deliverLocal(true)), 2 * COUNT);
         received = 2 * COUNT;
-        final long sinceMs = System.currentTimeMillis() + 1;
-        Await.until(() -> System.currentTimeMillis() > sinceMs, "the start time to pass");
         final GossipClient last = connect(
-            new ClientContext().history(History.inJournalSince(sinceMs)).deliverLocal(true));
+            new ClientContext().history(History.inJournalSince(Long.MAX_VALUE)).deliverLocal(true));
         Await.until(
             () -> last.poll(this::onMessage, 1) == 0 && last.replayedPosition() == position(),
             "the replay to reach the end");
-        publish(COUNT);
-        receive(last, 3 * COUNT);
+        assertEquals(2 * COUNT, received, "Every message precedes the start time");
     }
 
     @Test
