@@ -118,11 +118,18 @@ public final class MemberList implements MemberSource
     /** Reports that a node is no longer considered live. */
     void onTimeout(final long id)
     {
-        // This process cannot have seen the failure of a node that it knows only from messages older than itself.
-        final Origin origin = store.origins().find(id);
-        final boolean hasLeft = members.hasLeft(id) ||
-            peers.find(id) == null && origin != null && origin.latestNs() < CycleClock.START_NS;
+        final boolean hasLeft = members.hasLeft(id) || isHistorical(id);
         update(id, hasLeft ? DeliveryDescriptor.MEMBER_LEFT : DeliveryDescriptor.MEMBER_FAILED);
+    }
+
+    /**
+     * Returns true if a node is known only from messages that are older than this process. If such a node is gone, it
+     * is reported as left, because this process cannot have seen it fail.
+     */
+    private boolean isHistorical(final long id)
+    {
+        final Origin origin = store.origins().find(id);
+        return peers.find(id) == null && origin != null && origin.latestNs() < CycleClock.START_NS;
     }
 
     /** Keeps the entry of a member whose record is discarded, for the messages that its streams may still deliver. */
@@ -161,8 +168,10 @@ public final class MemberList implements MemberSource
             peers.expected().add(member.id, firstMessageNs + peerTimeoutNs);
         }
 
-        // A publisher's record is its first message, so the record is worth waiting for only if that was missed.
-        final boolean awaitsEntry = recordOf(member.id) == MemberEntry.UNKNOWN && !origin.isComplete();
+        // A publisher's record is its first message, so it is worth waiting for only if that message was missed,
+        // or if the record decides whether the publisher is still a member.
+        final boolean awaitsEntry =
+            recordOf(member.id) == MemberEntry.UNKNOWN && (!origin.isComplete() || isHistorical(member.id));
         member.entryDeadlineNs = awaitsEntry ? firstMessageNs + entryTimeoutNs : 0;
         member.source = source;
         presumed.add(member);
@@ -249,7 +258,7 @@ public final class MemberList implements MemberSource
                 recordRequester.accept(source, id);
             }
         }
-        else if (members.hasLeft(id))
+        else if (members.hasLeft(id) || isHistorical(id) && !members.isCurrent(id))
         {
             peers.expected().remove(id);
             update(id, DeliveryDescriptor.MEMBER_LEFT);

@@ -506,6 +506,13 @@ public final class Members
         return peer != null && peer.hasDeparted() || member != null && hasLeft(member);
     }
 
+    /** Returns true if a node's record shows that some member has recently considered it live. */
+    boolean isCurrent(final long id)
+    {
+        final KnownMember member = registry.find(id);
+        return member != null && member.isCurrent();
+    }
+
     boolean isPresent(final long id)
     {
         final KnownMember member = registry.find(id);

@@ -56,7 +56,7 @@ class TerminalWidthTest
                 {
                     assertFits(name, switch (name)
                     {
-                        case "journal" -> call(0, name, journal);
+                        case "journal" -> call(0, name, "list", journal);
                         case "keys" -> call(0, name, "--dir", a.toString());
                         case "stat" -> call(0, name, "--zero", "--dir", a.toString());
                         default -> call(0, name, "--dir", a.toString());

@@ -72,7 +72,9 @@ record CompletionChecker(History history, Consumer<Violation> report)
         }
         else if (reason == null || !operation.failure().toLowerCase(Locale.ROOT).contains(reason))
         {
-            if (!isEndedByOwnNode(operation) && !(isRequest ? mayRequestFail(operation) : mayReceiptFail(operation)))
+            final boolean hasReason = isEndedByOwnNode(operation) ||
+                (isRequest ? mayRequestFail(operation) : mayReceiptFail(operation) || failedWithOlder(operation));
+            if (!hasReason)
             {
                 report(Rule.NEEDLESS_FAILURE, operation, "failed, which no fault explains");
             }
@@ -132,6 +134,15 @@ record CompletionChecker(History history, Consumer<Violation> report)
             history.faults.delayNs(fault -> true, period) >= Timeouts.PEER_NS ||
             history.faults.any(Fault.Kind.SLOW_CPU, period) ||
             history.nodes.stream().anyMatch(member -> history.isUnreachable(node, member, period, Timeouts.SECOND_NS)));
+    }
+
+    /** Receipts that are pending together can share an outcome, so a timeout also fails the next few receipts. */
+    private boolean failedWithOlder(final Operation operation)
+    {
+        return history.operations.stream().anyMatch(older ->
+            older.node() == operation.node() && older.type() != Operation.Type.REQUEST && !older.isConfirmed() &&
+            older.endNs() == operation.endNs() && older.startNs() < operation.startNs() &&
+            older.period().lengthNs() >= Timeouts.DELIVERY_NS - Timeouts.TOLERANCE_NS && mayReceiptFail(older));
     }
 
     /** A member that reports a loss fails the receipts that were pending. {@link GapChecker} judges that loss. */

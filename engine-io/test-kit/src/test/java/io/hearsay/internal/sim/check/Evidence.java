@@ -97,7 +97,7 @@ record Evidence(History history, Violation violation)
     /** A receipt and a cache involve every member. */
     boolean involvesHungDisk()
     {
-        final boolean involvesAll = violation.rule() == Rule.NEEDLESS_CACHE_CLEAR ||
+        final boolean involvesAll = violation.rule() == Rule.NEEDLESS_CACHE_CLEAR || says("No other node") ||
             operation() != null && !isRequest() && violation.rule() != Rule.SLOW_DELIVERY;
         return history.faults.during(EnumSet.of(Fault.Kind.HUNG_DISK), period().extend(Timeouts.PEER_NS, 0))
             .flatMap(fault -> fault.nodes().stream())
