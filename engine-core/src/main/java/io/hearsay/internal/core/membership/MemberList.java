@@ -258,7 +258,7 @@ public final class MemberList implements MemberSource
                 recordRequester.accept(source, id);
             }
         }
-        else if (members.hasLeft(id) || isHistorical(id) && !members.isCurrent(id))
+        else if (members.hasLeft(id) || isHistorical(id) && !members.wasLiveSinceStart(id))
         {
             peers.expected().remove(id);
             update(id, DeliveryDescriptor.MEMBER_LEFT);

@@ -506,11 +506,11 @@ public final class Members
         return peer != null && peer.hasDeparted() || member != null && hasLeft(member);
     }
 
-    /** Returns true if a node's record shows that some member has recently considered it live. */
-    boolean isCurrent(final long id)
+    /** Returns true if a node's record shows that some member has considered it live since this process started. */
+    boolean wasLiveSinceStart(final long id)
     {
         final KnownMember member = registry.find(id);
-        return member != null && member.isCurrent();
+        return member != null && member.aliveNs() >= CycleClock.START_NS;
     }
 
     boolean isPresent(final long id)

@@ -64,7 +64,9 @@ record GapChecker(History history, Consumer<Violation> report)
     {
         return switch (gap.cause())
         {
-            case LOST -> mayBeUnavailable(subscriber.node(), publisher, period);
+            // Nobody repairs the messages that were addressed to the ID which a clock step has ended.
+            case LOST -> mayBeUnavailable(subscriber.node(), publisher, period) || history.faults
+                .has(subscriber.node(), Fault.Kind.CLOCK_STEP, history.before(subscriber.node(), gap.timeNs(), 0));
             case INCOMPLETE -> subscriber.gaps().stream().anyMatch(other ->
                 other.cause() != GapCause.INCOMPLETE &&
                 (other.nodeId() == 0 || other.nodeId() == gap.nodeId()) &&
