@@ -533,11 +533,16 @@ public final class Members
         return successor != null && (peer == null || member.address().equals(transport.describe(peer.address())));
     }
 
-    /** Returns true if another peer has sent from a member's address since this node learned of the member. */
+    /** Returns true if this node has a member's address, or a peer has sent from there since the member was learned. */
     private boolean hasActiveSuccessor(final KnownMember member)
     {
-        final Peer successor = isReplaced(member) ? peers.find(presentByAddress.get(member.address()).id()) : null;
-        return successor != null && successor.lastSeenNs() > member.learnedNs();
+        if (!isReplaced(member))
+        {
+            return false;
+        }
+        final long successorId = presentByAddress.get(member.address()).id();
+        final Peer successor = peers.find(successorId);
+        return successorId == localNode.id() || successor != null && successor.lastSeenNs() > member.learnedNs();
     }
 
     private void report(final KnownMember member, final boolean isPresent)
