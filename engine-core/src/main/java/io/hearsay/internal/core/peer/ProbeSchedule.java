@@ -100,12 +100,13 @@ final class ProbeSchedule
     }
 
     /**
-     * Returns true if a probe may be sent to verify a peer's new address. Such probes are limited to one per
-     * <code>probeInterval</code>, independently of the liveness probes that still go to the peer's old address.
+     * Returns true if a probe may be sent to verify a peer's new address. Such probes are limited to two per
+     * <code>probeInterval</code>, independently of the liveness probes that still go to the peer's old address. With a
+     * limit of one, jitter would make a joining node's retry arrive too early to be verified.
      */
     boolean isVerificationDue(final Peer peer, final long nowNs)
     {
-        return nowNs - peer.verificationNs() >= probeIntervalNs || peer.verificationNs() == 0;
+        return nowNs - peer.verificationNs() >= probeIntervalNs / 2 || peer.verificationNs() == 0;
     }
 
     /** Returns the next address to probe, or {@link PacketTransport#NULL_ADDRESS} if no probe is due. */
