@@ -10,6 +10,7 @@ record Evidence(History history, Violation violation)
     private static final long FIRST_REPEATED_CLEAR_NS = 5 * Timeouts.SECOND_NS;
     private static final long CLIENT_TIMEOUT_NS = 10 * Timeouts.SECOND_NS;
     private static final long VERY_THIN_BITS_PER_SECOND = 64_000;
+    private static final long HEAVY_LOSS_NS = Fault.lossDelayNs(0.1);
     private static final long CALLBACK_SKEW_NS = Timeouts.SECOND_NS / 10;
 
     NodeHistory node()
@@ -105,13 +106,16 @@ record Evidence(History history, Violation violation)
             isRequest() && mayHaveServed(node));
     }
 
-    /** Returns true if the node has just joined, while a publisher was waiting for a crashed member and evicting. */
-    boolean joinedAfterCrashUnderLoad()
+    /** Returns true if the node has just joined, while a publisher was evicting messages that had not settled. */
+    boolean joinedDuringEviction()
     {
         final Interval joining = Interval.at(node().startNs()).extend(0, Timeouts.PEER_NS);
-        return joining.covers(period().endNs(), period().endNs()) && history.nodes.stream().anyMatch(member ->
+        final boolean isAfterCrash = history.nodes.stream().anyMatch(member ->
             joining.extend(Timeouts.PEER_NS, 0).covers(member.killedNs(), member.killedNs()) &&
             history.load().mayEvict(violation.peer(), Interval.at(member.killedNs()).span(joining)));
+        final boolean isOnLossyLink = history.load().mayEvict(violation.peer(), joining) && history.faults
+            .during(EnumSet.of(Fault.Kind.POOR_NETWORK), joining).anyMatch(fault -> fault.amountNs() >= HEAVY_LOSS_NS);
+        return joining.covers(period().endNs(), period().endNs()) && (isAfterCrash || isOnLossyLink);
     }
 
     boolean isRequestToClosingNode()

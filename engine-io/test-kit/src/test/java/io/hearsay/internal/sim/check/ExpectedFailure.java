@@ -79,9 +79,9 @@ public enum ExpectedFailure
     CATCH_UP_DELAYS_RECEIPTS(70, Set.of(Rule.SLOW_RECEIPT, Rule.NEEDLESS_FAILURE), Evidence::waitedForCatchUp,
         "MEMBER_CATCHES_UP"),
 
-    /** A new member starts at the oldest unconfirmed message, which a crashed member can keep older than the log. */
+    /** A new member starts at the oldest unconfirmed message, which the publisher need not retain for it. */
     NEW_MEMBER_STARTS_AT_EVICTED_MESSAGES(70, Set.of(Rule.NEEDLESS_GAP),
-        evidence -> evidence.says("LOST") && evidence.joinedAfterCrashUnderLoad(), "REPLACEMENT_JOINS_DURING_BULK"),
+        evidence -> evidence.says("LOST") && evidence.joinedDuringEviction(), "REPLACEMENT_JOINS_DURING_BULK"),
 
     /** Members do not advertise their state. */
     REQUEST_ANY_IGNORES_READINESS(70, Set.of(Rule.SERVED_BEFORE_READY), evidence -> true,
