@@ -260,6 +260,7 @@ class ReplayTest
             publish(COUNT);
             receive(client, published.get() - COUNT / 2);
             Await.until(() -> client.isConnected() && client.nodeId() != nodeId, "the next engine");
+            awaitJournaled(COUNT); // The messages of different clients are not ordered.
             final UnsafeBuffer message = message(published.getAndIncrement());
             assertTrue(client.offer(message, 0, Long.BYTES) > 0);
             awaitJournaled(COUNT + 1);
