@@ -49,4 +49,14 @@ class SwarmTest
         assertEquals(first, Outcome.of("same seed", 1, CallbackScripts::closeWithPendingFutures).traceHash());
         assertNotEquals(first, Outcome.of("other seed", 2, CallbackScripts::closeWithPendingFutures).traceHash());
     }
+
+    @Test
+    void shouldReadTotalsFromTheOutputOfMaven()
+    {
+        final Totals totals = new Totals();
+        totals.add("cache clears", 4_370);
+        totals.add("gaps", 53);
+
+        assertEquals(totals.toString(), Totals.parse("\u001b[0m\u001b[0m" + totals).toString());
+    }
 }

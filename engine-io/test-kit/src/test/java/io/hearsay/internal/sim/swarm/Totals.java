@@ -50,7 +50,8 @@ final class Totals
     static Totals parse(final String text)
     {
         final Totals totals = new Totals();
-        Pattern.compile("(?m)^  (\\S.*?) {2,}([\\d,]+)$").matcher(text).results()
+        final String plain = text.replaceAll("\\e\\[\\d*m", ""); // Maven writes color codes even in batch mode.
+        Pattern.compile("(?m)^  (\\S.*?) {2,}([\\d,]+)$").matcher(plain).results()
             .forEach(row -> totals.add(row.group(1), Long.parseLong(row.group(2).replace(",", ""))));
         return totals;
     }
