@@ -49,16 +49,16 @@ public final class JournalRestore
             all.stream().filter(position -> isValid(position) && ids.add(position.origin())).toList();
         counters.add(CounterDescriptor.JOURNAL_BATCHES_INVALID, all.size() - valid.size());
 
-        long excess = valid.stream().filter(this::isStored).count() - origins.capacity() / 2;
+        long excess = valid.stream().filter(this::needsOrigin).count() - origins.capacity() / 2;
         for (final MessageJournal.StreamPosition position : valid)
         {
-            if (isStored(position) && excess-- <= 0)
+            if (needsOrigin(position) && excess-- <= 0)
             {
                 resume(position, nowMs);
             }
             else
             {
-                counters.add(CounterDescriptor.ORIGINS_EVICTED, isStored(position) ? 1 : 0);
+                counters.add(CounterDescriptor.ORIGINS_EVICTED, needsOrigin(position) ? 1 : 0);
                 counters.add(
                     CounterDescriptor.TOMBSTONES_EVICTED,
                     origins.addTombstone(position.origin(), position.delivered(), CycleClock.START_NS));
@@ -75,9 +75,10 @@ public final class JournalRestore
             position.skipped() >= 0 && position.skipped() <= delivered;
     }
 
-    private boolean isStored(final MessageJournal.StreamPosition position)
+    /** A tombstone does not record an incomplete message, whose loss must be reported if the stream continues. */
+    private boolean needsOrigin(final MessageJournal.StreamPosition position)
     {
-        return journal.storedFrom(position.origin()) != Long.MAX_VALUE;
+        return journal.storedFrom(position.origin()) != Long.MAX_VALUE || position.incompleteFrom() != 0;
     }
 
     private void resume(final MessageJournal.StreamPosition position, final long nowMs)

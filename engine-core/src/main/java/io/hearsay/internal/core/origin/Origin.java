@@ -364,6 +364,12 @@ public final class Origin
         return rereadFrom;
     }
 
+    /** Returns the last sequence number that the journal had at startup. Until the reread ends, only gaps follow it. */
+    public long rereadTo()
+    {
+        return window.released() - window.lostCount();
+    }
+
     public void rereadFrom(final long sequence)
     {
         rereadFrom = sequence;

@@ -170,6 +170,11 @@ final class JournalResponder implements MessageJournal.ReadHandler
         }
     }
 
+    boolean isStalled()
+    {
+        return isStalled;
+    }
+
     /** Returns true while the journal has reads to complete. */
     boolean isReading()
     {

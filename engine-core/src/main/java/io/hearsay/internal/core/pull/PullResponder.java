@@ -108,6 +108,12 @@ public final class PullResponder
         return journalResponder.startLocalRead(handler, origin, first, last);
     }
 
+    /** Returns true if a journal read has timed out, and the journal has returned nothing since. */
+    public boolean isJournalStalled()
+    {
+        return journalResponder.isStalled();
+    }
+
     public int onCycle()
     {
         int work = journalResponder.onCycle(MAX_STORED_PACKETS_PER_CYCLE);

@@ -57,10 +57,14 @@ final class FragmentRereader implements MessageJournal.ReadHandler
         {
             reportIncomplete(stream);
         }
-        else if (responder.readJournal(this, stream.id(), stream.rereadFrom(), stream.window.released()))
+        else if (responder.readJournal(this, stream.id(), stream.rereadFrom(), stream.rereadTo()))
         {
             origin = stream;
             isLogFull = false;
+        }
+        else if (responder.isJournalStalled())
+        {
+            reportIncomplete(stream); // A hung journal would otherwise block the stream indefinitely.
         }
     }
 
@@ -69,7 +73,7 @@ final class FragmentRereader implements MessageJournal.ReadHandler
     public boolean onBatch(final long token, final DirectBuffer buffer, final int batch, final int length)
     {
         final long first = BatchFlyweight.firstSequence(buffer, batch);
-        final long count = Math.min(BatchFlyweight.count(buffer, batch), origin.window.released() - first + 1);
+        final long count = Math.min(BatchFlyweight.count(buffer, batch), origin.rereadTo() - first + 1);
         int entry = batch + BatchFlyweight.HEADER_LENGTH;
         for (int i = 0; i < count && !isLogFull; i++)
         {
@@ -104,7 +108,7 @@ final class FragmentRereader implements MessageJournal.ReadHandler
     @Override
     public void onEnd(final long token)
     {
-        if (origin.rereadFrom() > origin.window.released())
+        if (origin.rereadFrom() > origin.rereadTo())
         {
             origin.rereadFrom(0);
         }
@@ -118,7 +122,7 @@ final class FragmentRereader implements MessageJournal.ReadHandler
     /** Abandons a message whose fragments the journal has removed, skipped or failed to read. */
     private void reportIncomplete(final Origin stream)
     {
-        final long last = stream.window.released();
+        final long last = stream.rereadTo();
         if (store.appendReport(
             RecordDescriptor.ALL_CLIENTS, stream.publisher(), stream.rereadFrom(), last,
             DeliveryDescriptor.GAP_CAUSE_INCOMPLETE))
