@@ -122,24 +122,42 @@ class JournalScenarioTest
     }
 
     /** Small messages are published at the same time, so that they lie between the fragments. */
-    @Test
-    void shouldResumeInsideLargeMessage()
+    @ParameterizedTest
+    @CsvSource({"false, 1", "true, 1", "false, 2"})
+    void shouldResumeInsideLargeMessage(final boolean isGraceful, final int restartCount)
     {
         verify(1, cluster ->
         {
             cluster.option("logLength", 16 << 20).useJournals(3).start(3);
             cluster.network().link(SimulatedLink.LAN.withDelay(20_000_000, 20_000_000));
-            final long appended = GossipEngine.of(cluster.node(2).hearsay()).counter("journal-appended");
-            cluster.node(0).publishBulk(2, 500_000);
+            cluster.node(0).publishBulk(2, 1_000_000);
             Traffic.small(cluster, ofMillis(50));
-            cluster.runUntil(() -> GossipEngine.of(cluster.node(2).hearsay()).counter("journal-appended") > appended +
-                50);
-            assertEquals(0, received(cluster.node(2)), "The first message is already complete");
+            for (int i = 0; i < restartCount; i++)
+            {
+                restartAfterSomeFragments(cluster, isGraceful);
+            }
 
-            cluster.kill(2);
-
-            assertReceives(cluster, cluster.restart(2), 2);
+            assertReceives(cluster, cluster.node(2), 2);
         });
+    }
+
+    private static void restartAfterSomeFragments(final Cluster cluster, final boolean isGraceful)
+    {
+        final Application process = cluster.node(2);
+        final GossipEngine engine = GossipEngine.of(process.hearsay());
+        final long appended = engine.counter("journal-appended");
+        assertTrue(cluster.runUntil(() -> engine.counter("journal-appended") > appended + 50));
+        if (isGraceful)
+        {
+            cluster.stop(2);
+        }
+        else
+        {
+            cluster.kill(2);
+        }
+        assertTrue(cluster.runUntil(process::hasEnded));
+        assertEquals(0, received(process), "The first message is already complete");
+        cluster.restart(2);
     }
 
     @Test
