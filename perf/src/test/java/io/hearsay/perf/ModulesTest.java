@@ -13,8 +13,10 @@ import org.junit.jupiter.api.Test;
  */
 class ModulesTest
 {
+    private static final JavaClasses ALL_CLASSES = ArchitectureRules.mainClasses();
+
     /** The scale benchmark puts the test kit on the class path, but the kit is not part of the engine. */
-    private static final JavaClasses CLASSES = ArchitectureRules.mainClasses()
+    private static final JavaClasses CLASSES = ALL_CLASSES
         .that(JavaClass.Predicates.resideOutsideOfPackages("io.hearsay.test..", "io.hearsay.internal.sim.."));
 
     @Test
@@ -36,14 +38,20 @@ class ModulesTest
     }
 
     @Test
+    void shouldHaveNoImplementationInPublicPackages()
+    {
+        ArchitectureRules.checkApiHasNoImplementation(CLASSES);
+    }
+
+    @Test
     void shouldHaveNoCyclesBetweenPackages()
     {
-        ArchitectureRules.checkCycles(CLASSES);
+        ArchitectureRules.checkCycles(ALL_CLASSES);
     }
 
     @Test
     void shouldHaveNoLongCyclesBetweenClasses()
     {
-        ArchitectureRules.checkClassCycles(CLASSES);
+        ArchitectureRules.checkClassCycles(ALL_CLASSES);
     }
 }

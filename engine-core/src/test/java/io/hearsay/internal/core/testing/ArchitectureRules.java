@@ -87,6 +87,23 @@ public final class ArchitectureRules
         }
     }
 
+    /** Checks that the library's API packages contain only interfaces, builders, exceptions and immutable values. */
+    public static void checkApiHasNoImplementation(final JavaClasses classes)
+    {
+        for (final JavaClass type : classes)
+        {
+            if (API.contains(type.getPackageName()) && !type.getPackageName().equals(AERON_API) && !type.isInterface())
+            {
+                final boolean isBuilder = type.getSimpleName().endsWith("Context");
+                final boolean isImmutable =
+                    type.getFields().stream().allMatch((field) -> field.getModifiers().contains(JavaModifier.FINAL));
+                assertTrue(
+                    (isBuilder || isImmutable) && (isPublic(type) || !type.isTopLevelClass()),
+                    () -> type.getName() + " is an implementation class. Move it to an internal package.");
+            }
+        }
+    }
+
     private static boolean isPublic(final JavaClass type)
     {
         return type.getModifiers().contains(JavaModifier.PUBLIC) &&

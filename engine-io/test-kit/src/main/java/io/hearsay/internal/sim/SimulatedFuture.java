@@ -5,6 +5,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 
 import io.hearsay.internal.host.Host;
 
@@ -13,17 +16,28 @@ import io.hearsay.internal.host.Host;
  */
 final class SimulatedFuture<T> extends CompletableFuture<T>
 {
-    private final SimulatedHost host;
+    private final Host host;
+    private final Consumer<BooleanSupplier> wait;
+    private final ObjLongConsumer<BooleanSupplier> timedWait;
 
-    SimulatedFuture(final SimulatedHost host)
+    /**
+     * Creates an incomplete future.
+     *
+     * @param wait      advances virtual time until a condition holds.
+     * @param timedWait does the same for at most the given number of nanoseconds.
+     */
+    SimulatedFuture(
+        final Host host, final Consumer<BooleanSupplier> wait, final ObjLongConsumer<BooleanSupplier> timedWait)
     {
         this.host = host;
+        this.wait = wait;
+        this.timedWait = timedWait;
     }
 
     @Override
     public <U> CompletableFuture<U> newIncompleteFuture()
     {
-        return new SimulatedFuture<>(host);
+        return new SimulatedFuture<>(host, wait, timedWait);
     }
 
     /** Returns an executor that runs this future's asynchronous callbacks on a simulated thread. */
@@ -40,14 +54,14 @@ final class SimulatedFuture<T> extends CompletableFuture<T>
     @Override
     public T join()
     {
-        host.await(this::isDone);
+        wait.accept(this::isDone);
         return super.join();
     }
 
     @Override
     public T get() throws InterruptedException, ExecutionException
     {
-        host.await(this::isDone);
+        wait.accept(this::isDone);
         return super.get();
     }
 
@@ -55,7 +69,7 @@ final class SimulatedFuture<T> extends CompletableFuture<T>
     public T get(final long timeout, final TimeUnit unit)
         throws InterruptedException, ExecutionException, TimeoutException
     {
-        host.await(this::isDone, unit.toNanos(timeout));
+        timedWait.accept(this::isDone, unit.toNanos(timeout));
         return super.get(0, unit);
     }
 }

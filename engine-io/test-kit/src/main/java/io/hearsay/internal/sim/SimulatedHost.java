@@ -369,7 +369,7 @@ public final class SimulatedHost implements Host
     @Override
     public <T> CompletableFuture<T> newFuture()
     {
-        return new SimulatedFuture<>(this);
+        return new SimulatedFuture<>(this, this::await, this::await);
     }
 
     @Override
