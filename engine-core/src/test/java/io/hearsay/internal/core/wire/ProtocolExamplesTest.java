@@ -68,6 +68,21 @@ class ProtocolExamplesTest
     }
 
     @Test
+    void shouldMatchMixedTopicExample()
+    {
+        BatchFlyweight.putHeader(packet, BODY_OFFSET, A, 3, 7, 1, 2);
+        BatchFlyweight.publishedMs(packet, BODY_OFFSET, PUBLISHED_MS);
+        final int first = BODY_OFFSET + BatchFlyweight.HEADER_LENGTH;
+        BatchFlyweight.entryLength(packet, first, 2);
+        packet.putBytes(first + BatchFlyweight.ENTRY_HEADER_LENGTH, "hi".getBytes(US_ASCII));
+        final int second = BatchFlyweight.skipEntries(packet, first, 1);
+        BatchFlyweight.putEntryWithTopic(packet, second, 8, 2);
+        packet.putBytes(
+            second + BatchFlyweight.ENTRY_HEADER_LENGTH + BatchFlyweight.TOPIC_LENGTH, "ho".getBytes(US_ASCII));
+        assertDocumented(PUSH_MESSAGE, BatchFlyweight.skipEntries(packet, second, 1));
+    }
+
+    @Test
     void shouldMatchAckExamples()
     {
         AckFlyweight.putHeader(packet, BODY_OFFSET, A, 6);

@@ -89,7 +89,7 @@ final class ReferenceValidator
             left.get(); // Skip the hop count.
             final int flags = left.get() & 0xFF;
             left.get(new byte[6]); // Skip the publication time.
-            left.getInt();
+            final int topic = left.getInt();
             final int count = left.getShort() & 0xFFFF;
             if (flags > 0x1F || first < 1 || count < 1 || Long.MAX_VALUE - first < count - 1)
             {
@@ -98,10 +98,12 @@ final class ReferenceValidator
             for (int i = 0; i < count; i++)
             {
                 final int length = left.getShort() & 0xFFFF;
-                final byte[] payload = new byte[length & 0x7FFF];
+                final byte[] payload = new byte[length & 0x3FFF];
                 left.get(payload);
                 if (payload.length > LONGEST_PAYLOAD ||
-                    length > 0x7FFF && !isFragment(ByteBuffer.wrap(payload), first + i))
+                    length > 0x7FFF && !isFragment(ByteBuffer.wrap(payload), first + i) ||
+                    (length & 0x4000) != 0 &&
+                    (length > 0x7FFF || isReserved(topic) || isReserved(ByteBuffer.wrap(payload).getInt())))
                 {
                     return false;
                 }
@@ -113,6 +115,11 @@ final class ReferenceValidator
         }
 
         return true;
+    }
+
+    private static boolean isReserved(final int topic)
+    {
+        return topic == 0x8000_0002 || topic == 0x8000_0003 || topic == 0x8000_0004;
     }
 
     private static boolean isFragment(final ByteBuffer left, final long sequence)

@@ -203,7 +203,22 @@ class WireFuzzer
             PacketBuilder.of(PacketFlyweight.PUSH_ACK, 1, 2, 3).to(9)));
         seeds.add(seed(8_193 - PacketFlyweight.BODY_OFFSET - 8,
             PacketBuilder.of(PacketFlyweight.PUSH_ACK, 1, 2, 3).to(9)));
+        // These messages have a topic field. Only the first two are valid.
+        seeds.add(topicSeed(7, 0x4004, 8));
+        seeds.add(topicSeed(7, 0x4000 | 1_050, 8));
+        seeds.add(topicSeed(7, 0x4000 | 1_051, 8));
+        seeds.add(topicSeed(7, 0x4003, 8));
+        seeds.add(topicSeed(7, 0x4004, BatchFlyweight.TABLE_TOPIC));
+        seeds.add(topicSeed(BatchFlyweight.TABLE_SYNC_TOPIC, 0x4004, 8));
         return seeds;
+    }
+
+    private static byte[] topicSeed(final int batchTopic, final int lengthField, final int messageTopic)
+    {
+        final byte[] payload = Arrays.copyOf(ByteBuffer.allocate(4).putInt(messageTopic).array(), lengthField & 0x3FFF);
+        final ByteBuffer header = ByteBuffer.allocate(32)
+            .putLong(7).putLong(1).putLong(0).putInt(batchTopic).putShort((short)1).putShort((short)lengthField);
+        return seed(0, PacketBuilder.of(PacketFlyweight.PUSH_MESSAGE, 1, 2, 3).raw(header.array()).raw(payload));
     }
 
     private static byte[] seed(final int padding, final PacketBuilder datagram)
