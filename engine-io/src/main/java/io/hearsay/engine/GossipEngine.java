@@ -38,7 +38,7 @@ public interface GossipEngine extends AutoCloseable
      * @return the new engine, which the caller must close.
      * @throws IllegalArgumentException if an option is invalid.
      * @throws IllegalStateException if the context has already been used, another engine is running in the directory,
-     *     or the JVM lacks direct memory or the heap to derive a key from a passphrase.
+     *     or the JVM has too little direct memory, or too little heap to derive a key from a passphrase.
      * @throws java.io.UncheckedIOException if a socket or file cannot be opened, for example because the port is in
      *     use.
      */

@@ -128,25 +128,25 @@ class MembersTest
     void shouldReportSuccessorLastWhenMemberWithSameNameDeparts()
     {
         final GossipEngine a = launch("a", false);
-        final List<Long> holders = new ArrayList<>();
+        final List<Long> owners = new ArrayList<>();
         final GossipClient client = connect(a, new ClientContext().memberHandler((event, member) ->
         {
             if (member.name().equals("twin"))
             {
-                holders.add(member.isPresent() ? member.nodeId() : 0);
+                owners.add(member.isPresent() ? member.nodeId() : 0);
             }
         }));
         final GossipEngine older = launch("twin", false, a.localAddress());
-        pollUntil(client, holders, 1);
+        pollUntil(client, owners, 1);
         final GossipEngine newer = opened(GossipEngine.launch(
             TestEngines.context(parent.resolve("b")).nodeName("twin").discovery(a.localAddress())));
-        pollUntil(client, holders, 2);
+        pollUntil(client, owners, 2);
         assertTrue(older.awaitMembers(3, LONG_TIMEOUT_NS));
 
         older.close();
-        pollUntil(client, holders, 4);
+        pollUntil(client, owners, 4);
 
-        assertEquals(List.of(older.nodeId(), newer.nodeId(), 0L, newer.nodeId()), holders);
+        assertEquals(List.of(older.nodeId(), newer.nodeId(), 0L, newer.nodeId()), owners);
     }
 
     private static void pollUntil(final GossipClient client, final List<?> events, final int count)

@@ -13,7 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** Verifies that a slow, blocked or failing listener or responder affects only its own messages. */
+/** Verifies that a slow, blocked or failing listener or responder does not affect other callbacks. */
 class BlockedCallbackTest extends SimulatedFixture
 {
     @Test

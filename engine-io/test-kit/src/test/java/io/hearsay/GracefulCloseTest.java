@@ -137,7 +137,7 @@ class GracefulCloseTest extends PollingFixture
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldDeliverJournaledBacklogAtCloseOrTellTheClient(final boolean isStalled)
+    void shouldDeliverJournaledBacklogAtCloseOrNotifyTheClient(final boolean isStalled)
     {
         final Client publisher = attach(join("a"));
         final Hearsay b = join("b", context -> context.journal(simulation.directory().resolve("journal")));

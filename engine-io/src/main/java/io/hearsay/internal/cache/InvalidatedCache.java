@@ -70,7 +70,7 @@ final class InvalidatedCache<K, V> implements NearCache<K, V>
     private final List<Subscription> subscriptions;
     private final AtomicBoolean isClearPending = new AtomicBoolean();
     private long repeatIntervalNs = NEVER;
-    private long repeatedNs;
+    private long intervalStartNs;
     private volatile boolean isClosed;
 
     private record Entry<K, V>(K key, V value, long stamp) implements Map.Entry<K, V>
@@ -336,16 +336,16 @@ final class InvalidatedCache<K, V> implements NearCache<K, V>
 
     private synchronized void scheduleRepeats()
     {
-        repeatedNs = host.nanoTime();
+        intervalStartNs = host.nanoTime();
         repeatIntervalNs = FIRST_REPEAT_NS;
     }
 
     /** Returns true once the cache is closed and has no pending clear to broadcast. */
     private synchronized boolean onTimer(final long nowNs)
     {
-        if (nowNs - repeatedNs >= repeatIntervalNs && repeatIntervalNs != NEVER)
+        if (nowNs - intervalStartNs >= repeatIntervalNs && repeatIntervalNs != NEVER)
         {
-            repeatedNs = nowNs;
+            intervalStartNs = nowNs;
             repeatIntervalNs *= 2;
             // Removing the entries could take too long for the node's thread. Readers ignore them from now on.
             cleared.accumulateAndGet(sequence.incrementAndGet(), Math::max);

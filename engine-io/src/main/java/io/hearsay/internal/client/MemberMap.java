@@ -22,7 +22,7 @@ import org.agrona.collections.Long2ObjectHashMap;
  * snapshot produces just the changes that the client has missed.
  * <p>
  * Only the polling thread changes the map. It holds this object's lock during a change and the resulting calls of the
- * handler, so another thread that holds the lock sees exactly the state that the handler has been told.
+ * handler, so another thread that holds the lock sees exactly the state that was reported to the handler.
  */
 public final class MemberMap
 {
@@ -50,7 +50,7 @@ public final class MemberMap
     private long snapshotRecord;
 
     /**
-     * What the client knows about a member. Records are numbered from 1 in the order in which they are applied.
+     * The client's state of a member. Records are numbered from 1 in the order in which they are applied.
      *
      * @param joinRecord the number of the record that made the member present, or 0 if it is absent.
      * @param lastRecord the number of the latest record about the member, or 0 if there has been none.

@@ -114,7 +114,7 @@ final class AttachedClient implements ClientPort
         }
     }
 
-    /** Tells a client that follows the journal how far it extends, because that may be in the next segment. */
+    /** Reports the journal's end to a client that follows the journal, because the end may be in the next segment. */
     private void announceJournal()
     {
         if (replays() && journalPosition != wakeups.journalPosition())

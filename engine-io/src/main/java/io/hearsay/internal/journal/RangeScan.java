@@ -35,7 +35,7 @@ final class RangeScan
     private boolean isOpen;
     private long token;
     private long origin;
-    /** The sequence number up to which the request has been answered. */
+    /** The sequence number up to which the requested messages have been returned. */
     private long sent;
     private long last;
     private long searchedTo;

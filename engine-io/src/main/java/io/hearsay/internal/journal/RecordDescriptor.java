@@ -40,8 +40,8 @@ final class RecordDescriptor
     static final byte START = 4;
 
     /**
-     * The record kind that marks a stream as received up to a sequence number, although the journal lacks some of the
-     * messages. The body has the same layout as that of a {@link #START} record.
+     * The record kind that marks a stream as received up to a sequence number, although some of the messages are
+     * missing from the journal. The body has the same layout as that of a {@link #START} record.
      */
     static final byte SKIPPED = 5;
 

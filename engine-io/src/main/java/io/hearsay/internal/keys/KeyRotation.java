@@ -17,7 +17,7 @@ import org.agrona.concurrent.AtomicBuffer;
  * keys at its next heartbeat.
  * <p>
  * New keys are rejected unless they include the current sending key. Every step of a rotation meets this condition, but
- * a file that ends early, or that replaces the key in one step, would cut the node off from its peers.
+ * a file that ends early, or that replaces the key in one step, would disconnect the node from its peers.
  */
 public final class KeyRotation implements AutoCloseable
 {
@@ -135,7 +135,7 @@ public final class KeyRotation implements AutoCloseable
             }
         }
 
-        // Removing first leaves room for the new keys.
+        // Remove keys first, because the keyring may be full.
         unlisted.stream().mapToInt(KeyringEntry::keyId).distinct().forEach(keyring::removeKey);
         keys.forEach(keyring::addKey);
         keyring.useKey(keys.get(0).id());

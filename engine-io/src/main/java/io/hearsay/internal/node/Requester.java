@@ -101,7 +101,7 @@ final class Requester
             }
             else
             {
-                // Many requests can fail at once, and capturing their stack traces here would stall the conductor.
+                // Many requests can fail together, and capturing their stack traces here would stall the conductor.
                 completer.submit(
                     future, null, () -> failure(member, request, outcome, new String(bytes, StandardCharsets.UTF_8)));
             }

@@ -96,7 +96,7 @@ class StreamPositionTest
     }
 
     @Test
-    void shouldForgetProvisionalStartIfStreamBeginsEarlier()
+    void shouldDiscardProvisionalStartIfStreamBeginsEarlier()
     {
         fixture.journal.appendStart(2, 50, fixture.nowMs);
         fixture.append(2, 1, 3, 1);

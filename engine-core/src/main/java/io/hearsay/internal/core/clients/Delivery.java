@@ -154,13 +154,13 @@ final class Delivery
             RecordDescriptor.gapCause(buffer, record) == DeliveryDescriptor.GAP_CAUSE_INCOMPLETE;
         return !(followsJournal && isBroadcast) && (RecordDescriptor.isReport(buffer, record) ?
             RecordDescriptor.isReportFor(buffer, record, clientId) :
-            !RecordDescriptor.isRepeated(buffer, record, start));
+            !RecordDescriptor.isDuplicate(buffer, record, start));
     }
 
     private boolean isEventForClient(final int record)
     {
         return log.position(record) >= snapshotPosition &&
-            !RecordDescriptor.isRepeated(buffer, record, snapshotPosition);
+            !RecordDescriptor.isDuplicate(buffer, record, snapshotPosition);
     }
 
     /** Writes each run of subscribed entries as a batch, or as several batches if it exceeds a ring record. */

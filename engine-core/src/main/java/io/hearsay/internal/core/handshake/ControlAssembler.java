@@ -8,8 +8,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Reassembles control messages. Fragments from different transmissions of a message are combined, so a long message
- * arrives even if every transmission loses a fragment. When memory is exhausted, the oldest message is dropped.
+ * Reassembles control messages. Fragments from different transmissions of a message are combined, so a message arrives
+ * even if every transmission loses a fragment. When memory is exhausted, the oldest message is dropped.
  */
 final class ControlAssembler
 {

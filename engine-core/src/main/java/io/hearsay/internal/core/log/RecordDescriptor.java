@@ -153,8 +153,8 @@ public final class RecordDescriptor
         return addressee == clientId || addressee == ALL_CLIENTS;
     }
 
-    /** Returns true if a stream's gap or a membership event is a repetition for a reader with the given start. */
-    public static boolean isRepeated(final DirectBuffer buffer, final int offset, final long startPosition)
+    /** Returns true if a stream's gap or a membership event is a duplicate for a reader with the given start. */
+    public static boolean isDuplicate(final DirectBuffer buffer, final int offset, final long startPosition)
     {
         return startPosition < buffer.getLong(offset + REPEATS_OFFSET);
     }

@@ -352,7 +352,7 @@ public final class MemberSync
             version == known.version() && !Arrays.equals(description, known.description());
     }
 
-    /** A node may broadcast only its own record. The version must leave the member a way to outrank a forgery. */
+    /** A broadcast record must describe its publisher. The version must let the member outrank a forgery. */
     private boolean isAcceptable(final DirectBuffer buffer, final int offset, final int length)
     {
         return MemberRecordFlyweight.isValid(buffer, offset, length) &&

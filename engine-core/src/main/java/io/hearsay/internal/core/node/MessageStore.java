@@ -26,8 +26,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Keeps the message log, its index, its {@link LogBudget} and the table of streams (origins) consistent. This class
  * adds records and streams, and evicts old ones when space runs out.
  * <p>
- * This is the only place where a stream is ordered. A batch that arrives early is <em>held</em>: it is indexed, but no
- * reader sees it. It is <em>released</em> by appending it again once all earlier messages have been released or
+ * This is the only place where a stream is ordered. A batch that arrives early is <em>held back</em>: it is indexed,
+ * but no reader sees it. It is <em>released</em> by appending it again once all earlier messages have been released or
  * declared lost. Clients, the journal and the table therefore read every stream in order with a plain cursor.
  */
 public final class MessageStore implements EvictionHandler
@@ -46,7 +46,7 @@ public final class MessageStore implements EvictionHandler
     private final RetainedRanges ranges;
     private final LogBudget budget;
 
-    /** The indexes of the streams that have held messages which no hole precedes. */
+    /** The indexes of the streams that have held-back messages which no hole precedes. */
     private final IntHashSet releasable = new IntHashSet();
     private boolean isShort;
     private LongPredicate isLive = id -> false;
@@ -361,7 +361,7 @@ public final class MessageStore implements EvictionHandler
             cursor.position() == log.slowestPosition();
     }
 
-    /** Retains held messages, and local messages that a member still needs. */
+    /** Retains held-back messages, and local messages that a member still needs. */
     @Override
     public boolean isRetained(final int offset)
     {

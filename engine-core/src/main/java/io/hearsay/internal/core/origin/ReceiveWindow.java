@@ -5,12 +5,12 @@ package io.hearsay.internal.core.origin;
  * <pre>
  *        base        released   contiguous                       highest
  *   ───────┼─────────────┼▓▓▓▓▓▓▓▓▓▓┼────▓▓▓▓▓──────▓▓───────▓▓▓▓───┼───────────
- *    older │ in order or │ waiting  │ holes between held messages   │ not known
+ *    older │ in order or │ waiting  │ held-back messages and holes  │ not known
  *          │ lost        │ for space│                               │ to exist
  * </pre>
  * The base is set once and never moves. The log holds every message above {@code released}, so the log's index is also
  * the record of the holes, and checking a sequence number takes constant time. {@code released} trails
- * {@code contiguous} only until the held messages after a filled hole have been appended to the log again.
+ * {@code contiguous} only until the held-back messages after a filled hole have been appended to the log again.
  */
 public final class ReceiveWindow
 {

@@ -8,7 +8,7 @@ import org.agrona.collections.LongArrayList;
 
 /**
  * Tracks which discovered addresses belong to this node, so that the node does not probe itself. An address is marked
- * as local when this node receives one of its own packets from that address.
+ * as local when this node receives a packet from that address that it has sent itself.
  * <p>
  * An attacker could echo a packet from another node's address to stop this node from probing that node. Each mark
  * therefore expires after ten seconds and cannot be extended.

@@ -58,8 +58,8 @@ public final class PullRequester implements OriginHandler
     }
 
     /**
-     * Nobody repairs the streams that were addressed to the former ID, so their holes become gaps now. Otherwise, the
-     * messages behind those holes would be delivered after later messages to the new ID.
+     * No peer repairs the streams that were addressed to the former ID, so their holes become gaps now. Otherwise, the
+     * messages that follow those holes would be delivered after later messages to the new ID.
      */
     @Override
     public void onRenewal()

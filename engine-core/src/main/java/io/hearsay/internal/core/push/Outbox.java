@@ -20,7 +20,7 @@ import org.agrona.MutableDirectBuffer;
  */
 public final class Outbox
 {
-    /** The client ID in the log records of the engine's own messages. */
+    /** The client ID in the log records of internal messages. */
     private static final long CLIENT_ID = -1;
     /** Each message follows its length, and a further field so that a fragment header can precede it. */
     private static final int PREFIX_LENGTH = Integer.BYTES + FragmentFlyweight.HEADER_LENGTH;

@@ -70,7 +70,7 @@ final class TestNode implements CertificateCredentials.Workers, Credentials.List
         credentials.start();
     }
 
-    /** Creates a node that allows any identity and whose clock stands still. */
+    /** Creates a node that allows any identity and whose clock does not advance. */
     static TestNode of(final Path directory, final RandomGenerator random)
     {
         return new TestNode(directory, ANY, () -> NOW_MS, random);

@@ -64,7 +64,7 @@ record GapChecker(History history, Consumer<Violation> report)
     {
         return switch (gap.cause())
         {
-            // Nobody repairs the messages that were addressed to the ID which a clock step has ended.
+            // No peer repairs the messages that were addressed to the ID which a clock step has ended.
             case LOST -> mayBeUnavailable(subscriber.node(), publisher, period) || history.faults
                 .has(subscriber.node(), Fault.Kind.CLOCK_STEP, history.before(subscriber.node(), gap.timeNs(), 0));
             case INCOMPLETE -> subscriber.gaps().stream().anyMatch(other ->

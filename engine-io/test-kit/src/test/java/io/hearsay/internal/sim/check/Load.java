@@ -59,7 +59,7 @@ final class Load
         return backlogs.stream().filter(backlog -> backlog.period.overlaps(period));
     }
 
-    /** Returns true if an operation may have waited for much traffic of its own flow. */
+    /** Returns true if an operation may have waited for much traffic of the same flow. */
     boolean hasBacklog(final Operation operation, final Interval period)
     {
         return backlogs(period)
