@@ -21,8 +21,8 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 /**
  * Stores credentials and CRLs beside the journal. After a restart, the journal has messages of node IDs that no running
- * node remembers, and a peer can only accept them together with their credentials. The caller must validate a file again
- * before using it. Only the handshake thread uses this class.
+ * node remembers, and a peer can only accept them together with their credentials. The caller must validate a file
+ * again before using it. Only the handshake thread uses this class.
  */
 final class CredentialArchive
 {
