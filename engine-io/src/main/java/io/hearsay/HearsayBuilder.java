@@ -351,7 +351,7 @@ public interface HearsayBuilder
     /**
      * Sets any option from the reference, including the diagnostic options.
      *
-     * @param key the name of the system property, such as <code>hearsay.fanout</code>.
+     * @param key the name of the system property, such as <code>hearsay.maxPeers</code>.
      * @param text the value, in the format of the system property.
      * @return this builder.
      */
@@ -360,7 +360,7 @@ public interface HearsayBuilder
     /**
      * Sets a numeric option from the reference.
      *
-     * @param key the name of the system property, such as <code>hearsay.fanout</code>.
+     * @param key the name of the system property, such as <code>hearsay.maxPeers</code>.
      * @param value the value. Lengths are in bytes and durations are in nanoseconds.
      * @return this builder.
      */

@@ -110,7 +110,7 @@ public interface Member
     /**
      * Returns the free text that the member advertises.
      *
-     * @return the member's <code>hearsay.metadata</code>, which is empty by default.
+     * @return the member's metadata, which is empty by default.
      */
     String metadata();
 

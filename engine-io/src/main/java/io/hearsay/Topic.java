@@ -29,7 +29,7 @@ public interface Topic<T>
      * Publishes a message to the subscribers on all members, including this one. If members cannot keep up, this method
      * applies back pressure by blocking for at most {@link HearsayBuilder#maxBlockTime}.
      * <p>
-     * The future completes at the latest after <code>deliveryTimeout</code> + <code>hearsay.gapTimeout</code> + 10 s,
+     * The future completes at the latest after <code>deliveryTimeout</code> + 20 s,
      * which is 30 s by default. It can fail with these exceptions:
      * <ul>
      * <li>{@link BackPressureException}: the message was not sent.</li>

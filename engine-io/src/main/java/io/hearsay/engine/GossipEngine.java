@@ -172,8 +172,7 @@ public interface GossipEngine extends AutoCloseable
     List<Member> members();
 
     /**
-     * Replaces the {@linkplain Member#metadata() metadata} that this node advertises. The option
-     * <code>hearsay.metadata</code> sets the initial value.
+     * Replaces the {@linkplain Member#metadata() metadata} that this node advertises.
      *
      * @param text the new metadata.
      * @throws IllegalArgumentException if the text exceeds 1,024 bytes in UTF-8.
@@ -463,18 +462,6 @@ public interface GossipEngine extends AutoCloseable
         {
             inputs.set(key, value);
             return this;
-        }
-
-        /**
-         * Sets the number of peers to which each relay forwards this node's messages while they have a backlog.
-         *
-         * @param peers the number of peers, which is 3 by default.
-         * @return this context.
-         * @throws IllegalArgumentException if the value is out of range.
-         */
-        public Context fanout(final int peers)
-        {
-            return option(EngineOption.FANOUT.key(), peers);
         }
 
         /**

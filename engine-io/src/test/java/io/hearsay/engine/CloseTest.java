@@ -101,9 +101,8 @@ class CloseTest
             assertEquals(0, client.poll((payload, at, length, header) -> {}, 10));
         }
 
-        assertEquals(0, count(engine, CounterDescriptor.CLIENTS_CORRUPT));
+        assertEquals(0, count(engine, CounterDescriptor.CLIENTS_REJECTED));
         assertEquals(0, count(engine, CounterDescriptor.CLIENT_TIMEOUTS));
-        assertEquals(0, count(engine, CounterDescriptor.COMMANDS_REJECTED));
         assertEquals(0, count(engine, CounterDescriptor.PUBLICATIONS_ABANDONED));
         engine.close();
     }

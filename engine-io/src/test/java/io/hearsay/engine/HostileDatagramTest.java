@@ -69,14 +69,14 @@ class HostileDatagramTest
     void shouldRejectTruncatedAndOversizedDatagrams() throws IOException
     {
         final byte[] genuine = capture(KEY, Algorithm.AES_256_OCB);
-        expect(new byte[0], CounterDescriptor.MALFORMED_LENGTH);
+        expect(new byte[0], CounterDescriptor.REJECTED_MALFORMED);
         for (int length = 1; length < genuine.length; length++)
         {
             final byte[] truncated = Arrays.copyOf(genuine, length);
-            expect(truncated, CounterDescriptor.MALFORMED_LENGTH);
+            expect(truncated, CounterDescriptor.REJECTED_MALFORMED);
         }
-        expect(Arrays.copyOf(genuine, genuine.length + 1), CounterDescriptor.MALFORMED_LENGTH);
-        expect(new byte[9_000], CounterDescriptor.TRANSPORT_TRUNCATED);
+        expect(Arrays.copyOf(genuine, genuine.length + 1), CounterDescriptor.REJECTED_MALFORMED);
+        expect(new byte[9_000], CounterDescriptor.REJECTED_MALFORMED);
     }
 
     @Test
@@ -116,7 +116,7 @@ class HostileDatagramTest
 
         final byte[] relabeled = capture(KEY, Algorithm.AES_256_OCB);
         relabeled[1] = 2;
-        expect(relabeled, CounterDescriptor.REJECTED_ALGORITHM);
+        expect(relabeled, CounterDescriptor.REJECTED_UNKNOWN_KEY);
     }
 
     @Test
@@ -166,8 +166,7 @@ class HostileDatagramTest
 
     private long seen()
     {
-        return victim.counter("packets-received") +
-            victim.counter("transport-truncated");
+        return victim.counter("packets-received");
     }
 
     private void assertNoResponse() throws IOException
@@ -219,8 +218,7 @@ class HostileDatagramTest
         long rejections = 0;
         for (final CounterDescriptor descriptor : CounterDescriptor.of(CounterScope.ENGINE))
         {
-            if (descriptor.label().startsWith("malformed-") || descriptor.label().startsWith("rejected-") ||
-                descriptor == CounterDescriptor.TRANSPORT_TRUNCATED)
+            if (descriptor.label().startsWith("rejected-"))
             {
                 rejections += victim.counter(descriptor.label()) - before.get(descriptor);
             }

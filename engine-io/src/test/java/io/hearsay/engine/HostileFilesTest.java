@@ -111,8 +111,9 @@ class HostileFilesTest
             },
             "messages after the corruption");
         assertEquals(1, engine.counter("clients"));
-        final long rejected = engine.counter("clients-rejected");
-        final long corrupt = engine.counter("clients-corrupt");
+        final long corrupt =
+            errors.stream().filter(error -> error.getMessage().contains("corrupt ring buffer")).count();
+        final long rejected = engine.counter("clients-rejected") - corrupt;
         assertTrue(rejected > 10 && corrupt > 10, rejected + " rejected, " + corrupt + " corrupt");
         assertTrue(client.isConnected());
         for (final Throwable error : errors)

@@ -98,7 +98,7 @@ class HostileFloodTest
             "all messages arrive");
 
         assertTrue(a.counter("rejected-not-authentic") > 0);
-        assertTrue(a.counter("rejected-derivations") > 0);
+        assertTrue(a.counter("rejected-over-limit") > 0);
         assertEquals(1, a.counter("peers-live"));
         assertEquals(MESSAGES, a.counter("messages-delivered"));
         assertNull(attacker.receive(ByteBuffer.allocate(9_000)), "The node responded to a forged datagram");

@@ -152,7 +152,7 @@ class ReplayResumeTest
         final long position = journal.position();
         appendFragments(1, 2);
         appendFragments(3, 3);
-        Await.until(() -> journal.removedSegmentCount() > 0, "the first segment to be removed");
+        Await.until(() -> journal.storedFrom(99) > 1, "the first segment to be removed");
         launch();
 
         try (GossipClient client = engine.newClient(new ClientContext()

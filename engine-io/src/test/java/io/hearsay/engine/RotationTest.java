@@ -32,7 +32,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 class RotationTest
 {
     private static final List<CounterDescriptor> LOSSES = List.of(
-        CounterDescriptor.REJECTED_UNKNOWN_KEY, CounterDescriptor.REJECTED_ALGORITHM,
+        CounterDescriptor.REJECTED_UNKNOWN_KEY,
         CounterDescriptor.REJECTED_NOT_AUTHENTIC, CounterDescriptor.GAPS_DECLARED,
         CounterDescriptor.DELIVERY_TIMEOUTS);
 
@@ -139,7 +139,7 @@ class RotationTest
         outdated.isPaused = true;
         cluster.await(
             () -> cluster.nodes().stream().allMatch(
-                node -> node == outdated || node.count(CounterDescriptor.REJECTED_ALGORITHM) > 0),
+                node -> node == outdated || node.count(CounterDescriptor.REJECTED_UNKNOWN_KEY) > 0),
             "the node with the old algorithm to be rejected by all peers");
         assertEquals(0, outdated.last.size());
         cluster.nodes().remove(outdated);

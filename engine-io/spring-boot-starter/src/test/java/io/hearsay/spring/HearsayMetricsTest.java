@@ -18,6 +18,7 @@ import io.hearsay.Hearsay;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.metrics.MetricName;
 import io.hearsay.internal.metrics.MetricsServer;
@@ -63,7 +64,7 @@ class HearsayMetricsTest
             assertEquals(
                 Set.of("hearsay_hop_latency_histogram_total", "hearsay_publish_to_deliver_latency_histogram_total"),
                 onlyBound);
-            assertTrue(bound.size() > 100, bound::toString);
+            assertTrue(bound.size() > CounterDescriptor.of(CounterScope.ENGINE).size(), bound::toString);
 
             final Set<String> queried = names(QUERIED, Files.readString(Path.of("../docs/grafana.json")));
             assertTrue(queried.size() > 10, queried::toString);

@@ -73,7 +73,7 @@ class StarterTest
         arguments.add("--hearsay.node-name=" + name);
         final ConfigurableApplicationContext application = new SpringApplicationBuilder(Application.class)
             .web(WebApplicationType.NONE).logStartupInfo(false)
-            .properties("spring.main.banner-mode=off", "logging.level.root=off", "hearsay.metadata=from application")
+            .properties("spring.main.banner-mode=off", "logging.level.root=off", "hearsay.zone=application")
             .run(arguments.toArray(String[]::new));
         applications.add(application);
         return application;
@@ -87,14 +87,14 @@ class StarterTest
     @Test
     void shouldPreferApplicationPropertiesToSystemProperties()
     {
-        System.setProperty("hearsay.metadata", "from system property");
+        System.setProperty("hearsay.zone", "system");
         try
         {
-            assertEquals("from application", node(start("one")).members().get(0).metadata());
+            assertEquals("application", node(start("one")).members().get(0).zone());
         }
         finally
         {
-            System.clearProperty("hearsay.metadata");
+            System.clearProperty("hearsay.zone");
         }
     }
 
@@ -212,12 +212,12 @@ class StarterTest
     @Test
     void shouldRejectUnknownProperty()
     {
-        Throwable cause = assertThrows(RuntimeException.class, () -> start("one", "--hearsay.fannout=3"));
+        Throwable cause = assertThrows(RuntimeException.class, () -> start("one", "--hearsay.clusster=3"));
         while (cause.getCause() != null)
         {
             cause = cause.getCause();
         }
-        assertEquals("hearsay.fannout is not a known option. Did you mean hearsay.fanout?", cause.getMessage());
+        assertEquals("hearsay.clusster is not a known option. Did you mean hearsay.cluster?", cause.getMessage());
     }
 
     @Test

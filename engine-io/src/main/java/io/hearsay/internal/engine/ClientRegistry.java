@@ -97,7 +97,7 @@ final class ClientRegistry implements MessageHandler
 
     private void reject(final String cause)
     {
-        counters.increment(CounterDescriptor.COMMANDS_REJECTED);
+        counters.increment(CounterDescriptor.CLIENTS_REJECTED);
         errorHandler.onError(new IllegalArgumentException(cause));
     }
 

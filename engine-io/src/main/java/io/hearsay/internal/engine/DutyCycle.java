@@ -9,15 +9,13 @@ import io.hearsay.internal.core.counters.EngineCounters;
 final class DutyCycle
 {
     private final EngineCounters counters;
-    private final long thresholdNs;
     private long lastNs;
     private long maxNs;
     private boolean isStarted;
 
-    DutyCycle(final EngineCounters counters, final long thresholdNs)
+    DutyCycle(final EngineCounters counters)
     {
         this.counters = counters;
-        this.thresholdNs = thresholdNs;
     }
 
     void onCycle(final long nowNs)
@@ -43,10 +41,6 @@ final class DutyCycle
             return;
         }
 
-        if (cycleNs > thresholdNs)
-        {
-            counters.increment(CounterDescriptor.DUTY_CYCLES_SLOW);
-        }
         if (cycleNs > maxNs)
         {
             maxNs = cycleNs;

@@ -25,7 +25,6 @@ import org.agrona.concurrent.MessageHandler;
  */
 public final class EngineAgent implements Agent
 {
-    private static final long SLOW_CYCLE_THRESHOLD_NS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final int COMMAND_LIMIT = 16;
     private static final long HEARTBEAT_INTERVAL_NS = 100_000_000L;
     /**
@@ -103,7 +102,7 @@ public final class EngineAgent implements Agent
         clients = new ClientRegistry(resources, protocol, wakeups);
         onCommand = clients::onMessage;
         commands = new CommandRing(file.commands(), errors);
-        dutyCycle = new DutyCycle(counters, SLOW_CYCLE_THRESHOLD_NS);
+        dutyCycle = new DutyCycle(counters);
     }
 
     @Override
@@ -266,9 +265,6 @@ public final class EngineAgent implements Agent
             counters.set(CounterDescriptor.JOURNAL_DISK_FULL, journal.isDiskFull() ? 1 : 0);
             counters.set(CounterDescriptor.JOURNAL_FAILED, journal.isFailed() ? 1 : 0);
             counters.set(CounterDescriptor.JOURNAL_DAMAGED, journal.damageCount());
-            counters.set(CounterDescriptor.JOURNAL_SYNC_FAILURES, journal.syncFailureCount());
-            counters.set(CounterDescriptor.JOURNAL_SEGMENTS_REMOVED, journal.removedSegmentCount());
-            counters.set(CounterDescriptor.JOURNAL_ORIGINS_EVICTED, journal.evictedOriginCount());
         }
     }
 

@@ -309,43 +309,16 @@ public final class Journal implements MessageJournal, AutoCloseable
         return maintenance.isDiskFull();
     }
 
-    /** Returns the number of appends that failed because no segment had free space. Called on the agent thread. */
-    public long backPressureCount()
-    {
-        return writer.backPressureCount();
-    }
-
     /** Returns the number of corrupt records and corrupt or truncated files found since startup. Thread-safe. */
     public long damageCount()
     {
         return damage.count();
     }
 
-    /** Returns the number of failed disk syncs since startup. Thread-safe. */
-    public long syncFailureCount()
-    {
-        return sync.failureCount();
-    }
-
     /** Returns the total length of all segments in bytes, including the preallocated next segment. Thread-safe. */
     public long totalLength()
     {
         return catalog.totalLength();
-    }
-
-    /** Returns the number of segments removed by the retention policy since startup. Thread-safe. */
-    public long removedSegmentCount()
-    {
-        return catalog.removedCount();
-    }
-
-    /**
-     * Returns the number of origins (publishing nodes) whose stream positions have been evicted since startup.
-     * Thread-safe.
-     */
-    public long evictedOriginCount()
-    {
-        return history.evictedCount();
     }
 
     /**

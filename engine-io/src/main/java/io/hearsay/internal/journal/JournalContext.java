@@ -64,6 +64,7 @@ public record JournalContext(
     public record Timing(
         SyncPolicy syncPolicy, long syncIntervalNs, long retryIntervalNs, EpochClock epochClock, NanoClock nanoClock)
     {
+        public static final long DEFAULT_SYNC_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
         public static final long DEFAULT_RETRY_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
         public Timing

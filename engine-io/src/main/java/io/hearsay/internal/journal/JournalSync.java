@@ -26,7 +26,6 @@ final class JournalSync
 
     private final JournalContext context;
     private volatile long syncedPosition;
-    private volatile long failureCount;
     private boolean isFailing;
     private long nextNs;
 
@@ -41,11 +40,6 @@ final class JournalSync
     long syncedPosition()
     {
         return syncedPosition;
-    }
-
-    long failureCount()
-    {
-        return failureCount;
     }
 
     /** Returns the time of the next periodic sync. */
@@ -148,7 +142,6 @@ final class JournalSync
         }
         catch (final IOException ex)
         {
-            failureCount = failureCount + 1;
             nextNs = nowNs + context.timing().retryIntervalNs();
             if (!isFailing)
             {

@@ -25,7 +25,6 @@ final class SegmentCatalog
     /** Keeps the file of a removed segment for reuse. */
     final SpareFile spare;
     private volatile long totalLength;
-    private volatile long removedCount;
     private boolean isIndexFailing;
 
     SegmentCatalog(
@@ -70,12 +69,6 @@ final class SegmentCatalog
     long totalLength()
     {
         return totalLength;
-    }
-
-    /** Returns the number of segments removed since startup. Thread-safe. */
-    long removedCount()
-    {
-        return removedCount;
     }
 
     void add(final ActiveSegment active)
@@ -162,7 +155,6 @@ final class SegmentCatalog
 
         segments.removeFirst();
         totalLength = totalLength - oldest.length;
-        removedCount = removedCount + 1;
         delete(oldest);
         return oldest;
     }

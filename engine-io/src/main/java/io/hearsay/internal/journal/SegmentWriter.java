@@ -18,7 +18,6 @@ final class SegmentWriter
     private ActiveSegment active;
     private long position;
     private long recordPosition;
-    private long backPressureCount;
 
     /** Is true once a record did not fit. Accepting smaller ones would make a full disk appear to have recovered. */
     private boolean isExhausted;
@@ -68,12 +67,6 @@ final class SegmentWriter
         return position;
     }
 
-    /** Returns the number of journal appends that failed because no segment file had free space. */
-    long backPressureCount()
-    {
-        return backPressureCount;
-    }
-
     /**
      * Appends a record, and returns the position after it or {@link MessageJournal#FULL}.
      *
@@ -100,7 +93,6 @@ final class SegmentWriter
             !roll(timeMs);
         if (isExhausted)
         {
-            backPressureCount++;
             return MessageJournal.FULL;
         }
 

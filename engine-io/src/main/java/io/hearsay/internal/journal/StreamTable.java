@@ -9,7 +9,7 @@ import org.agrona.collections.Long2ObjectHashMap;
 
 /**
  * A bounded map from an origin (publishing node) to a mutable value. When the map is full, the least recently updated
- * origin is evicted. Updating a known origin does not allocate. Not thread-safe, except for {@link #evictedCount()}.
+ * origin is evicted. Updating a known origin does not allocate. Not thread-safe.
  */
 final class StreamTable<T>
 {
@@ -19,7 +19,6 @@ final class StreamTable<T>
 
     /** The sentinel of the circular LRU list. Its newer neighbor is the least recently updated origin. */
     private final Node<T> sentinel = new Node<>(0, null);
-    private volatile long evictedCount;
 
     StreamTable(final int capacity, final LongFunction<T> factory)
     {
@@ -42,7 +41,6 @@ final class StreamTable<T>
         {
             byOrigin.remove(SecretHash.mix(sentinel.newer.origin));
             sentinel.newer.unlink();
-            evictedCount = evictedCount + 1;
         }
         node = new Node<>(origin, factory.apply(origin));
         // Link the node first. The map can throw an OutOfMemoryError after inserting it, and a node that is missing
@@ -78,11 +76,6 @@ final class StreamTable<T>
     int capacity()
     {
         return capacity;
-    }
-
-    long evictedCount()
-    {
-        return evictedCount;
     }
 
     private static final class Node<T>

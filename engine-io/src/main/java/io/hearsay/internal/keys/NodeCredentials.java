@@ -21,6 +21,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 
+import static io.hearsay.internal.core.config.ProtocolParameters.MAX_CLOCK_SKEW_NS;
+
 /**
  * Runs the background threads of a node that uses certificates. The handshake thread also watches the certificate
  * files. Signatures of messages have a separate thread, so that a flood of handshakes cannot delay them.
@@ -55,7 +57,6 @@ public final class NodeCredentials implements CertificateCredentials.Workers
         final Path directory,
         final List<String> allowedIdentities,
         final String clusterName,
-        final long maxClockSkewNs,
         final Path archive,
         final Host host)
     {
@@ -67,7 +68,7 @@ public final class NodeCredentials implements CertificateCredentials.Workers
         try
         {
             trust = new TrustManager(new CertificateContext(
-                files, allowedIdentities, clusterName, TimeUnit.NANOSECONDS.toMillis(maxClockSkewNs), archive,
+                files, allowedIdentities, clusterName, TimeUnit.NANOSECONDS.toMillis(MAX_CLOCK_SKEW_NS), archive,
                 host.secureRandom(), host, error -> errorHandler.onError(error)));
         }
         catch (final IOException ex)

@@ -19,6 +19,7 @@ import java.util.regex.Pattern;
 import io.hearsay.Discovery;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.EngineProperty;
+import io.hearsay.internal.core.config.ProtocolParameters;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.crypto.cipher.Algorithm;
@@ -52,11 +53,6 @@ public final class EngineInputs implements EngineOptions
     private static final long SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final int SPINS = 10;
     private static final int YIELDS = 5;
-    /**
-     * The maximum number of publishers that the journal tracks. Tracking more publishers could take hundreds of
-     * megabytes.
-     */
-    private static final int MAX_JOURNAL_ORIGINS = 1 << 18;
 
     final Host host = Host.CURRENT.get();
     final Settings settings = new Settings();
@@ -351,7 +347,6 @@ public final class EngineInputs implements EngineOptions
                 Path.of(get(EngineProperty.CERTIFICATES)),
                 list(get(EngineProperty.ALLOWED_IDENTITIES)),
                 get(EngineProperty.CLUSTER),
-                settings.get(EngineOption.MAX_CLOCK_SKEW),
                 journal == null ? null : journal.directory().resolve("credentials"),
                 host);
         }
@@ -414,10 +409,10 @@ public final class EngineInputs implements EngineOptions
                 host.disk(Path.of(path)).segmentLength(),
                 settings.get(EngineOption.JOURNAL_LENGTH),
                 ageNs == 0 ? Long.MAX_VALUE : Math.max(1, TimeUnit.NANOSECONDS.toMillis(ageNs)),
-                Math.min(MAX_JOURNAL_ORIGINS, settings.getInt(EngineOption.ORIGIN_TOMBSTONES))),
+                ProtocolParameters.ORIGIN_TOMBSTONES),
             new JournalContext.Timing(
                 policy,
-                settings.get(EngineOption.JOURNAL_SYNC_INTERVAL),
+                JournalContext.Timing.DEFAULT_SYNC_INTERVAL_NS,
                 JournalContext.Timing.DEFAULT_RETRY_INTERVAL_NS,
                 host,
                 journalClock),
@@ -428,8 +423,7 @@ public final class EngineInputs implements EngineOptions
     {
         String ignored = get(EngineProperty.JOURNAL_SYNC).equals(EngineProperty.JOURNAL_SYNC.defaultValue()) ?
             null : EngineProperty.JOURNAL_SYNC.key();
-        for (final EngineOption option : List.of(
-            EngineOption.JOURNAL_LENGTH, EngineOption.JOURNAL_AGE, EngineOption.JOURNAL_SYNC_INTERVAL))
+        for (final EngineOption option : List.of(EngineOption.JOURNAL_LENGTH, EngineOption.JOURNAL_AGE))
         {
             ignored = settings.get(option) == option.defaultValue() ? ignored : option.key();
         }

@@ -122,10 +122,7 @@ public final class EngineLauncher
         {
             if (!group.isEmpty())
             {
-                transport.join(
-                    group,
-                    inputs.get(EngineProperty.MULTICAST_INTERFACE),
-                    inputs.settings.getInt(EngineOption.MULTICAST_TTL));
+                transport.join(group);
             }
         }
         catch (final IllegalArgumentException ex)
@@ -249,7 +246,7 @@ public final class EngineLauncher
                 MemberEntry.VERSION, version == null ? "" : version,
                 MemberEntry.TAGS, MemberTags.encode(MemberTags.parse(inputs.get(EngineProperty.TAGS))),
                 MemberEntry.STARTED, Long.toString(inputs.host.time()))),
-            new byte[0]).with(inputs.get(EngineProperty.METADATA)).withZone(inputs.get(EngineProperty.ZONE));
+            new byte[0]).withZone(inputs.get(EngineProperty.ZONE));
     }
 
     /** Returns the version from the module descriptor or the jar's manifest, or null if there is neither. */

@@ -184,7 +184,7 @@ final class UdpChannels
     {
         if (limit == 0)
         {
-            throw new IOException("Multicast requires SO_REUSEPORT support and hearsay.connectedPeers greater than 0.");
+            throw new IOException("Multicast requires SO_REUSEPORT, which this platform does not support.");
         }
         group = multicastGroup;
         multicastSender = UdpChannel.sendTo(group, local, bufferLength);

@@ -1,8 +1,9 @@
 package io.hearsay.internal.net;
 
-import static io.hearsay.internal.core.counters.CounterDescriptor.TRANSPORT_ADDRESSES_FULL;
-import static io.hearsay.internal.core.counters.CounterDescriptor.GRO_DATAGRAMS;
-import static io.hearsay.internal.core.counters.CounterDescriptor.TRANSPORT_TRUNCATED;
+import static io.hearsay.internal.core.counters.CounterDescriptor.OFFLOADED_DATAGRAMS;
+import static io.hearsay.internal.core.counters.CounterDescriptor.PACKETS_RECEIVED;
+import static io.hearsay.internal.core.counters.CounterDescriptor.REJECTED_MALFORMED;
+import static io.hearsay.internal.core.counters.CounterDescriptor.REJECTED_OVER_LIMIT;
 import static io.hearsay.internal.core.spi.PacketTransport.NULL_ADDRESS;
 
 import java.io.IOException;
@@ -124,7 +125,7 @@ final class UdpReceiver
         final int provisional = addresses.beginProvisional(sender);
         if (provisional == NULL_ADDRESS)
         {
-            counters.increment(TRANSPORT_ADDRESSES_FULL);
+            counters.increment(REJECTED_OVER_LIMIT);
             return DROPPED;
         }
 
@@ -139,7 +140,8 @@ final class UdpReceiver
         final int length = channel.isGroEnabled() ? inferSegmentLength(buffer, end) : end;
         if (length > PacketFlyweight.MAX_PACKET_LENGTH)
         {
-            counters.increment(TRANSPORT_TRUNCATED);
+            counters.increment(PACKETS_RECEIVED);
+            counters.increment(REJECTED_MALFORMED);
             return DROPPED;
         }
 
@@ -156,7 +158,7 @@ final class UdpReceiver
             at += length;
         }
         while (at < end && channel.isOpen()); // The packet handler may have closed the channel.
-        counters.add(GRO_DATAGRAMS, count > 1 ? count : 0);
+        counters.add(OFFLOADED_DATAGRAMS, count > 1 ? count : 0);
         return count;
     }
 

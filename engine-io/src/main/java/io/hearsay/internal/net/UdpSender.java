@@ -9,8 +9,8 @@ import java.util.Arrays;
 import io.hearsay.internal.core.counters.EngineCounters;
 import org.agrona.DirectBuffer;
 
-import static io.hearsay.internal.core.counters.CounterDescriptor.GSO_DATAGRAMS;
-import static io.hearsay.internal.core.counters.CounterDescriptor.TRANSPORT_UNSENT;
+import static io.hearsay.internal.core.counters.CounterDescriptor.OFFLOADED_DATAGRAMS;
+import static io.hearsay.internal.core.counters.CounterDescriptor.SEND_FAILED;
 import static io.hearsay.internal.core.spi.PacketTransport.BACK_PRESSURED;
 import static io.hearsay.internal.core.spi.PacketTransport.FAILED;
 
@@ -118,7 +118,7 @@ final class UdpSender
         {
             if (!flush(channel))
             {
-                counters.add(TRANSPORT_UNSENT, batch.count());
+                counters.add(SEND_FAILED, batch.count());
             }
             int i = 0;
             while (queuedChannels[i] != channel)
@@ -183,7 +183,7 @@ final class UdpSender
         try
         {
             final boolean isWritten = batch.write();
-            counters.add(GSO_DATAGRAMS, isWritten && count > 1 ? count : 0);
+            counters.add(OFFLOADED_DATAGRAMS, isWritten && count > 1 ? count : 0);
             return isWritten;
         }
         catch (final PortUnreachableException ex)
@@ -213,7 +213,7 @@ final class UdpSender
         {
             if (write(unconnected, channel.peer, batch.datagram(i)) < 0)
             {
-                counters.increment(TRANSPORT_UNSENT);
+                counters.increment(SEND_FAILED);
             }
         }
         batch.clear();

@@ -17,10 +17,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.SystemNanoClock;
 
-import static io.hearsay.internal.core.counters.CounterDescriptor.TRANSPORT_ADDRESSES_FULL;
-import static io.hearsay.internal.core.counters.CounterDescriptor.TRANSPORT_CONNECTED;
-import static io.hearsay.internal.core.counters.CounterDescriptor.TRANSPORT_ERRORS;
-import static io.hearsay.internal.core.counters.CounterDescriptor.TRANSPORT_UNREACHABLE;
+import static io.hearsay.internal.core.counters.CounterDescriptor.REJECTED_OVER_LIMIT;
 
 /**
  * The UDP implementation of {@link PacketTransport}. It is set up by the launching thread and then confined to the
@@ -28,7 +25,7 @@ import static io.hearsay.internal.core.counters.CounterDescriptor.TRANSPORT_UNRE
  * <p>
  * One unconnected channel receives from all senders. On that channel, the JDK allocates an address object whenever the
  * sender changes. Connected channels avoid this allocation, so the most active peers, up to
- * <code>connectedPeers</code>, each get a connected channel on the same local port. At most one such channel is opened
+ * {@link #MAX_CONNECTED}, each get a connected channel on the same local port. At most one such channel is opened
  * per poll, because opening allocates memory. Without SO_REUSEPORT, only the unconnected channel is used.
  * <p>
  * The transport stores at most <code>2 × maxPeers</code> addresses. Datagrams from further senders are dropped and
@@ -36,6 +33,12 @@ import static io.hearsay.internal.core.counters.CounterDescriptor.TRANSPORT_UNRE
  */
 public final class UdpTransport implements PacketTransport, ChannelSelector
 {
+    /** The maximum number of peers that get a connected channel. */
+    public static final int MAX_CONNECTED = 64;
+
+    /** The maximum number of datagrams per system call with UDP segmentation offload. */
+    private static final int MAX_GSO_SEGMENTS = 16;
+
     /**
      * The number of consecutive ICMP "port unreachable" errors after which this node closes the UDP channel that is
      * connected to a peer. On a connected channel, each error makes the JDK allocate an exception. Falling back to the
@@ -52,7 +55,6 @@ public final class UdpTransport implements PacketTransport, ChannelSelector
     private final PeerRanking ranking = new PeerRanking();
     private final UdpReceiver receiver;
     private final UdpSender sender;
-    private final boolean isGroEnabled;
     private boolean isPolling;
     private boolean isClosed;
 
@@ -70,15 +72,10 @@ public final class UdpTransport implements PacketTransport, ChannelSelector
         addresses = new AddressTable(2 * settings.getInt(EngineOption.MAX_PEERS));
 
         maxDatagramLength = MaxDatagramLength.of(local.address.getAddress());
-        isGroEnabled = settings.getInt(EngineOption.MAX_GSO_SEGMENTS) > 1;
-        if (isGroEnabled)
-        {
-            channels.unconnected.enableGro();
-        }
+        channels.unconnected.enableGro();
         final ChannelErrors errors = new Errors();
         receiver = new UdpReceiver(channels, addresses, ranking, errors, counters);
-        sender = new UdpSender(
-            channels.unconnected, errors, counters, maxDatagramLength, settings.getInt(EngineOption.MAX_GSO_SEGMENTS));
+        sender = new UdpSender(channels.unconnected, errors, counters, maxDatagramLength, MAX_GSO_SEGMENTS);
     }
 
     /**
@@ -94,6 +91,17 @@ public final class UdpTransport implements PacketTransport, ChannelSelector
         final EngineCounters counters,
         final ErrorHandler errorHandler)
     {
+        return bind(bindAddress, settings, counters, errorHandler, MAX_CONNECTED);
+    }
+
+    /** Binds with a different limit on connected channels. With 0, the transport behaves as without SO_REUSEPORT. */
+    static UdpTransport bind(
+        final String bindAddress,
+        final Settings settings,
+        final EngineCounters counters,
+        final ErrorHandler errorHandler,
+        final int maxConnected)
+    {
         Objects.requireNonNull(settings, "settings");
         Objects.requireNonNull(counters, "counters");
         Objects.requireNonNull(errorHandler, "errorHandler");
@@ -102,10 +110,7 @@ public final class UdpTransport implements PacketTransport, ChannelSelector
         try
         {
             final UdpChannels channels = UdpChannels.open(
-                address,
-                settings.getInt(EngineOption.SOCKET_BUFFER_LENGTH),
-                settings.getInt(EngineOption.CONNECTED_PEERS),
-                SystemNanoClock.INSTANCE);
+                address, settings.getInt(EngineOption.SOCKET_BUFFER_LENGTH), maxConnected, SystemNanoClock.INSTANCE);
             final LocalAddress local = new LocalAddress(channels.localAddress());
             try
             {
@@ -132,19 +137,17 @@ public final class UdpTransport implements PacketTransport, ChannelSelector
 
     /**
      * Enables sending to a multicast group and receiving the multicast datagrams of connected peers. Must be called
-     * before the agent thread starts.
+     * before the agent thread starts. Multicast datagrams stay within the local subnet.
      *
      * @param group the multicast address, such as <code>239.1.2.3:7401</code>.
-     * @param interfaceName the network interface, or an empty string for the interface of the bind address.
-     * @param ttl the IP time to live of multicast datagrams. A value of 1 keeps them within the local subnet.
      * @throws IllegalArgumentException if this transport cannot use the multicast address or the interface.
      * @throws java.io.UncheckedIOException if the multicast socket cannot be opened.
      */
-    public void join(final String group, final String interfaceName, final int ttl)
+    public void join(final String group)
     {
         try
         {
-            channels.join(MulticastGroup.parse(group, interfaceName, ttl, local.address));
+            channels.join(MulticastGroup.parse(group, local.address));
         }
         catch (final IOException ex)
         {
@@ -187,7 +190,7 @@ public final class UdpTransport implements PacketTransport, ChannelSelector
         final int handle = addresses.retain(address);
         if (handle == NULL_ADDRESS)
         {
-            counters.increment(TRANSPORT_ADDRESSES_FULL);
+            counters.increment(REJECTED_OVER_LIMIT);
             return NULL_ADDRESS;
         }
 
@@ -249,7 +252,7 @@ public final class UdpTransport implements PacketTransport, ChannelSelector
         }
         catch (final IOException ex)
         {
-            onError(ex);
+            errorReporter.onError(ex);
             return 0;
         }
         finally
@@ -320,7 +323,7 @@ public final class UdpTransport implements PacketTransport, ChannelSelector
         }
         catch (final IOException ex)
         {
-            onError(ex);
+            errorReporter.onError(ex);
         }
     }
 
@@ -355,12 +358,17 @@ public final class UdpTransport implements PacketTransport, ChannelSelector
                 }
             }
             channels.close(errorReporter);
-            counters.set(TRANSPORT_CONNECTED, 0);
             if (!isPolling)
             {
                 freeBuffers();
             }
         }
+    }
+
+    /** Returns the number of peers that currently have a dedicated UDP channel. */
+    public int connectedCount()
+    {
+        return channels.connectedCount();
     }
 
     /** Returns true if a dedicated UDP channel is currently connected to the peer. */
@@ -389,12 +397,9 @@ public final class UdpTransport implements PacketTransport, ChannelSelector
         try
         {
             channels.connect(best, addresses.get(best));
-            if (isGroEnabled)
-            {
-                channels.get(best).enableGro();
-            }
+            channels.get(best).enableGro();
             final UdpChannel joined = channels.joinPeer(best);
-            if (joined != null && isGroEnabled)
+            if (joined != null)
             {
                 joined.enableGro();
             }
@@ -402,10 +407,8 @@ public final class UdpTransport implements PacketTransport, ChannelSelector
         catch (final IOException ex)
         {
             ranking.reset(best);
-            counters.increment(TRANSPORT_ERRORS);
             errorReporter.onSendFailed(ex, addresses.get(best));
         }
-        counters.set(TRANSPORT_CONNECTED, channels.connectedCount());
     }
 
     private void disconnect(final int address)
@@ -420,26 +423,18 @@ public final class UdpTransport implements PacketTransport, ChannelSelector
             }
             catch (final IOException ex)
             {
-                onError(ex);
+                errorReporter.onError(ex);
             }
-            counters.set(TRANSPORT_CONNECTED, channels.connectedCount());
         }
     }
 
     private void onUnreachable(final UdpChannel channel)
     {
-        counters.increment(TRANSPORT_UNREACHABLE);
         if (channel.isConnected() && channel.onUnreachable() >= MAX_UNREACHABLE)
         {
             ranking.reset(channel.address);
             disconnect(channel.address);
         }
-    }
-
-    private void onError(final IOException error)
-    {
-        counters.increment(TRANSPORT_ERRORS);
-        errorReporter.onError(error);
     }
 
     private void ensureCapacity()
@@ -465,14 +460,13 @@ public final class UdpTransport implements PacketTransport, ChannelSelector
         @Override
         public void onSendFailed(final InetSocketAddress peer, final IOException error)
         {
-            counters.increment(TRANSPORT_ERRORS);
             errorReporter.onSendFailed(error, peer);
         }
 
         @Override
         public void onError(final IOException error)
         {
-            UdpTransport.this.onError(error);
+            errorReporter.onError(error);
         }
     }
 }

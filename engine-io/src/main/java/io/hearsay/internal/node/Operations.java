@@ -24,6 +24,7 @@ import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.OfferResult;
 import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.ProtocolParameters;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Wait;
 import io.hearsay.internal.shm.ReceiptOutcome;
@@ -98,7 +99,7 @@ final class Operations
         host = options.host();
         maxBlockNs = options.maxBlockNs();
         receiptTimeoutNs = options.settings().get(EngineOption.DELIVERY_TIMEOUT) +
-            options.settings().get(EngineOption.GAP_TIMEOUT) + QUEUEING_TIMEOUT_NS;
+            ProtocolParameters.GAP_TIMEOUT_NS + QUEUEING_TIMEOUT_NS;
         reportDeadlineNs = host.nanoTime();
     }
 

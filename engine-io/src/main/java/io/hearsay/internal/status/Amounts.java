@@ -54,11 +54,6 @@ public final class Amounts
             TimeUnit.SECONDS.toHours(seconds) + " h" : TimeUnit.SECONDS.toDays(seconds) + " days";
     }
 
-    public static String percent(final long part, final long whole)
-    {
-        return whole <= 0 ? "-" : Math.round(100.0 * part / whole) + "%";
-    }
-
     /** Formats a node ID as 16 hexadecimal digits. */
     public static String nodeId(final long nodeId)
     {

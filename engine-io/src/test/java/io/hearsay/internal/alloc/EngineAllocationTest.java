@@ -149,7 +149,7 @@ class EngineAllocationTest
             }
         });
 
-        assertTrue(engines.get(0).counter("retransmits") > 0);
+        assertTrue(engines.get(0).counter("pushes-without-majority") > 0);
     }
 
     private void assertNoAllocation(final Runnable traffic)

@@ -53,7 +53,7 @@ class JournalAllocationTest implements MessageJournal.ReadHandler
             exchange(journal); // Warm up until the retention policy starts to remove segments.
             Allocation.assertEndsAtZero(MAX_BATCHES, () -> exchange(journal));
 
-            Await.until(() -> journal.removedSegmentCount() > 10 | poll(journal), "segments to be removed");
+            Await.until(() -> journal.position() > 3 * journal.totalLength() | poll(journal), "segments to be removed");
             assertTrue(batchesRead > 0 && readsCompleted > 0 && lowestStored > 1);
         }
         assertEquals(List.of(), errors);

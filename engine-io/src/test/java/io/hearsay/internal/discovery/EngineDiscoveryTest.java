@@ -75,7 +75,7 @@ class EngineDiscoveryTest
         for (final GossipEngine engine : engines)
         {
             Await.until(
-                () -> engine.counter("reflected") > 0, "the node to detect its own address in the file");
+                () -> engine.counter("rejected-misdirected") > 0, "the node to detect its own address in the file");
             assertEquals(0, engine.counter("discovery-failures"));
         }
     }

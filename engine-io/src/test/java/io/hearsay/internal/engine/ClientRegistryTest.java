@@ -183,8 +183,7 @@ class ClientRegistryTest
             registry.onMessage(CommandDescriptor.ATTACH_TYPE_ID, command, 0, CommandDescriptor.LENGTH - 1);
             command(CommandDescriptor.DETACH_TYPE_ID, 99);
 
-            assertEquals(3, engine.counters.get(CounterDescriptor.COMMANDS_REJECTED));
-            assertEquals(0, engine.counters.get(CounterDescriptor.CLIENTS_REJECTED));
+            assertEquals(3, engine.counters.get(CounterDescriptor.CLIENTS_REJECTED));
             assertEquals(3, engine.errors.size());
             assertEquals(ClientFileDescriptor.STATE_ATTACHED, file.state());
         }

@@ -18,7 +18,7 @@ public final class JournalBuilder
     private final Path directory;
     private int segmentLength = Disk.REAL.segmentLength();
     private SyncPolicy syncPolicy = SyncPolicy.INTERVAL;
-    private long syncIntervalNs = EngineOption.JOURNAL_SYNC_INTERVAL.defaultValue();
+    private long syncIntervalNs = JournalContext.Timing.DEFAULT_SYNC_INTERVAL_NS;
     private long retainedLength = EngineOption.JOURNAL_LENGTH.defaultValue();
     private long retainedMs = Long.MAX_VALUE;
     private int maxOrigins = 65_536;

@@ -97,7 +97,7 @@ class JournalStartTest
             fixture.open(context -> context.retainedLength(3L * JournalFixture.SEGMENT_LENGTH));
             start(10 + run, 50);
             fixture.fill(3, 1 + 700 * run, 700 + 700 * run);
-            assertTrue(fixture.journal.removedSegmentCount() > 2);
+            assertTrue(fixture.journal.storedFrom(3) > 1 + 700 * run);
             fixture.journal.close();
         }
         fixture.open();
@@ -179,7 +179,6 @@ class JournalStartTest
         fixture.open(context -> context.maxOrigins(2));
 
         assertEquals(List.of("2:20", "4:40"), starts(fixture));
-        assertEquals(1, fixture.journal.evictedOriginCount());
     }
 
     @Test

@@ -237,7 +237,6 @@ class JournalTest
         fixture.journal = fixture.context().open();
         assertEquals(MessageJournal.FULL, fixture.tryAppend(1, 1, 1, 10));
         assertEquals(MessageJournal.FULL, fixture.journal.appendGap(1, 1));
-        assertEquals(2, fixture.journal.backPressureCount());
         assertEquals(Long.MAX_VALUE, fixture.journal.storedFrom(1));
         fixture.runMaintenance();
         long sequence = 1;
@@ -338,7 +337,6 @@ class JournalTest
         fixture.runMaintenance();
         assertEquals(2, fixture.names(".journal").size());
         assertEquals(1, fixture.names(".index").size());
-        assertEquals(2, fixture.journal.removedSegmentCount());
         fixture.reopen();
         assertEquals("5:1-300", fixture.restored());
         assertEquals(1, fixture.names(".index").size());
@@ -361,7 +359,6 @@ class JournalTest
         fixture.append(4, 30, 1, 0);
         fixture.runMaintenance();
         assertEquals("1:1-2 3:1-1 4:1-30", fixture.restored());
-        assertEquals(1, fixture.journal.evictedOriginCount());
         assertEquals(Long.MAX_VALUE, fixture.journal.storedFrom(2));
         fixture.journal.close();
         fixture.open(context -> context.maxOrigins(2));

@@ -76,7 +76,7 @@ class SpareFileTest
         fixture.fill(5, 700, 5_000);
         assertEquals(blocks, Files.list(fixture.directory).filter(file -> file.toString().contains(".journal"))
             .count());
-        assertTrue(fixture.journal.removedSegmentCount() > 30);
+        assertTrue(fixture.journal.storedFrom(5) > 4_000);
         assertEquals(List.of(), fixture.errors);
         fixture.reopen();
         assertEquals(List.of(), fixture.errors);

@@ -145,6 +145,5 @@ class TruncatedSegmentTest
         fixture.nowNs += 1_000_000_000L;
         fixture.runMaintenance();
         assertEquals(fixture.journal.position(), fixture.journal.syncedPosition());
-        assertEquals(0, fixture.journal.syncFailureCount());
     }
 }

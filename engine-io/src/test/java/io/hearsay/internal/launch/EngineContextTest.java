@@ -108,19 +108,19 @@ class EngineContextTest
     void shouldSetOptionsByPropertyName()
     {
         final EngineInputs inputs = inputs(context(Map.of()).insecure(true)
-            .option("hearsay.fanout", 5).option("hearsay.ackTimeout", "20ms").option("hearsay.cluster", "blue")
+            .option("hearsay.minMembers", 5).option("hearsay.peerTimeout", "20ms").option("hearsay.cluster", "blue")
             .conclude());
 
-        assertEquals(5, inputs.settings.get(EngineOption.FANOUT));
-        assertEquals(20_000_000, inputs.settings.get(EngineOption.ACK_TIMEOUT));
+        assertEquals(5, inputs.settings.get(EngineOption.MIN_MEMBERS));
+        assertEquals(20_000_000, inputs.settings.get(EngineOption.PEER_TIMEOUT));
         assertEquals("blue", inputs.get(EngineProperty.CLUSTER));
         assertEquals("hearsay.seeds is not a known option. Did you mean hearsay.discovery?", assertThrows(
             IllegalArgumentException.class, () -> context(Map.of()).option("hearsay.seeds", "a:1")).getMessage());
         assertEquals("hearsay.name is not a known option. Did you mean hearsay.nodeName?", assertThrows(
             IllegalArgumentException.class, () -> context(Map.of()).option("hearsay.name", "a")).getMessage());
-        assertEquals("fanout is not a known option. Did you mean hearsay.fanout?", assertThrows(
-            IllegalArgumentException.class, () -> context(Map.of()).option("fanout", 5)).getMessage());
-        assertThrows(IllegalArgumentException.class, () -> context(Map.of()).option("hearsay.fanout", "many"));
+        assertEquals("minMembers is not a known option. Did you mean hearsay.minMembers?", assertThrows(
+            IllegalArgumentException.class, () -> context(Map.of()).option("minMembers", 5)).getMessage());
+        assertThrows(IllegalArgumentException.class, () -> context(Map.of()).option("hearsay.minMembers", "many"));
         assertThrows(IllegalArgumentException.class, () -> context(Map.of()).option("hearsay.cluster", 5));
     }
 
@@ -184,11 +184,11 @@ class EngineContextTest
     void shouldReportPropertyValueAndRangeInErrors()
     {
         final IllegalArgumentException fluent =
-            assertThrows(IllegalArgumentException.class, () -> context(Map.of()).fanout(65));
-        assertTrue(fluent.getMessage().contains("hearsay.fanout=65 is invalid: expected 1 to 64"), fluent.getMessage());
+            assertThrows(IllegalArgumentException.class, () -> context(Map.of()).minMembers(0));
+        assertTrue(fluent.getMessage().contains("hearsay.minMembers=0 is invalid: expected 1 to"), fluent.getMessage());
         final IllegalArgumentException property = assertThrows(
-            IllegalArgumentException.class, () -> context(Map.of("hearsay.ackTimeout", "soon")));
-        assertTrue(property.getMessage().contains("hearsay.ackTimeout=soon"), property.getMessage());
+            IllegalArgumentException.class, () -> context(Map.of("hearsay.peerTimeout", "soon")));
+        assertTrue(property.getMessage().contains("hearsay.peerTimeout=soon"), property.getMessage());
         assertRejected(context(Map.of()).insecure(true).logLength(100_000), "hearsay.logLength", "power of two");
         assertRejected(
             context(Map.of("hearsay.algorithm", "ROT13")).insecure(true), "hearsay.algorithm=ROT13", "AES-256-OCB");
@@ -202,12 +202,12 @@ class EngineContextTest
     void shouldPreferSettersToSystemProperties()
     {
         final GossipEngine.Context context = context(Map.of(
-            "hearsay.bind", "127.0.0.1:1", "hearsay.fanout", "5", "hearsay.cluster", "blue",
+            "hearsay.bind", "127.0.0.1:1", "hearsay.minMembers", "5", "hearsay.cluster", "blue",
             "hearsay.nodeName", "left", "hearsay.discovery", "127.0.0.1:2, 127.0.0.1:3,"))
-            .insecure(true).bind("127.0.0.1:9").option(EngineOption.FANOUT.key(), 7).conclude();
+            .insecure(true).bind("127.0.0.1:9").option(EngineOption.MIN_MEMBERS.key(), 7).conclude();
 
         assertEquals("127.0.0.1:9", inputs(context).get(EngineProperty.BIND));
-        assertEquals(7, inputs(context).settings.get(EngineOption.FANOUT));
+        assertEquals(7, inputs(context).settings.get(EngineOption.MIN_MEMBERS));
         assertEquals("blue", inputs(context).get(EngineProperty.CLUSTER));
         assertEquals("left", inputs(context).directory.getFileName().toString());
         assertEquals(2, inputs(context).discovery.get(0).addresses(Assertions::fail).length);
@@ -245,7 +245,7 @@ class EngineContextTest
         final GossipEngine.Context context = context(Map.of()).insecure(true).conclude();
 
         context.conclude();
-        assertThrows(IllegalStateException.class, () -> context.fanout(2));
+        assertThrows(IllegalStateException.class, () -> context.minMembers(2));
         inputs(context).use();
         assertThrows(IllegalStateException.class, () -> inputs(context).use());
     }

@@ -83,7 +83,6 @@ class EngineMetricsTest
         engine.counters.add(CounterDescriptor.BYTES_RECEIVED, 3_456);
         engine.counters.set(CounterDescriptor.PEERS_LIVE, 2);
         engine.counters.set(CounterDescriptor.LOG_LENGTH, 65_536);
-        engine.counters.set(CounterDescriptor.RTT, 250_000);
 
         assertEquals("""
             # HELP hearsay_info Current node ID and bind address.
@@ -101,9 +100,6 @@ class EngineMetricsTest
             # HELP hearsay_received_bytes_total UDP payload bytes received.
             # TYPE hearsay_received_bytes_total counter
             hearsay_received_bytes_total 3456.0
-            # HELP hearsay_rtt_seconds Smoothed average of the peers' recent minimum RTTs.
-            # TYPE hearsay_rtt_seconds gauge
-            hearsay_rtt_seconds 2.5E-4
             # HELP hearsay_start_timestamp_seconds Unix time at which the engine started.
             # TYPE hearsay_start_timestamp_seconds gauge
             hearsay_start_timestamp_seconds 1.7E9
@@ -114,8 +110,7 @@ class EngineMetricsTest
             family(
                 text(snapshots(EngineFileFixture.START_MS + 1_000)),
                 "hearsay_info", "hearsay_up", "hearsay_start_timestamp_seconds", "hearsay_packets_received_total",
-                "hearsay_received_bytes_total", "hearsay_peers_live", "hearsay_log_length_bytes",
-                "hearsay_rtt_seconds"));
+                "hearsay_received_bytes_total", "hearsay_peers_live", "hearsay_log_length_bytes"));
     }
 
     @Test
@@ -123,8 +118,7 @@ class EngineMetricsTest
     {
         engine.row(CounterScope.PEER, 0, 0x11, "10.0.0.2:7400", Map.of(
             CounterDescriptor.PEER_LIVE, 1L,
-            CounterDescriptor.PEER_LAST_SEEN, EngineFileFixture.START_MS + 1_500,
-            CounterDescriptor.PEER_BYTES_SENT, 99L));
+            CounterDescriptor.PEER_RTT, 250_000L));
         engine.row(CounterScope.PEER, 2, 0, "[fe80::1%eth0]:7400", Map.of());
         engine.row(CounterScope.ORIGIN, 1, -1, "local", Map.of(CounterDescriptor.ORIGIN_LOST, 3L));
         engine.row(
@@ -137,22 +131,19 @@ class EngineMetricsTest
             # HELP hearsay_origin_lost_total Messages from the origin that were declared lost.
             # TYPE hearsay_origin_lost_total counter
             hearsay_origin_lost_total{origin="ffffffffffffffff"} 3.0
-            # HELP hearsay_peer_last_seen_timestamp_seconds Unix time of the peer's last packet, or 0 if none.
-            # TYPE hearsay_peer_last_seen_timestamp_seconds gauge
-            hearsay_peer_last_seen_timestamp_seconds{id="0000000000000000",peer="[fe80::1%eth0]:7400"} 0.0
-            hearsay_peer_last_seen_timestamp_seconds{id="0000000000000011",peer="10.0.0.2:7400"} 1.7000000015E9
             # HELP hearsay_peer_live 1 if the peer is considered live, otherwise 0.
             # TYPE hearsay_peer_live gauge
             hearsay_peer_live{id="0000000000000000",peer="[fe80::1%eth0]:7400"} 0.0
             hearsay_peer_live{id="0000000000000011",peer="10.0.0.2:7400"} 1.0
-            # HELP hearsay_peer_sent_bytes_total Bytes sent to the peer since first contact.
-            # TYPE hearsay_peer_sent_bytes_total counter
-            hearsay_peer_sent_bytes_total{id="0000000000000000",peer="[fe80::1%eth0]:7400"} 0.0
-            hearsay_peer_sent_bytes_total{id="0000000000000011",peer="10.0.0.2:7400"} 99.0
+            # HELP hearsay_peer_rtt_seconds Minimum RTT to the peer in the last 5 to 10 seconds of traffic, or 0 if \
+            unknown.
+            # TYPE hearsay_peer_rtt_seconds gauge
+            hearsay_peer_rtt_seconds{id="0000000000000000",peer="[fe80::1%eth0]:7400"} 0.0
+            hearsay_peer_rtt_seconds{id="0000000000000011",peer="10.0.0.2:7400"} 2.5E-4
             """,
             family(
                 text(snapshots(EngineFileFixture.START_MS)),
-                "hearsay_peer_live", "hearsay_peer_last_seen_timestamp_seconds", "hearsay_peer_sent_bytes_total",
+                "hearsay_peer_live", "hearsay_peer_rtt_seconds",
                 "hearsay_origin_lost_total", "hearsay_client_stalled_seconds"));
     }
 

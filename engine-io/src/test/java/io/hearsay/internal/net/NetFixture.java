@@ -136,16 +136,16 @@ final class NetFixture
     /** Sends datagrams from a socket until the transport opens a connected channel to that socket. */
     void connect(final UdpTransport transport, final DatagramChannel socket) throws IOException
     {
-        final long before = count(CounterDescriptor.TRANSPORT_CONNECTED);
+        final long before = transport.connectedCount();
         final InetSocketAddress to = target(transport);
         final ByteBuffer datagram = ByteBuffer.allocateDirect(8);
-        for (int i = 0; i < 10_000 && count(CounterDescriptor.TRANSPORT_CONNECTED) == before; i++)
+        for (int i = 0; i < 10_000 && transport.connectedCount() == before; i++)
         {
             socket.send(datagram.clear(), to);
             transport.poll(IGNORE, 16);
         }
 
-        if (count(CounterDescriptor.TRANSPORT_CONNECTED) == before)
+        if (transport.connectedCount() == before)
         {
             fail("The transport did not open a connected channel: " + errors);
         }

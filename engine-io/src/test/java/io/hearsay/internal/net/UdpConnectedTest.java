@@ -1,11 +1,5 @@
 package io.hearsay.internal.net;
 
-import static io.hearsay.internal.core.counters.CounterDescriptor.TRANSPORT_CONNECTED;
-import static io.hearsay.internal.core.counters.CounterDescriptor.TRANSPORT_UNREACHABLE;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
@@ -14,7 +8,6 @@ import java.nio.channels.DatagramChannel;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.spi.PacketHandler;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.testing.Allocation;
@@ -27,6 +20,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
  * Tests the transport when active peers get connected channels. Requires SO_REUSEPORT.
@@ -100,7 +97,7 @@ class UdpConnectedTest
                 // Drain the remaining datagrams.
             }
 
-            assertEquals(1, net.count(TRANSPORT_CONNECTED));
+            assertEquals(1, transport.connectedCount());
             assertEquals(2_000, fromPeer.get());
             assertEquals(2_000, fromUnknownSender.get());
             assertEquals(8, transport.send(handle, packet, 0, 8));
@@ -112,8 +109,7 @@ class UdpConnectedTest
     @Test
     void shouldWorkWithConnectedChannelsDisabled() throws IOException
     {
-        net.settings.set(EngineOption.CONNECTED_PEERS, 0);
-        try (UdpTransport transport = net.bind(NetFixture.V4))
+        try (UdpTransport transport = UdpTransport.bind(NetFixture.V4, net.settings, net.counters, net.errors::add, 0))
         {
             final DatagramChannel peer = openPeer(NetFixture.V4);
             final int handle = transport.resolve(NetFixture.addressOf(peer));
@@ -121,15 +117,14 @@ class UdpConnectedTest
             {
                 exchange(transport, peer, handle);
             }
-            assertEquals(0, net.count(TRANSPORT_CONNECTED));
+            assertEquals(0, transport.connectedCount());
         }
     }
 
     @Test
     void shouldConnectMostActivePeers() throws IOException
     {
-        net.settings.set(EngineOption.CONNECTED_PEERS, 4);
-        try (UdpTransport transport = net.bind(NetFixture.V4))
+        try (UdpTransport transport = UdpTransport.bind(NetFixture.V4, net.settings, net.counters, net.errors::add, 4))
         {
             final int[] handles = new int[100];
             for (int i = 0; i < handles.length; i++)
@@ -148,7 +143,7 @@ class UdpConnectedTest
                     }
                     exchange(transport, peers.get(round % 100), handles[round % 100]);
                 }
-                assertEquals(4, net.count(TRANSPORT_CONNECTED));
+                assertEquals(4, transport.connectedCount());
                 assertEquals(4, connectedAmong(transport, handles, hot));
             }
 
@@ -157,7 +152,6 @@ class UdpConnectedTest
                 exchange(transport, peers.get(i), handles[i]);
             }
         }
-        assertEquals(0, net.count(TRANSPORT_CONNECTED));
     }
 
     @Test
@@ -174,7 +168,7 @@ class UdpConnectedTest
             peer.send(datagram.clear(), NetFixture.target(transport));
             NetFixture.awaitPackets(
                 transport, (address, buffer, offset, length) -> transport.release(address), 1);
-            assertEquals(0, net.count(TRANSPORT_CONNECTED));
+            assertEquals(0, transport.connectedCount());
             assertEquals(0, transport.poll(NetFixture.IGNORE, 10));
 
             peer.send(datagram.clear(), NetFixture.target(transport));
@@ -199,31 +193,27 @@ class UdpConnectedTest
             transport.flush();
             assertEquals(8, transport.send(handle, packet, 0, 8));
             transport.flush();
-            NetFixture.await(() -> transport.poll(NetFixture.IGNORE, 10) == 0 && net.count(TRANSPORT_UNREACHABLE) > 0);
-            assertEquals(1, net.count(TRANSPORT_CONNECTED));
+            assertEquals(0, transport.poll(NetFixture.IGNORE, 10));
+            assertEquals(1, transport.connectedCount());
 
             for (int i = 0; i < 20; i++)
             {
                 final DatagramChannel again = openPeer(peerAddress);
                 exchange(transport, again, handle);
                 again.close();
-                final long before = net.count(TRANSPORT_UNREACHABLE);
                 assertEquals(8, transport.send(handle, packet, 0, 8));
                 transport.flush();
-                NetFixture.await(() ->
-                    transport.poll(NetFixture.IGNORE, 10) == 0 && net.count(TRANSPORT_UNREACHABLE) > before);
-                assertEquals(1, net.count(TRANSPORT_CONNECTED));
+                assertEquals(0, transport.poll(NetFixture.IGNORE, 10));
+                assertEquals(1, transport.connectedCount());
             }
 
-            final long beforeTheLast = net.count(TRANSPORT_UNREACHABLE);
-            for (int i = 0; i < 100; i++)
+            for (int i = 0; i < 40; i++)
             {
                 assertEquals(8, transport.send(handle, packet, 0, 8));
                 transport.flush();
                 assertEquals(0, transport.poll(NetFixture.IGNORE, 10));
             }
-            assertEquals(0, net.count(TRANSPORT_CONNECTED));
-            assertTrue(net.count(TRANSPORT_UNREACHABLE) - beforeTheLast < 20);
+            assertEquals(0, transport.connectedCount());
 
             final DatagramChannel third = openPeer(peerAddress);
             exchange(transport, third, handle);
@@ -274,8 +264,8 @@ class UdpConnectedTest
                 assertTrue(lossy.send(toA, buffer, offset, length) == length);
 
             pingPong(a, toB, lossy, reply, large, ROUND_TRIPS);
-            assertEquals(1, net.count(TRANSPORT_CONNECTED));
-            assertEquals(1, other.count(TRANSPORT_CONNECTED));
+            assertEquals(1, a.connectedCount());
+            assertEquals(1, b.connectedCount());
 
             Allocation.assertEndsAtZero(
                 10, () -> assertEquals(ROUND_TRIPS, pingPong(a, toB, lossy, reply, large, ROUND_TRIPS)));

@@ -1,18 +1,11 @@
 package io.hearsay.internal.net;
 
-import static io.hearsay.internal.core.counters.CounterDescriptor.GRO_DATAGRAMS;
-import static io.hearsay.internal.core.counters.CounterDescriptor.TRANSPORT_TRUNCATED;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import java.io.IOException;
 import java.nio.ByteOrder;
 import java.nio.channels.DatagramChannel;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.spi.PacketHandler;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.CloseHelper;
@@ -21,6 +14,12 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+
+import static io.hearsay.internal.core.counters.CounterDescriptor.OFFLOADED_DATAGRAMS;
+import static io.hearsay.internal.core.counters.CounterDescriptor.REJECTED_MALFORMED;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
  * Tests receiving datagrams coalesced by UDP GRO. Requires Linux and the JVM flags that the build sets.
@@ -68,7 +67,7 @@ class UdpGroTest
         send(64, 64);
 
         awaitLengths(200, 200, 200, 90, 64, 64, 64);
-        assertEquals(6, net.count(GRO_DATAGRAMS));
+        assertEquals(6, net.count(OFFLOADED_DATAGRAMS));
     }
 
     @Test
@@ -78,7 +77,7 @@ class UdpGroTest
         send(8_000, 8_000, 8_000, 8_000, 8_000, 8_000, 8_000, 100);
 
         awaitLengths(8_000, 8_000, 8_000, 8_000, 8_000, 8_000, 8_000, 100);
-        assertEquals(8, net.count(GRO_DATAGRAMS));
+        assertEquals(8, net.count(OFFLOADED_DATAGRAMS));
     }
 
     @Test
@@ -111,7 +110,7 @@ class UdpGroTest
         NetFixture.await(() ->
             transport.poll((address, buffer, offset, length) -> lengths.add(length), POLL_LIMIT) > 0);
         assertEquals(List.of(100), lengths);
-        assertEquals(1, net.count(TRANSPORT_TRUNCATED));
+        assertEquals(1, net.count(REJECTED_MALFORMED));
     }
 
     @Test
@@ -173,17 +172,6 @@ class UdpGroTest
             POLL_LIMIT) > 0);
         assertEquals(List.of(100), lengths);
         assertEquals(0, transport.poll(handler, POLL_LIMIT));
-    }
-
-    @Test
-    void shouldDisableGroWhenGsoIsDisabled() throws IOException
-    {
-        net.settings.set(EngineOption.MAX_GSO_SEGMENTS, 1);
-        open();
-        send(100, 100, 100);
-
-        awaitLengths(100, 100, 100);
-        assertEquals(0, net.count(GRO_DATAGRAMS));
     }
 
     private void open() throws IOException

@@ -1,7 +1,7 @@
 package io.hearsay.internal.net;
 
-import static io.hearsay.internal.core.counters.CounterDescriptor.GSO_DATAGRAMS;
-import static io.hearsay.internal.core.counters.CounterDescriptor.TRANSPORT_UNSENT;
+import static io.hearsay.internal.core.counters.CounterDescriptor.OFFLOADED_DATAGRAMS;
+import static io.hearsay.internal.core.counters.CounterDescriptor.SEND_FAILED;
 import static io.hearsay.internal.core.spi.PacketTransport.FAILED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -85,7 +85,7 @@ class UdpSenderTest
 
         sender.flush();
         awaitLengths(100, 100, 100);
-        assertEquals(3, count(GSO_DATAGRAMS));
+        assertEquals(3, count(OFFLOADED_DATAGRAMS));
     }
 
     @Test
@@ -96,7 +96,7 @@ class UdpSenderTest
         sender.flush();
 
         awaitLengths(MAX_DATAGRAM_LENGTH);
-        assertEquals(0, count(GSO_DATAGRAMS));
+        assertEquals(0, count(OFFLOADED_DATAGRAMS));
     }
 
     @Test
@@ -107,7 +107,7 @@ class UdpSenderTest
 
         awaitLengths(100, 100, 60, 60, 100);
         // The last two datagrams are sent individually, because the first datagram of a GSO batch must be the longest.
-        assertEquals(3, count(GSO_DATAGRAMS));
+        assertEquals(3, count(OFFLOADED_DATAGRAMS));
     }
 
     @Test
@@ -123,7 +123,7 @@ class UdpSenderTest
         sender.flush();
 
         awaitLengths(64, 64, 1_000, 64, 64, 8_000, 1_000);
-        assertEquals(4, count(GSO_DATAGRAMS));
+        assertEquals(4, count(OFFLOADED_DATAGRAMS));
     }
 
     @Test
@@ -151,8 +151,8 @@ class UdpSenderTest
 
         awaitLengths(100, 100, 70, 100, 100, 100);
         assertEquals(1, errors.size());
-        assertEquals(0, count(GSO_DATAGRAMS));
-        assertEquals(0, count(TRANSPORT_UNSENT));
+        assertEquals(0, count(OFFLOADED_DATAGRAMS));
+        assertEquals(0, count(SEND_FAILED));
     }
 
     @Test
@@ -170,7 +170,7 @@ class UdpSenderTest
 
         awaitLengths(100, 100);
         assertEquals(List.of(channel), unreachable);
-        assertEquals(0, count(TRANSPORT_UNSENT));
+        assertEquals(0, count(SEND_FAILED));
     }
 
     @Test

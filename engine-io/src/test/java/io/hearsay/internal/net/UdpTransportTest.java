@@ -1,8 +1,7 @@
 package io.hearsay.internal.net;
 
-import static io.hearsay.internal.core.counters.CounterDescriptor.TRANSPORT_ADDRESSES_FULL;
-import static io.hearsay.internal.core.counters.CounterDescriptor.TRANSPORT_ERRORS;
-import static io.hearsay.internal.core.counters.CounterDescriptor.TRANSPORT_TRUNCATED;
+import static io.hearsay.internal.core.counters.CounterDescriptor.REJECTED_MALFORMED;
+import static io.hearsay.internal.core.counters.CounterDescriptor.REJECTED_OVER_LIMIT;
 import static io.hearsay.internal.core.spi.PacketTransport.BACK_PRESSURED;
 import static io.hearsay.internal.core.spi.PacketTransport.FAILED;
 import static io.hearsay.internal.core.spi.PacketTransport.NULL_ADDRESS;
@@ -37,7 +36,6 @@ class UdpTransportTest
     void shouldLeaveNoErrors()
     {
         assertEquals(List.of(), net.errors);
-        assertEquals(0, net.count(TRANSPORT_ERRORS));
     }
 
     @ParameterizedTest
@@ -283,13 +281,13 @@ class UdpTransportTest
                 assertNotEquals(NULL_ADDRESS, transport.resolve("127.0.0.1:" + port));
             }
             assertEquals(NULL_ADDRESS, transport.resolve("127.0.0.1:5"));
-            assertEquals(1, net.count(TRANSPORT_ADDRESSES_FULL));
+            assertEquals(1, net.count(REJECTED_OVER_LIMIT));
 
             unknownSender.send(ByteBuffer.allocate(5), NetFixture.target(transport));
             NetFixture.await(() ->
             {
                 assertEquals(0, transport.poll(NetFixture.IGNORE, 1));
-                return net.count(TRANSPORT_ADDRESSES_FULL) == 2;
+                return net.count(REJECTED_OVER_LIMIT) == 2;
             });
         }
     }
@@ -312,7 +310,7 @@ class UdpTransportTest
                     transport, (address, buffer, offset, length) -> lengths.add(length), 4);
 
                 assertEquals(List.of(0, 8_192, 0, 1), lengths);
-                assertEquals(2L * (round + 1), net.count(TRANSPORT_TRUNCATED));
+                assertEquals(2L * (round + 1), net.count(REJECTED_MALFORMED));
                 if (round == 0)
                 {
                     net.connect(transport, peer);
@@ -434,7 +432,7 @@ class UdpTransportTest
     }
 
     @Test
-    void shouldCountEveryErrorButRateLimitReports()
+    void shouldRateLimitErrorReports()
     {
         final UnsafeBuffer tooLong = NetFixture.packet(65_530);
         try (UdpTransport transport = net.bind(NetFixture.V4))
@@ -446,9 +444,7 @@ class UdpTransportTest
             }
         }
 
-        assertEquals(100, net.count(TRANSPORT_ERRORS));
         assertEquals(7, net.errors.size());
-        net.counters.set(TRANSPORT_ERRORS, 0);
         net.errors.clear();
     }
 

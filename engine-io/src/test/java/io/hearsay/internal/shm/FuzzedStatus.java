@@ -58,7 +58,7 @@ public final class FuzzedStatus
             final EngineCounters counters = new EngineCounters(
                 new CountersManager(file.metadata(), file.values()), file.status(), ROWS, CLIENT_ROWS);
             counters.add(CounterDescriptor.GAPS_DECLARED, 17);
-            row(counters.table(CounterScope.PEER), CounterDescriptor.PEER_MESSAGES_NEW, 2, "10.0.0.2:7400");
+            row(counters.table(CounterScope.PEER), CounterDescriptor.PEER_LAG, 2, "10.0.0.2:7400");
             row(counters.table(CounterScope.ORIGIN), CounterDescriptor.ORIGIN_CONTIGUOUS, 1, "own");
             row(counters.table(CounterScope.CLIENT), CounterDescriptor.CLIENT_LAG, 0, "pid 7");
             for (int i = 0; i < 20; i++)

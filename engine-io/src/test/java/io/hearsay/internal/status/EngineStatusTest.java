@@ -176,7 +176,7 @@ class EngineStatusTest
                     receiver.poll((payload, offset, length, header) -> {}, 100);
                     final List<StatusRow> peers = status.rows(CounterScope.PEER);
                     final List<StatusRow> clients = status.rows(CounterScope.CLIENT);
-                    return peers.size() == 1 && peers.get(0).get(CounterDescriptor.PEER_MESSAGES_NEW) > 10 &&
+                    return peers.size() == 1 && peers.get(0).is(CounterDescriptor.PEER_LIVE) &&
                         clients.size() == 1 && clients.get(0).get(CounterDescriptor.CLIENT_DELIVERED) > 10 &&
                         status.get(CounterDescriptor.DUTY_CYCLES) > 0 &&
                         status.latency(LatencyDescriptor.PUBLISH_TO_DELIVER).count() > 0;

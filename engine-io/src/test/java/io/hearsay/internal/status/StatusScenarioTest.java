@@ -82,7 +82,6 @@ class StatusScenarioTest
     void shouldReportPeerTraffic()
     {
         cluster.start(3).run(500 * MS_NS);
-        final long entries = peer(cluster.node(1), cluster.node(0)).get(CounterDescriptor.PEER_MESSAGES_NEW);
         for (int i = 0; i < 10; i++)
         {
             cluster.node(0).client().offer("message " + i);
@@ -94,14 +93,7 @@ class StatusScenarioTest
         assertEquals(2, rows(cluster.node(1), CounterScope.PEER).size());
         assertEquals(cluster.node(0).nodeId(), peer.key());
         assertTrue(peer.is(CounterDescriptor.PEER_LIVE));
-        assertTrue(peer.is(CounterDescriptor.PEER_DISCOVERED));
-        assertTrue(peer.is(CounterDescriptor.PEER_ACK_EXPECTED));
-        assertTrue(peer.get(CounterDescriptor.PEER_LAST_SEEN) > 0);
-        assertEquals(entries + 10, peer.get(CounterDescriptor.PEER_MESSAGES_NEW));
-        assertTrue(peer.get(CounterDescriptor.PEER_MESSAGES_RECEIVED) >= 10);
-        assertTrue(peer.get(CounterDescriptor.PEER_PACKETS_RECEIVED) >= 10);
-        assertTrue(peer.get(CounterDescriptor.PEER_BYTES_RECEIVED) >= 10 * 46);
-        assertTrue(peer.get(CounterDescriptor.PEER_PACKETS_SENT) > 0);
+        assertEquals(0, peer(cluster.node(0), cluster.node(1)).get(CounterDescriptor.PEER_LAG));
         assertTrue(peer(cluster.node(0), cluster.node(1)).get(CounterDescriptor.PEER_RTT) > 0);
     }
 
@@ -119,18 +111,13 @@ class StatusScenarioTest
 
         final StatusRow dead = peer(cluster.node(0), cluster.node(2));
         assertFalse(dead.is(CounterDescriptor.PEER_LIVE));
-        assertFalse(dead.is(CounterDescriptor.PEER_ACK_EXPECTED));
-        assertTrue(dead.get(CounterDescriptor.PEER_ACK_TIMEOUTS) > 0);
-        assertTrue(dead.get(CounterDescriptor.PEER_PROBES_UNACKED) > 0);
-        final StatusRow alive = peer(cluster.node(0), cluster.node(1));
-        assertTrue(alive.get(CounterDescriptor.PEER_LAST_SEEN) - dead.get(CounterDescriptor.PEER_LAST_SEEN) > 5_000);
+        assertTrue(peer(cluster.node(0), cluster.node(1)).is(CounterDescriptor.PEER_LIVE));
 
         final SimulatedNode late = cluster.add();
         late.agent().discovered(new String[]{cluster.node(0).address(), cluster.node(2).address(), "10.9.9.9:1"});
         cluster.run(3_000 * MS_NS);
         assertEquals(0, peer(late, cluster.node(2)).key(), "The node ID is unknown before first contact");
         assertTrue(rows(late, CounterScope.PEER).stream().anyMatch(row -> row.label().equals("10.9.9.9:1")));
-        assertEquals(0, peer(late, cluster.node(2)).get(CounterDescriptor.PEER_LAST_SEEN));
         late.agent().discovered(new String[]{cluster.node(0).address()});
         cluster.run(100 * MS_NS);
         assertTrue(rows(late, CounterScope.PEER).stream()
@@ -150,13 +137,10 @@ class StatusScenarioTest
 
         final StatusRow local = origin(cluster.node(0), cluster.node(0));
         assertEquals("local", local.label());
-        assertEquals(6, local.get(CounterDescriptor.ORIGIN_HIGHEST), "including the member entry");
+        assertEquals(6, local.get(CounterDescriptor.ORIGIN_CONTIGUOUS), "including the member entry");
         final StatusRow origin = origin(cluster.node(1), cluster.node(0));
         assertEquals("", origin.label());
-        assertEquals(0, origin.get(CounterDescriptor.ORIGIN_BASE));
         assertEquals(6, origin.get(CounterDescriptor.ORIGIN_CONTIGUOUS));
-        assertEquals(6, origin.get(CounterDescriptor.ORIGIN_HIGHEST));
-        assertEquals(6, origin.get(CounterDescriptor.ORIGIN_RETAINED));
         assertEquals(0, origin.get(CounterDescriptor.ORIGIN_MISSING));
         assertEquals(0, origin.get(CounterDescriptor.ORIGIN_LOST));
     }
@@ -199,10 +183,6 @@ class StatusScenarioTest
             cluster.node(0).client().offer("message " + i);
         }
         cluster.run(100 * MS_NS);
-        final StatusRow publisher = rows(cluster.node(0), CounterScope.CLIENT).get(0);
-        assertEquals(10, publisher.get(CounterDescriptor.CLIENT_PUBLISHED));
-        assertEquals(0, publisher.get(CounterDescriptor.CLIENT_PUBLICATION_USED));
-        assertTrue(publisher.get(CounterDescriptor.CLIENT_PUBLICATION_LENGTH) > 0);
         final StatusRow client = rows(cluster.node(1), CounterScope.CLIENT).get(1);
         assertEquals(10, client.get(CounterDescriptor.CLIENT_DELIVERED));
         assertEquals(0, client.get(CounterDescriptor.CLIENT_LAG));
@@ -240,7 +220,7 @@ class StatusScenarioTest
         assertTrue(hop.count() > 0);
         assertEquals(
             cluster.node(1).counter(CounterDescriptor.PACKETS_RECEIVED) -
-                cluster.node(1).counter(CounterDescriptor.REFLECTED),
+                cluster.node(1).counter(CounterDescriptor.REJECTED_MISDIRECTED),
             hop.count() + hop.negativeCount());
     }
 }

@@ -76,7 +76,7 @@ class StatusTableReaderTest
         assertEquals(11, rows.get(0).get(CounterDescriptor.PEER_RTT));
         assertEquals("[fe80::1%eth0]:7400", rows.get(1).label());
         assertTrue(rows.get(1).is(CounterDescriptor.PEER_LIVE));
-        assertEquals(0, rows.get(1).get(CounterDescriptor.PEER_BYTES_SENT));
+        assertEquals(0, rows.get(1).get(CounterDescriptor.PEER_LAG));
 
         table.free(1);
         table.free(2);

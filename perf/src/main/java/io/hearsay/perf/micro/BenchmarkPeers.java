@@ -37,7 +37,6 @@ final class BenchmarkPeers implements InMemoryTransport.Link
     private long sentCopies;
     private long sentPushes;
     private long sentBatches;
-    private long ackCount;
 
     BenchmarkPeers(final int peerCount, final long nodeId, final int messageLength)
     {
@@ -125,7 +124,6 @@ final class BenchmarkPeers implements InMemoryTransport.Link
             PacketFlyweight.putProtection(ack, 0, (byte)0, ack.capacity(), 0);
             AckFlyweight.putHeader(ack, PacketFlyweight.BODY_OFFSET, nodeId, acknowledgedNumber);
             transport.enqueue(address, ack, ack.capacity());
-            ackCount++;
         }
     }
 
@@ -219,12 +217,6 @@ final class BenchmarkPeers implements InMemoryTransport.Link
     long sentBatches()
     {
         return sentBatches;
-    }
-
-    /** Returns the number of ACK datagrams, including the ACKs of probes, that the peers have sent. */
-    long ackCount()
-    {
-        return ackCount;
     }
 
     PacketTransport transport()

@@ -35,16 +35,12 @@ final class DrivenAgent
      */
     private static final List<CounterDescriptor> UNEXPECTED = List.of(
         CounterDescriptor.DUPLICATES_DROPPED,
-        CounterDescriptor.BELOW_BASE,
-        CounterDescriptor.MALFORMED_BODY,
+        CounterDescriptor.DUPLICATES_DROPPED,
+        CounterDescriptor.REJECTED_MALFORMED,
         CounterDescriptor.REJECTED_LOG_FULL,
-        CounterDescriptor.REJECTED_BEYOND_WINDOW,
-        CounterDescriptor.REJECTED_ORIGINS_FULL,
-        CounterDescriptor.REJECTED_NOT_STARTED,
-        CounterDescriptor.ACKS_UNSOLICITED,
-        CounterDescriptor.ACKS_DROPPED,
-        CounterDescriptor.RETRANSMITS,
-        CounterDescriptor.SEND_ABANDONED,
+        CounterDescriptor.MESSAGES_REJECTED,
+        CounterDescriptor.REJECTED_MISDIRECTED,
+        CounterDescriptor.SEND_FAILED,
         CounterDescriptor.SLOW_CLIENTS_DISCONNECTED);
 
     private final EngineCounters counters = TestCounters.create(STATUS_ROWS);

@@ -2,10 +2,9 @@ package io.hearsay.perf.micro;
 
 import java.util.concurrent.TimeUnit;
 
-import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.ProtocolParameters;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.node.Topology;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Fork;
@@ -20,7 +19,7 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Measures the send path per 64-byte message with seven peers: the offer, appending to the log, batching, sending and
+ * Measures the send path per 64-byte message with four peers: the offer, appending to the log, batching, sending and
  * processing the ACKs. System calls and encryption are excluded.
  */
 @BenchmarkMode(Mode.AverageTime)
@@ -34,7 +33,8 @@ public class SendPathBenchmark
     /** The number of messages in a burst, which fills about eight datagrams. */
     static final int BURST = 904;
 
-    private static final int PEERS = 7;
+    /** The emulated peers do not relay, and with more peers a backlog would end the direct pushes. */
+    private static final int PEERS = ProtocolParameters.FANOUT;
 
     private DrivenAgent agent;
     private long initialBatches;
@@ -44,8 +44,7 @@ public class SendPathBenchmark
     @Setup
     public void setUp()
     {
-        // The emulated peers do not relay, so a backlog must not end the direct pushes.
-        agent = new DrivenAgent(PEERS, new Settings().set(EngineOption.FANOUT, Topology.MAX_DIRECT_MEMBERS));
+        agent = new DrivenAgent(PEERS, new Settings());
         agent.fillLog(1, this::singleMessage);
         agent.fillLog(BURST, this::batched);
         initialBatches = agent.wire().sentBatches();
@@ -61,7 +60,6 @@ public class SendPathBenchmark
         agent.requireNoErrors();
         agent.require(offered + 1, CounterDescriptor.MESSAGES_PUBLISHED); // The agent also publishes its member entry.
         agent.require(agent.wire().sentPushes(), CounterDescriptor.PUSHES_SENT);
-        agent.require(agent.wire().ackCount(), CounterDescriptor.ACKS_RECEIVED);
         agent.require(PEERS * offered, agent.wire().sentCopies(), "copies that were sent");
         final long batches = agent.wire().sentBatches() - initialBatches;
         final long pushes = agent.wire().sentPushes() - initialPushes;

@@ -59,9 +59,7 @@ public final class TableSyncRig implements Rig
                         results.add(new Row().of("entries", count)
                             .metric("startup ms", first[0])
                             .metric("sync ms", first[1])
-                            .metric("repair kB", repair[2] / 1_000)
-                            .metric("allocated B per entry",
-                                GossipEngine.of(seed).counter("table-allocated") / (double)count));
+                            .metric("repair kB", repair[2] / 1_000));
                     }
                     out.println("round " + round);
                 }

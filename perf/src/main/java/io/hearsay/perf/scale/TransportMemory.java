@@ -10,9 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.hearsay.internal.core.agent.GossipAgent;
-import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
-import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.spi.PacketHandler;
 import io.hearsay.internal.core.testing.MemoryFootprint;
@@ -70,7 +68,7 @@ final class TransportMemory
 
     private MemoryGrowth ofChannels() throws IOException
     {
-        final int lastCount = settings.getInt(EngineOption.CONNECTED_PEERS);
+        final int lastCount = UdpTransport.MAX_CONNECTED;
         try (UdpTransport transport = UdpTransport.bind(LOOPBACK, settings, counters, THROW))
         {
             final InetSocketAddress target = new InetSocketAddress(
@@ -103,10 +101,10 @@ final class TransportMemory
     private void connect(
         final UdpTransport transport, final int handle, final DatagramChannel peer, final InetSocketAddress target)
     {
-        final long before = counters.get(CounterDescriptor.TRANSPORT_CONNECTED);
+        final long before = transport.connectedCount();
         try
         {
-            for (int i = 0; counters.get(CounterDescriptor.TRANSPORT_CONNECTED) == before; i++)
+            for (int i = 0; transport.connectedCount() == before; i++)
             {
                 if (i == MAX_ROUNDS)
                 {

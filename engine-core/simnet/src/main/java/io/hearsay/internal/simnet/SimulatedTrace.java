@@ -74,7 +74,7 @@ public final class SimulatedTrace
         begin(nowNs, event.name().toLowerCase(Locale.ROOT).replace('_', ' '));
         line.append(from).append(" > ").append(to).append(' ');
         view.wrap(packet);
-        if (PacketValidator.checkHeader(view, 0, packet.length) == null)
+        if (PacketValidator.isHeaderValid(view, 0, packet.length))
         {
             final byte type = PacketFlyweight.type(view, 0);
             line.append(name(type)).append(" #").append(PacketFlyweight.packetNumber(view, 0)).append(" of ");

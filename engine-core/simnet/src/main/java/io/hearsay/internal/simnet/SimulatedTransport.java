@@ -23,6 +23,7 @@ public final class SimulatedTransport implements PacketTransport
     private final AddressHandles handles = new AddressHandles();
     private int addressIndex;
     private Consumer<byte[]> pollObserver;
+    private Consumer<byte[]> sendObserver = (packet) -> {};
     private Runnable arrivalHandler = () -> {};
     private int maxDatagramLength = 1_408;
     private int receiveCapacity = Integer.MAX_VALUE;
@@ -110,6 +111,12 @@ public final class SimulatedTransport implements PacketTransport
     public void pollObserver(final Consumer<byte[]> observer)
     {
         pollObserver = observer;
+    }
+
+    /** Sets an observer that receives each datagram that this transport passes to the network. */
+    public void sendObserver(final Consumer<byte[]> observer)
+    {
+        sendObserver = observer;
     }
 
     /** Returns the number of address handles in use. */
@@ -225,6 +232,7 @@ public final class SimulatedTransport implements PacketTransport
 
         final byte[] copy = new byte[length];
         packet.getBytes(offset, copy);
+        sendObserver.accept(copy);
         if (handle == MULTICAST)
         {
             network.transmitMulticast(addressIndex, copy);

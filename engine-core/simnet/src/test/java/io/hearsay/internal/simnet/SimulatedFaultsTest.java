@@ -156,8 +156,8 @@ class SimulatedFaultsTest
 
         final long fastNs = cluster.node(1).client().messages().get(0).atNs() - sentNs;
         assertTrue(fastNs < 60 * US_NS, "" + fastNs);
-        final long slow = cluster.node(2).counter(CounterDescriptor.RTT);
-        assertTrue(slow > 2 * cluster.node(0).counter(CounterDescriptor.RTT), "" + slow);
+        final long slow = cluster.node(2).agent().state().rtt.rttNs();
+        assertTrue(slow > 2 * cluster.node(0).agent().state().rtt.rttNs(), "" + slow);
         cluster.assertNoErrors();
     }
 
@@ -192,7 +192,8 @@ class SimulatedFaultsTest
         cluster.runUntil(cluster::isComplete, SECOND_NS);
 
         assertTrue(cluster.network().count(NetworkEvent.UNREACHABLE) > 0);
-        assertEquals(1, cluster.node(0).counter(CounterDescriptor.ADDRESSES_INVALID));
+        assertEquals(1, cluster.node(0).errors().stream()
+            .filter((error) -> error.getMessage().startsWith("Ignoring invalid discovery address")).count());
         cluster.discoverOthers();
         cluster.run(MS_NS);
         final long unreachable = cluster.network().count(NetworkEvent.UNREACHABLE);

@@ -1,7 +1,5 @@
 package io.hearsay.internal.core.agent;
 
-import java.util.ArrayList;
-
 import io.hearsay.internal.core.clients.ClientSessions;
 import io.hearsay.internal.core.clients.JournalCursor;
 import io.hearsay.internal.core.counters.CounterDescriptor;
@@ -9,12 +7,8 @@ import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.LogBudget;
-import io.hearsay.internal.core.node.RttStats;
 import io.hearsay.internal.core.origin.OriginTable;
-import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
-import io.hearsay.internal.core.reliability.AckWindows;
-import io.hearsay.internal.core.reliability.OutboundStreams;
 import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.table.TableHealth;
 
@@ -26,21 +20,15 @@ final class Gauges
 {
     private static final long INTERVAL_NS = CycleClock.MS_NS;
 
-    /** The smallest congestion window takes a scan of all members, so large clusters update it less often. */
-    private static final int MEMBERS_PER_SCAN_DELAY = 64;
-    private static final long SCAN_DELAY_NS = 16 * CycleClock.MS_NS;
-
     private final CycleClock clock;
-    private final RttStats rtt;
     private final MessageLog log;
     private final LogBudget budget;
     private final OriginTable origins;
     private final MessageJournal journal;
     private final PeerTable peers;
     private final EngineCounters counters;
-    private final OutboundStreams streams;
-    private final AckWindows ackWindows;
     private final ClientSessions clients;
+
     /**
      * The component that copies records from the in-memory message log to the journal, or null if journaling is
      * disabled.
@@ -50,18 +38,15 @@ final class Gauges
     private final TableHealth tableHealth;
     private final TopicSampler topics;
     private long updatedNs;
-    private long windowScanNs;
     private boolean isCurrent;
 
     Gauges(
         final NodeComponents node,
-        final PushWiring push,
         final ClientSessions clients,
         final JournalCursor journalCursor,
         final StatusTables tables)
     {
         clock = node.clock;
-        rtt = node.rtt;
         log = node.store.log();
         budget = node.store.budget();
         origins = node.store.origins();
@@ -69,8 +54,6 @@ final class Gauges
         peers = node.peers;
         counters = node.counters;
         tableHealth = node.tableHealth;
-        streams = push.streams;
-        ackWindows = push.ackWindows;
         this.clients = clients;
         this.journalCursor = journalCursor;
         this.tables = tables;
@@ -117,29 +100,11 @@ final class Gauges
         counters.set(CounterDescriptor.LOG_USED, log.head() - log.tail());
         counters.set(CounterDescriptor.LOG_LENGTH, log.capacity());
         counters.set(CounterDescriptor.UNACKED_BYTES, budget.outbound());
-        counters.set(CounterDescriptor.ACK_WINDOWS_OPEN, ackWindows.openCount());
         counters.set(CounterDescriptor.CLIENTS, clients.count());
-        counters.set(CounterDescriptor.RTT, rtt.rttNs());
-        if (clock.nowNs() >= windowScanNs)
-        {
-            windowScanNs = clock.nowNs() + peers.livePeerCount() / MEMBERS_PER_SCAN_DELAY * SCAN_DELAY_NS;
-            counters.set(CounterDescriptor.CONGESTION_WINDOW, smallestCongestionWindow());
-        }
         if (journalCursor != null)
         {
             counters.set(CounterDescriptor.JOURNAL_LAG, journalCursor.lag());
             counters.set(CounterDescriptor.JOURNAL_POSITION, journal.position());
         }
-    }
-
-    private long smallestCongestionWindow()
-    {
-        final ArrayList<Peer> members = streams.broadcast().members();
-        long smallest = members.isEmpty() ? 0 : Long.MAX_VALUE;
-        for (int i = 0; i < members.size(); i++)
-        {
-            smallest = Math.min(smallest, members.get(i).path().congestionWindow());
-        }
-        return smallest;
     }
 }

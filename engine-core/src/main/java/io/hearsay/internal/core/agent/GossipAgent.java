@@ -143,7 +143,7 @@ public final class GossipAgent implements Agent
     {
         final StatusTables statusTables = new StatusTables(
             node.env, node.localNode, node.store.origins(), node.peers, node.sender, transport);
-        return new Gauges(node, push, clients, journalCursor, statusTables);
+        return new Gauges(node, clients, journalCursor, statusTables);
     }
 
     /** Returns the steps of the duty cycle in execution order. */

@@ -47,7 +47,7 @@ public final class JournalRestore
         final List<MessageJournal.StreamPosition> all = journal.restore();
         final List<MessageJournal.StreamPosition> valid =
             all.stream().filter(position -> isValid(position) && ids.add(position.origin())).toList();
-        counters.add(CounterDescriptor.JOURNAL_BATCHES_INVALID, all.size() - valid.size());
+        counters.add(CounterDescriptor.RECORDS_REJECTED, all.size() - valid.size());
 
         long excess = valid.stream().filter(this::needsOrigin).count() - origins.capacity() / 2;
         for (final MessageJournal.StreamPosition position : valid)
@@ -59,9 +59,7 @@ public final class JournalRestore
             else
             {
                 counters.add(CounterDescriptor.ORIGINS_EVICTED, needsOrigin(position) ? 1 : 0);
-                counters.add(
-                    CounterDescriptor.TOMBSTONES_EVICTED,
-                    origins.addTombstone(position.origin(), position.delivered(), CycleClock.START_NS));
+                origins.addTombstone(position.origin(), position.delivered(), CycleClock.START_NS);
             }
         }
         return !valid.isEmpty();

@@ -29,7 +29,7 @@ final class MembershipWiring
     {
         tableSync = new TableSync(
             node.env, node.topology, node.peers, node.sender, node.table, node.tableHealth, push.publisher);
-        tableMaintenance = new TableMaintenance(node.table, node.localNode::id, push.streams::isLive, node.counters);
+        tableMaintenance = new TableMaintenance(node.table, node.localNode::id, push.streams::isLive);
         members = new Members(
             node.env, node.localNode, node.peers, probes.security, transport,
             push.publisher.newBroadcastOutbox(BatchFlyweight.MEMBER_TOPIC), node.store, self);

@@ -77,7 +77,7 @@ public final class NodeComponents
 
         peers = new PeerTable(context.transport(), settings, random, counters);
         peers.localId(nodeId);
-        topology = new Topology(localNode, peers, settings);
+        topology = new Topology(localNode, peers);
         rtt = new RttStats();
 
         final int configured = settings.getInt(EngineOption.MAX_DATAGRAM_LENGTH);

@@ -32,8 +32,7 @@ final class PullWiring
         lifecycle = new OriginLifecycle(node.env, node.localNode, node.store);
         startPositions = new StartPositions(node.env, node.store, node.peers, ackSender);
         syncWriter = new SyncWriter(node.env, node.localNode, node.store, node.peers, node.sender, node.table);
-        advertiser = new Advertiser(
-            node.env, node.topology, node.rtt, node.store.origins(), node.peers, node.sender, syncWriter);
+        advertiser = new Advertiser(node.env, node.rtt, node.store.origins(), node.peers, node.sender, syncWriter);
         requester = new PullRequester(
             node.env, node.topology, node.store, node.peers, node.sender, ackSender, advertiser);
         lifecycle.addHandler(startPositions);

@@ -1,6 +1,5 @@
 package io.hearsay.internal.core.agent;
 
-import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.push.ProbeTimer;
 import io.hearsay.internal.core.push.Publisher;
 import io.hearsay.internal.core.push.PushWriter;
@@ -41,12 +40,11 @@ final class PushWiring
             node.env, node.localNode, node.store, node.sender, new TableWriter(node.table, node.tableHealth), signer,
             streams, pull.lifecycle);
         ackWindows = new AckWindows(
-            node.settings.getInt(EngineOption.ACK_WINDOWS),
+            node.settings.ackWindowCount(),
             pull.advertiser::advertise,
             node.counters);
-        final PushWriter writer = new PushWriter(
-            node.env, node.topology, node.store.log(), node.peers, node.sender, ackWindows);
-        relay = new Relay(node.env, node.topology, node.store.origins(), node.peers, node.sender, ackWindows);
+        final PushWriter writer = new PushWriter(node.env, node.store.log(), node.peers, node.sender, ackWindows);
+        relay = new Relay(node.env, node.store.origins(), node.peers, node.sender, ackWindows);
         final RelayControl relayControl = new RelayControl(
             node.env, node.topology, node.peers, node.sender, streams.broadcast(), relay, monitor);
         pusher = new Pusher(

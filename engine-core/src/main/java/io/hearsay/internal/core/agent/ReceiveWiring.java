@@ -75,7 +75,7 @@ final class ReceiveWiring
         final Acceptor acceptor)
     {
         final MessageReceiver messageReceiver = new MessageReceiver(
-            node.counters, node.localNode, node.peers, push.relay, pull.ackSender, acceptor, originGate);
+            node.localNode, node.peers, push.relay, pull.ackSender, acceptor, originGate);
         final ProbeReceiver probeReceiver = new ProbeReceiver(
             node.clock, node.rtt, node.peers, node.sender, pull.ackSender, probes.prober, probes.multicastProber,
             pull.advertiser);

@@ -126,10 +126,9 @@ final class StatusTables
         final Peer peer = peers.at(address);
         peerRows.begin(address, peer == null ? 0 : peer.id());
         peerRows.set(address, CounterDescriptor.PEER_LIVE, peer != null && peers.isLive(peer));
-        peerRows.set(address, CounterDescriptor.PEER_DISCOVERED, peers.isDiscovered(address));
         if (peer != null)
         {
-            peer.writeStatus(peerRows, address, clock.nowNs(), clock.nowMs());
+            peer.writeStatus(peerRows, address);
             peerRows.set(address, CounterDescriptor.PEER_PATH_MTU, sender.pathMtu(peer));
             final long lag = localNode.origin().window.highest() - peer.broadcastProgress().position();
             peerRows.set(address, CounterDescriptor.PEER_LAG, peers.isLive(peer) ? lag : 0);
@@ -152,7 +151,7 @@ final class StatusTables
         }
 
         originRows.begin(index, origin.isOutbound() ? origin.wireId() : origin.publisher());
-        origin.writeStatus(originRows, index, clock.nowNs(), clock.nowMs());
+        origin.writeStatus(originRows, index);
         originRows.end(index);
     }
 }

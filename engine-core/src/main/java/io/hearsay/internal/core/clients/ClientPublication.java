@@ -1,8 +1,6 @@
 package io.hearsay.internal.core.clients;
 
-import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.counters.CounterTable;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.LocalNode;
@@ -25,6 +23,9 @@ import org.agrona.concurrent.ControlledMessageHandler.Action;
  */
 final class ClientPublication implements ControlledMessageHandler
 {
+    /** The maximum number of records that one duty cycle reads from a client. */
+    private static final int PUBLISH_LIMIT = 4_096;
+
     private final LocalNode localNode;
     private final Topology topology;
     private final EngineCounters counters;
@@ -33,7 +34,6 @@ final class ClientPublication implements ControlledMessageHandler
     private final RingReader reader;
     private final ReceiptMarks receipts;
     private final FragmentedPublication fragmented;
-    private final int publishLimit;
 
     /** Destination node ID of the current message, if it is point-to-point. */
     private long destination;
@@ -45,10 +45,6 @@ final class ClientPublication implements ControlledMessageHandler
     private boolean isHalfPublished;
     private boolean isTableWrite;
     private boolean isReceiptFailed;
-    private long published;
-    private long rejected;
-    private long dropped;
-    private long publishBackPressured;
 
     ClientPublication(
         final Env env,
@@ -67,7 +63,6 @@ final class ClientPublication implements ControlledMessageHandler
         this.reader = reader;
         this.receipts = receipts;
         fragmented = publisher.newFragmentedPublication(() -> reader.unread() == 0 || reader.isClaimOpen());
-        publishLimit = env.settings().getInt(EngineOption.PUBLISH_LIMIT);
     }
 
     FragmentedPublication fragmented()
@@ -76,14 +71,14 @@ final class ClientPublication implements ControlledMessageHandler
     }
 
     /**
-     * Publishes up to {@code publishLimit} records from the client's ring buffer. Returns the number of records read,
+     * Publishes up to {@link #PUBLISH_LIMIT} records from the client's ring buffer. Returns the number of records read,
      * or {@link RingReader#CORRUPT}.
      */
     int drain()
     {
         final long before = fragmented.numberBefore();
         isReceiptFailed = false;
-        final int count = reader.read(this, publishLimit);
+        final int count = reader.read(this, PUBLISH_LIMIT);
         if (count > 0)
         {
             receipts.add(
@@ -93,14 +88,6 @@ final class ClientPublication implements ControlledMessageHandler
         }
 
         return count;
-    }
-
-    void writeCounters(final CounterTable table, final int row)
-    {
-        table.set(row, CounterDescriptor.CLIENT_PUBLISHED, published);
-        table.set(row, CounterDescriptor.CLIENT_REJECTED, rejected);
-        table.set(row, CounterDescriptor.CLIENT_DROPPED, dropped);
-        table.set(row, CounterDescriptor.CLIENT_PUBLISH_BACK_PRESSURED, publishBackPressured);
     }
 
     @Override
@@ -233,7 +220,6 @@ final class ClientPublication implements ControlledMessageHandler
     {
         final boolean isAppended = stream != null &&
             publisher.append(stream, port.id(), topic, isBestEffort, buffer, payload, payloadLength);
-        published += isAppended ? 1 : 0;
         isTableWrite = isAppended && topic == BatchFlyweight.TABLE_TOPIC;
         return isAppended;
     }
@@ -249,7 +235,6 @@ final class ClientPublication implements ControlledMessageHandler
         {
             publisher.removeLast(length);
             fragmented.end();
-            published--;
             return reject();
         }
         return Action.CONTINUE;
@@ -259,7 +244,6 @@ final class ClientPublication implements ControlledMessageHandler
     private Action skip()
     {
         counters.increment(CounterDescriptor.MESSAGES_POINT_TO_POINT);
-        published++;
         return Action.CONTINUE;
     }
 
@@ -271,21 +255,18 @@ final class ClientPublication implements ControlledMessageHandler
         }
 
         counters.increment(CounterDescriptor.PUBLISH_BACK_PRESSURED);
-        publishBackPressured++;
         return Action.ABORT;
     }
 
     private Action drop()
     {
         counters.increment(CounterDescriptor.BEST_EFFORT_DROPPED);
-        dropped++;
         return Action.CONTINUE;
     }
 
     private Action reject()
     {
         counters.increment(CounterDescriptor.PUBLICATIONS_REJECTED);
-        rejected++;
         isReceiptFailed = true;
         return Action.CONTINUE;
     }

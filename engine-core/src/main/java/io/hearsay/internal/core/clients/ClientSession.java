@@ -80,7 +80,6 @@ final class ClientSession
     private int closeReason = OPEN;
     private int row = CounterTable.NO_ROW;
     private long delivered;
-    private long deliveryBackPressured;
 
     ClientSession(
         final Env env,
@@ -198,7 +197,6 @@ final class ClientSession
         if (count == Delivery.BACK_PRESSURED)
         {
             counters.increment(CounterDescriptor.DELIVERY_BACK_PRESSURED);
-            deliveryBackPressured++;
             return 0;
         }
 
@@ -323,8 +321,8 @@ final class ClientSession
         if (closeReason == OPEN)
         {
             closeReason = ClientPort.CLOSED_CORRUPT;
-            counters.increment(CounterDescriptor.CLIENTS_CORRUPT);
-            final boolean includesId = counters.get(CounterDescriptor.CLIENTS_CORRUPT) <= MAX_LOGGED_IDS;
+            counters.increment(CounterDescriptor.CLIENTS_REJECTED);
+            final boolean includesId = counters.get(CounterDescriptor.CLIENTS_REJECTED) <= MAX_LOGGED_IDS;
             errorHandler.onError(new IllegalStateException(
                 "Disconnected " + (includesId ? "client " + port.id() : "another client") +
                 ": corrupt ring buffer. Restart the client and check that no other process writes to its file."));
@@ -352,13 +350,7 @@ final class ClientSession
 
         final CounterTable table = counters.table(CounterScope.CLIENT);
         table.begin(row, port.id());
-        publication.writeCounters(table, row);
         table.set(row, CounterDescriptor.CLIENT_DELIVERED, delivered);
-        table.set(row, CounterDescriptor.CLIENT_DELIVERY_BACK_PRESSURED, deliveryBackPressured);
-        table.set(row, CounterDescriptor.CLIENT_PUBLICATION_USED, reader.unread());
-        table.set(row, CounterDescriptor.CLIENT_PUBLICATION_LENGTH, port.publication().capacity());
-        table.set(row, CounterDescriptor.CLIENT_DELIVERY_USED, ring == null ? 0 : ring.used());
-        table.set(row, CounterDescriptor.CLIENT_DELIVERY_LENGTH, port.delivery().capacity());
         table.set(
             row, CounterDescriptor.CLIENT_LAG,
             isDetaching || delivery == null ? 0 : log.head() - delivery.cursor().position());

@@ -14,6 +14,8 @@ import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import static io.hearsay.internal.core.config.ProtocolParameters.ORIGIN_TOMBSTONES;
+
 /**
  * Copies received and locally published messages from the in-memory log to the on-disk journal. The log retains each
  * message until it has been copied, so a slow journal can fill the log. If the log stays full for too long, messages
@@ -52,7 +54,7 @@ public final class JournalCursor
         this.journal = store.journal();
         counters = env.counters();
         stall = new StallDetector(env.settings().get(EngineOption.CLIENT_LIVENESS_TIMEOUT), log.capacity());
-        skippedStreams = new SkippedStreams(journal, env.settings().getInt(EngineOption.ORIGIN_TOMBSTONES));
+        skippedStreams = new SkippedStreams(journal, ORIGIN_TOMBSTONES);
         log.add(cursor, log.head());
     }
 
@@ -72,7 +74,6 @@ public final class JournalCursor
         else if (!isStalled && clock.nowNs() >= stalledFromNs)
         {
             isStalled = true;
-            counters.increment(CounterDescriptor.JOURNAL_STALLS);
         }
         return work;
     }
@@ -98,7 +99,6 @@ public final class JournalCursor
         if (stall.onCycle(isBlocking, cursor.position(), log.head(), clock.nowNs()) && isBlocking)
         {
             isSuspended = true;
-            counters.increment(CounterDescriptor.JOURNAL_TIMEOUTS);
             return work + skip();
         }
 
@@ -133,14 +133,12 @@ public final class JournalCursor
                 }
                 if (!append(logBuffer, record))
                 {
-                    counters.increment(CounterDescriptor.JOURNAL_BACK_PRESSURED);
                     break;
                 }
                 work++;
             }
             else if (RecordDescriptor.isBroadcastLoss(logBuffer, record) && !appendLost(logBuffer, record))
             {
-                counters.increment(CounterDescriptor.JOURNAL_BACK_PRESSURED);
                 break;
             }
             cursor.position(log.next(cursor.position()));

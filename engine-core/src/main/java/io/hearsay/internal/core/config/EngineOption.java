@@ -15,27 +15,13 @@ import static io.hearsay.internal.core.config.Unit.TIME;
  */
 public enum EngineOption
 {
-    FANOUT("fanout", COUNT, 4, 1, 64,
-        "Number of peers to which each relay forwards this node's messages while they have a backlog, and to which " +
-        "this node advertises messages that peers may have missed."),
     MAX_DATAGRAM_LENGTH("maxDatagramLength", BYTES, 0, 0, 8_192,
         "Maximum UDP payload length, at least 1152 bytes. Use 0 to derive the length from the interface MTU."),
-    ACK_TIMEOUT("ackTimeout", TIME, 300_000_000L, 1_000_000L, 60_000_000_000L,
-        "Time without an ACK after which pushes to a peer are suspended. It also caps the backoff of retries."),
-    ACK_DELAY("ackDelay", TIME, 500_000L, 0, 1_000_000L,
-        "Interval between ACKs to a peer under load. The first ACK after a quiet interval is not delayed."),
-    ACK_WINDOWS("ackWindows", COUNT, 4_096, 16, 1 << 20,
-        "Maximum number of pushes that can await ACKs at the same time."),
-    SYNC_INTERVAL("syncInterval", TIME, 200_000_000L, 1_000_000L, 60_000_000_000L,
-        "Interval between anti-entropy syncs, each with one random peer. While nothing changes, it grows fivefold, " +
-        "but not beyond 1 s."),
     PEER_TIMEOUT("peerTimeout", TIME, 5_000_000_000L, 10_000_000L, 3_600_000_000_000L,
         "Time without packets after which the failure detector marks a peer as failed. Probing starts after half of " +
         "this time."),
     PROBE_INTERVAL("probeInterval", TIME, 1_000_000_000L, 10_000_000L, 3_600_000_000_000L,
         "Interval between probes to an address that has no live peer."),
-    GAP_TIMEOUT("gapTimeout", TIME, 10_000_000_000L, 10_000_000L, 3_600_000_000_000L,
-        "Time without progress after which missing messages are declared lost."),
     DELIVERY_TIMEOUT("deliveryTimeout", TIME, 10_000_000_000L, 10_000_000L, 3_600_000_000_000L,
         "Time for which a live member may acknowledge nothing before the receipts that wait for it fail."),
     MIN_MEMBERS("minMembers", COUNT, 1, 1, 65_536,
@@ -55,30 +41,14 @@ public enum EngineOption
     MAX_ORIGINS("maxOrigins", COUNT, 4_096, 4, 1 << 20,
         "Maximum number of tracked origins (publishing nodes). Each point-to-point stream counts as an additional " +
         "origin on both nodes."),
-    ORIGIN_LINGER("originLinger", TIME, 60_000_000_000L, 10_000_000L, 86_400_000_000_000L,
-        "Idle time after which a point-to-point stream with no messages in the log is evicted."),
-    ORIGIN_TOMBSTONES("originTombstones", COUNT, 65_536, 16, 1 << 24,
-        "Maximum number of evicted origins that are remembered for duplicate detection."),
     MAX_PEERS("maxPeers", COUNT, 65_536, 2, 1 << 24,
         "Maximum number of tracked peer addresses, including addresses that discovery did not return."),
-    PUBLISH_LIMIT("publishLimit", COUNT, 4_096, 1, 1 << 20,
-        "Maximum number of messages read from each client in one duty cycle."),
     MAX_CLIENTS("maxClients", COUNT, 64, 1, 1_024, "Maximum number of attached clients."),
     STATUS_ROWS("statusRows", COUNT, 1_024, 1, 65_536,
         "Maximum number of peers, of origins and of members for which individual metrics are published."),
-    MAX_CLOCK_SKEW("maxClockSkew", TIME, 60_000_000_000L, 1_000_000L, 3_600_000_000_000L,
-        "Maximum clock difference at which a packet from an unknown sender is accepted."),
-    REPLAY_WINDOW("replayWindow", COUNT, 16_384, 64, 1 << 24,
-        "Size of the anti-replay window per sender, in packets. Must be a power of two."),
     MAX_SENDERS("maxSenders", COUNT, 16_384, 16, 1 << 24,
         "Maximum number of senders whose keys and replay windows are cached. Half are reserved for the addresses " +
         "that discovery lists. The cache is also limited to 1/8 of the heap."),
-    CONNECTED_PEERS("connectedPeers", COUNT, 64, 0, 4_096,
-        "Number of connected UDP sockets, which are assigned to the most active peers."),
-    MULTICAST_TTL("multicastTtl", COUNT, 1, 0, 255, "IP time to live (hop limit) of multicast datagrams."),
-    MAX_GSO_SEGMENTS("maxGsoSegments", COUNT, 16, 1, 64,
-        "Maximum number of datagrams per system call when UDP segmentation offload is available. Use 1 to disable " +
-        "GSO and GRO."),
     INJECTED_LOSS_PERCENT("injectedLossPercent", COUNT, 0, 0, 100,
         "Percentage of received datagrams that are dropped deliberately, for testing."),
     SOCKET_BUFFER_LENGTH("socketBufferLength", BYTES, 2 * 1024 * 1024, 16 * 1024, 1 << 30,
@@ -91,9 +61,7 @@ public enum EngineOption
     JOURNAL_LENGTH("journalLength", BYTES, 8L << 30, 192L << 20, 1L << 50,
         "Journal size above which the oldest segments are deleted. It includes up to 128 MiB of preallocated space."),
     JOURNAL_AGE("journalAge", TIME, 0, 0, 8_784L * 3_600_000_000_000L,
-        "Age after which journal segments are deleted. Use 0s for no age limit."),
-    JOURNAL_SYNC_INTERVAL("journalSyncInterval", TIME, 1_000_000_000L, 1_000_000L, 3_600_000_000_000L,
-        "Interval at which the journal is flushed to disk if journalSync is interval.");
+        "Age after which journal segments are deleted. Use 0s for no age limit.");
 
     private static final Set<EngineOption> SUPPORTED = EnumSet.of(
         PEER_TIMEOUT, DELIVERY_TIMEOUT, MIN_MEMBERS, CLOSE_TIMEOUT, LOG_LENGTH, TABLE_LENGTH, JOURNAL_LENGTH,
@@ -125,7 +93,7 @@ public enum EngineOption
         this.explanation = explanation;
     }
 
-    /** Returns the system property that sets this option, for example {@code hearsay.fanout}. */
+    /** Returns the system property that sets this option, for example {@code hearsay.maxPeers}. */
     public String key()
     {
         return PREFIX + name;

@@ -24,10 +24,6 @@ public enum EngineProperty
         "IP multicast group for broadcast messages, such as 239.1.2.3:7401. Peers that multicast does not reach " +
         "receive unicast copies."),
 
-    MULTICAST_INTERFACE("multicastInterface", "",
-        "Network interface for multicast. Defaults to the interface of the bind address, or to the host's only " +
-        "interface."),
-
     DISCOVERY("discovery", "",
         "Comma-separated sources of peer addresses: host:port, file:PATH, dns:NAME:PORT or dns:SERVICE."),
 
@@ -38,8 +34,6 @@ public enum EngineProperty
     NODE_NAME("nodeName", "",
         "Name of the node in the member list and for the --node option. By default, the name is derived from the " +
         "node's address."),
-
-    METADATA("metadata", "", "Text of up to 1024 bytes that is published in the member list."),
 
     ZONE("zone", "",
         "Name of the node's availability zone or site: up to 63 letters, digits, underscores, periods and hyphens. " +

@@ -11,6 +11,8 @@ import io.hearsay.internal.core.wire.PacketFlyweight;
 public final class Settings
 {
     private static final EngineOption[] OPTIONS = EngineOption.values();
+    private static final int MAX_ACK_WINDOWS = 4_096;
+    private static final int LOG_LENGTH_PER_ACK_WINDOW = 2_048;
 
     private final long[] values = new long[OPTIONS.length];
     private boolean isConcluded;
@@ -85,7 +87,6 @@ public final class Settings
     {
         requirePowerOfTwo(EngineOption.LOG_LENGTH);
         requirePowerOfTwo(EngineOption.TABLE_LENGTH);
-        requirePowerOfTwo(EngineOption.REPLAY_WINDOW);
         requirePowerOfTwo(EngineOption.PUBLICATION_RING_LENGTH);
         requirePowerOfTwo(EngineOption.DELIVERY_RING_LENGTH);
         final long maxDatagramLength = get(EngineOption.MAX_DATAGRAM_LENGTH);
@@ -106,6 +107,15 @@ public final class Settings
     public int getInt(final EngineOption option)
     {
         return Math.toIntExact(get(option));
+    }
+
+    /**
+     * Returns the maximum number of pushes that can await ACKs at the same time. Unacknowledged messages can use half
+     * of the log, so a small log needs few windows.
+     */
+    public int ackWindowCount()
+    {
+        return Math.min(MAX_ACK_WINDOWS, getInt(EngineOption.LOG_LENGTH) / LOG_LENGTH_PER_ACK_WINDOW);
     }
 
     private void requirePowerOfTwo(final EngineOption option)

@@ -209,6 +209,6 @@ public final class CredentialExchange
 
     private void onResult(final boolean isAccepted)
     {
-        counters.add(CounterDescriptor.REJECTED_CREDENTIALS, isAccepted ? 0 : 1);
+        counters.add(CounterDescriptor.HANDSHAKES_REJECTED, isAccepted ? 0 : 1);
     }
 }

@@ -5,8 +5,6 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.peer.PeerTable;
@@ -15,12 +13,17 @@ import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.wire.ControlFlyweight;
 import org.agrona.collections.IntHashSet;
 
+import static io.hearsay.internal.core.config.ProtocolParameters.MAX_CLOCK_SKEW_NS;
+
 /**
  * Responds to handshake requests that are signed by an admitted node. A request is processed only once. Its
  * retransmissions receive the stored response, and replays from other addresses receive nothing.
  */
 final class HandshakeResponder
 {
+    /** A response is kept for as long as a replay of its request would pass the timestamp check. */
+    private static final long RETENTION_NS = 2 * MAX_CLOCK_SKEW_NS;
+
     private static final int MAX_RESPONSES = 4_096;
     private static final int MAX_TRANSMISSIONS = 16;
 
@@ -30,10 +33,6 @@ final class HandshakeResponder
     private final ControlSender sender;
     private final HandshakeFailures failures;
     private final PacketTransport transport;
-    private final EngineCounters counters;
-
-    /** The time for which the timestamp of a request can remain valid. */
-    private final long retentionNs;
 
     /** The responses by request ID, oldest first. */
     private final Map<Long, Response> responses = new LinkedHashMap<>();
@@ -53,8 +52,7 @@ final class HandshakeResponder
         final Credentials credentials,
         final ControlSender sender,
         final HandshakeFailures failures,
-        final PacketTransport transport,
-        final long maxClockSkewNs)
+        final PacketTransport transport)
     {
         clock = env.clock();
         this.peers = peers;
@@ -62,8 +60,6 @@ final class HandshakeResponder
         this.sender = sender;
         this.failures = failures;
         this.transport = transport;
-        counters = env.counters();
-        retentionNs = 2 * maxClockSkewNs;
     }
 
     void onRequest(final int address, final long id, final byte[] request)
@@ -103,7 +99,6 @@ final class HandshakeResponder
                 ByteBuffer.allocate(Long.BYTES + outcome.response().length).putLong(id).put(outcome.response()).array();
             transmit(response, address);
             evictOldest();
-            counters.increment(CounterDescriptor.HANDSHAKES_COMPLETED);
         }
         peers.unpin(address);
     }
@@ -126,7 +121,7 @@ final class HandshakeResponder
     {
         final Iterator<Response> oldestFirst = responses.values().iterator();
         while (oldestFirst.hasNext() &&
-            (clock.nowNs() - oldestFirst.next().createdNs > retentionNs || responses.size() > MAX_RESPONSES))
+            (clock.nowNs() - oldestFirst.next().createdNs > RETENTION_NS || responses.size() > MAX_RESPONSES))
         {
             oldestFirst.remove();
         }

@@ -5,7 +5,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongConsumer;
 
-import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
@@ -50,7 +49,6 @@ public final class KeyExchange
     private final HandshakeResponder responder;
     private final ControlAssembler knownFragments;
     private final ControlAssembler unknownFragments;
-    private final long maxRequestAgeNs;
     private final Int2ObjectHashMap<Attempt> attemptByAddress = new Int2ObjectHashMap<>();
     private final Long2ObjectHashMap<Attempt> attemptByRequest = new Long2ObjectHashMap<>();
 
@@ -101,11 +99,9 @@ public final class KeyExchange
         this.credentials = credentials;
         counters = env.counters();
         this.transport = transport;
-        final long maxClockSkewNs = env.settings().get(EngineOption.MAX_CLOCK_SKEW);
-        maxRequestAgeNs = Math.min(MAX_REQUEST_AGE_NS, maxClockSkewNs / 2);
         sender = new ControlSender(env, packetSender);
         failures = new HandshakeFailures(env, peers, transport);
-        responder = new HandshakeResponder(env, peers, credentials, sender, failures, transport, maxClockSkewNs);
+        responder = new HandshakeResponder(env, peers, credentials, sender, failures, transport);
         knownFragments = new ControlAssembler(failures::count);
         unknownFragments = new ControlAssembler(failures::count);
     }
@@ -183,7 +179,7 @@ public final class KeyExchange
         if (reflected != null)
         {
             // Never responding to an open request also ensures that only a clone can respond under this node's ID.
-            counters.increment(CounterDescriptor.REFLECTED);
+            counters.increment(CounterDescriptor.REJECTED_MISDIRECTED);
             peers.onReflected(reflected.address, clock.nowNs());
             reflected.retries = 0;
             return;
@@ -272,7 +268,7 @@ public final class KeyExchange
         {
             schedule(attempt, clock.nowNs() + RETRY_NS);
         }
-        else if (attempt.initiation != null && clock.nowNs() - attempt.createdNs < maxRequestAgeNs)
+        else if (attempt.initiation != null && clock.nowNs() - attempt.createdNs < MAX_REQUEST_AGE_NS)
         {
             transmit(attempt);
         }
@@ -313,7 +309,7 @@ public final class KeyExchange
         final Peer peer = peers.at(attempt.address);
         attempt.isIdle = attempt.retries == 0 && (peer == null || !peers.isLive(peer));
         final long retryNs = attempt.retries > 0 ? RETRY_NS : SLOW_RETRY_NS;
-        schedule(attempt, clock.nowNs() + (attempt.isIdle ? maxRequestAgeNs : retryNs));
+        schedule(attempt, clock.nowNs() + (attempt.isIdle ? MAX_REQUEST_AGE_NS : retryNs));
         attempt.retries = Math.max(0, attempt.retries - 1);
     }
 
@@ -346,13 +342,12 @@ public final class KeyExchange
         }
         else if (outcome.peerId() == localNode.id())
         {
-            counters.increment(CounterDescriptor.ID_CONFLICTS);
+            counters.increment(CounterDescriptor.REJECTED_MISDIRECTED);
             cloneAddress = transport.describe(attempt.address);
             discard(attempt);
         }
         else
         {
-            counters.increment(CounterDescriptor.HANDSHAKES_COMPLETED);
             closeRequest(attempt);
             attempt.peerId = outcome.peerId();
             attempt.createdNs = clock.nowNs();

@@ -141,7 +141,7 @@ public final class AddressBook
             // The addresses of the previous list are released only at the end of an update, so there may be space now.
             peers.evictIdlePeers(clock.nowNs());
             changes += apply(all, configuredCount, selection);
-            counters.add(CounterDescriptor.REJECTED_PEERS_FULL, rejectedCount);
+            counters.add(CounterDescriptor.REJECTED_OVER_LIMIT, rejectedCount);
         }
         return changes;
     }
@@ -241,7 +241,6 @@ public final class AddressBook
         }
         if (reported.size() < MAX_REPORTED && reported.add(text))
         {
-            counters.increment(CounterDescriptor.ADDRESSES_INVALID);
             errorHandler.onError(new IllegalArgumentException(
                 "Ignoring invalid discovery address \"" + text + "\": " + transport.rejectionReason(raw) + "."));
         }

@@ -2,8 +2,6 @@ package io.hearsay.internal.core.membership;
 
 import io.hearsay.internal.core.clients.ClientSessions;
 import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.PacketSender;
@@ -12,6 +10,8 @@ import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.reliability.AckSender;
 import io.hearsay.internal.core.reliability.OutboundStreams;
 import io.hearsay.internal.core.wire.PacketFlyweight;
+
+import static io.hearsay.internal.core.config.ProtocolParameters.ACK_TIMEOUT_NS;
 
 /**
  * Performs a graceful shutdown over several duty cycles. It stops clients from offering messages, publishes their
@@ -39,12 +39,10 @@ public final class Departure
     private final CycleClock clock;
     private final PeerTable peers;
     private final PacketSender sender;
-    private final EngineCounters counters;
     private final ClientSessions clients;
     private final OutboundStreams streams;
     private final AckSender ackSender;
     private final long closeTimeoutNs;
-    private final long ackTimeoutNs;
     private int phase = RUNNING;
     private long expiryNs;
     private long roundNs;
@@ -62,12 +60,10 @@ public final class Departure
         clock = env.clock();
         this.peers = peers;
         this.sender = sender;
-        counters = env.counters();
         this.clients = clients;
         this.streams = streams;
         this.ackSender = ackSender;
         closeTimeoutNs = env.settings().get(EngineOption.CLOSE_TIMEOUT);
-        ackTimeoutNs = env.settings().get(EngineOption.ACK_TIMEOUT);
     }
 
     public void begin()
@@ -142,7 +138,7 @@ public final class Departure
      */
     private boolean isIsolated()
     {
-        if (peers.peerCount() > 0 || roundCount > 0 && clock.nowNs() - roundNs < ackTimeoutNs)
+        if (peers.peerCount() > 0 || roundCount > 0 && clock.nowNs() - roundNs < ACK_TIMEOUT_NS)
         {
             return false;
         }
@@ -195,7 +191,7 @@ public final class Departure
             final Peer peer = peers.candidatePeer(i);
             timeoutNs = peer == null ? timeoutNs : Math.max(timeoutNs, peer.path().rtt().timeoutNs());
         }
-        return Math.min(ackTimeoutNs, timeoutNs);
+        return Math.min(ACK_TIMEOUT_NS, timeoutNs);
     }
 
     /**
@@ -218,7 +214,6 @@ public final class Departure
                 packetNumber = sent == 0 ?
                     sender.seal(PacketFlyweight.PUSH_MESSAGE, 0, clock.nowUs()) : packetNumber;
                 sender.sendTo(nextAddress, clock.nowNs());
-                counters.increment(CounterDescriptor.PROBES_SENT);
                 peers.onProbeSent(nextAddress, null, packetNumber, clock.nowNs());
                 sent++;
             }

@@ -25,6 +25,8 @@ import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.table.MemberEntry;
 import org.agrona.collections.ArrayListUtil;
 
+import static io.hearsay.internal.core.config.ProtocolParameters.ACK_TIMEOUT_NS;
+
 /**
  * The member list that applications see. Each change is appended to the log as an event, so that all clients see the
  * same events in the same order, and a publisher's join precedes its first message.
@@ -47,7 +49,6 @@ public final class MemberList implements MemberSource
     private final MessageStore store;
     private final PeerTable peers;
     private final Members members;
-    private final long entryTimeoutNs;
     private final long peerTimeoutNs;
     private final Map<Long, Listed> listedById = new LinkedHashMap<>();
     private final ArrayList<Listed> presumed = new ArrayList<>();
@@ -69,7 +70,6 @@ public final class MemberList implements MemberSource
         this.store = store;
         this.peers = peers;
         this.members = members;
-        entryTimeoutNs = env.settings().get(EngineOption.ACK_TIMEOUT);
         peerTimeoutNs = env.settings().get(EngineOption.PEER_TIMEOUT);
     }
 
@@ -172,7 +172,7 @@ public final class MemberList implements MemberSource
         // or if the record decides whether the publisher is still a member.
         final boolean awaitsEntry =
             recordOf(member.id) == MemberEntry.UNKNOWN && (!origin.isComplete() || isHistorical(member.id));
-        member.entryDeadlineNs = awaitsEntry ? firstMessageNs + entryTimeoutNs : 0;
+        member.entryDeadlineNs = awaitsEntry ? firstMessageNs + ACK_TIMEOUT_NS : 0;
         member.source = source;
         presumed.add(member);
         checkedNs = 0;

@@ -104,7 +104,7 @@ public final class MemberSync
             MemberRecordFlyweight.HEADER_LENGTH + MemberRecordFlyweight.MAX_DESCRIPTION_LENGTH,
             env.clock()::nowNs,
             this::onRecord,
-            (stream, first, last) -> env.counters().increment(CounterDescriptor.MEMBER_RECORDS_REJECTED));
+            (stream, first, last) -> env.counters().increment(CounterDescriptor.RECORDS_REJECTED));
     }
 
     /** Writes the digest of the current members as a range, which also shows whether any former members are known. */
@@ -179,7 +179,6 @@ public final class MemberSync
         sender.seal(
             PacketFlyweight.PULL_REQUEST, RangeFlyweight.TO_LENGTH + rangeCount * RangeFlyweight.LENGTH, clock.nowUs());
         sender.sendTo(peer.address(), clock.nowNs());
-        counters.increment(CounterDescriptor.REQUESTS_SENT);
     }
 
     /** Queues the records that a peer has requested. */
@@ -313,7 +312,7 @@ public final class MemberSync
     {
         if (!isAcceptable(buffer, offset, length))
         {
-            counters.increment(CounterDescriptor.MEMBER_RECORDS_REJECTED);
+            counters.increment(CounterDescriptor.RECORDS_REJECTED);
             return;
         }
 
@@ -327,7 +326,7 @@ public final class MemberSync
         {
             if (!isAuthentic || !members.onRecord(id, version, description, absenceNs, hasLeft))
             {
-                counters.increment(CounterDescriptor.MEMBER_RECORDS_REJECTED);
+                counters.increment(CounterDescriptor.RECORDS_REJECTED);
             }
             else if (isHistory)
             {

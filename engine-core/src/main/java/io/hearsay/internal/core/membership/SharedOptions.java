@@ -14,13 +14,8 @@ import org.agrona.ErrorHandler;
 final class SharedOptions
 {
     /** Options that should have the same value on all nodes of a cluster. */
-    private static final List<EngineOption> SHARED_OPTIONS = List.of(
-        EngineOption.ACK_TIMEOUT,
-        EngineOption.ACK_DELAY,
-        EngineOption.SYNC_INTERVAL,
-        EngineOption.PEER_TIMEOUT,
-        EngineOption.MAX_CLOCK_SKEW,
-        EngineOption.TABLE_LENGTH);
+    private static final List<EngineOption> SHARED_OPTIONS =
+        List.of(EngineOption.PEER_TIMEOUT, EngineOption.TABLE_LENGTH);
 
     private final Settings settings;
     private final ErrorHandler errorHandler;

@@ -22,6 +22,8 @@ import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.collections.IntHashSet;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import static io.hearsay.internal.core.config.ProtocolParameters.ORIGIN_TOMBSTONES;
+
 /**
  * Keeps the message log, its index, its {@link LogBudget} and the table of streams (origins) consistent. This class
  * adds records and streams, and evicts old ones when space runs out.
@@ -65,8 +67,7 @@ public final class MessageStore implements EvictionHandler
         log = logMemory == null ?
             new MessageLog(logLength, this) : new MessageLog(requireLength(logMemory, logLength), this);
         index = new RetainedIndex(RetainedIndex.pageCount(logLength, maxOrigins));
-        origins =
-            new OriginTable(maxOrigins, env.settings().getInt(EngineOption.ORIGIN_TOMBSTONES), journal != null, index);
+        origins = new OriginTable(maxOrigins, ORIGIN_TOMBSTONES, journal != null, index);
         ranges = new RetainedRanges(index, journal);
         budget = new LogBudget(log);
     }
@@ -180,7 +181,7 @@ public final class MessageStore implements EvictionHandler
 
     public void evictOrigin(final Origin origin)
     {
-        counters.add(CounterDescriptor.TOMBSTONES_EVICTED, origins.evict(origin, clock.nowNs()));
+        origins.evict(origin, clock.nowNs());
         counters.increment(CounterDescriptor.ORIGINS_EVICTED);
     }
 

@@ -19,7 +19,7 @@ import static java.nio.ByteOrder.BIG_ENDIAN;
  * <p>
  * If the socket's send buffer is full, the packet is retried in later duty cycles, provided that its destination is in
  * the peer table. No other packet can be assembled until the waiting packet is sent or dropped. The counter
- * <code>send-back-pressured</code> counts blocked sends, and <code>send-abandoned</code> counts dropped packets.
+ * <code>send-failed</code> counts dropped packets.
  */
 public final class PacketSender
 {
@@ -290,12 +290,12 @@ public final class PacketSender
             {
                 // Drop the unsent packet instead of retrying, because its destination address has been removed from the
                 // peer table.
-                counters.increment(CounterDescriptor.SEND_ABANDONED);
+                counters.increment(CounterDescriptor.SEND_FAILED);
             }
         }
         if (waitingCount > 0 && nowNs - waitingSinceNs > MAX_WAIT_NS)
         {
-            counters.add(CounterDescriptor.SEND_ABANDONED, waitingCount);
+            counters.add(CounterDescriptor.SEND_FAILED, waitingCount);
             waitingCount = 0;
         }
 
@@ -408,14 +408,13 @@ public final class PacketSender
             address == PacketTransport.MULTICAST ? pairwise.sealForGroup() : pairwise.sealFor(receiverAt(address));
         if (length == PairwiseProtection.NO_SESSION)
         {
-            counters.increment(CounterDescriptor.SEND_ABANDONED);
+            counters.increment(CounterDescriptor.SEND_FAILED);
             return;
         }
 
         final int result = transport.send(address, isPairwise ? pairwise.sealed() : packet, 0, length);
         if (result == PacketTransport.BACK_PRESSURED)
         {
-            counters.increment(CounterDescriptor.SEND_BACK_PRESSURED);
             // Queue a retry only if the destination is in the peer table. Any other destination is identified by a
             // temporary address handle, which would expire before the retry.
             if (waitingCount < MAX_WAITING && isKept(address))
@@ -424,7 +423,7 @@ public final class PacketSender
             }
             else
             {
-                counters.increment(CounterDescriptor.SEND_ABANDONED);
+                counters.increment(CounterDescriptor.SEND_FAILED);
             }
         }
         else if (result < 0)
@@ -435,10 +434,6 @@ public final class PacketSender
         {
             counters.increment(CounterDescriptor.PACKETS_SENT);
             counters.add(CounterDescriptor.BYTES_SENT, length);
-            if (peer != null)
-            {
-                peer.onSent(length);
-            }
         }
     }
 }

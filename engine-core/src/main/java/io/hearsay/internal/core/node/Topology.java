@@ -1,9 +1,10 @@
 package io.hearsay.internal.core.node;
 
-import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
+
+import static io.hearsay.internal.core.config.ProtocolParameters.ACK_DELAY_NS;
+import static io.hearsay.internal.core.config.ProtocolParameters.FANOUT;
 
 /** Derives the limits of dissemination from the number of live peers and their zones. */
 public final class Topology
@@ -15,27 +16,17 @@ public final class Topology
 
     private final LocalNode localNode;
     private final PeerTable peers;
-    private final int fanout;
-    private final long ackDelayNs;
 
-    public Topology(final LocalNode localNode, final PeerTable peers, final Settings settings)
+    public Topology(final LocalNode localNode, final PeerTable peers)
     {
         this.localNode = localNode;
         this.peers = peers;
-        fanout = settings.getInt(EngineOption.FANOUT);
-        ackDelayNs = settings.get(EngineOption.ACK_DELAY);
-    }
-
-    /** Returns the number of parts into which a relay cuts its arc while this node has a backlog. */
-    public int fanout()
-    {
-        return fanout;
     }
 
     /** Returns true if this node's broadcasts would be relayed if it had a backlog. */
     public boolean mayRelay()
     {
-        return peers.livePeerCount() > Math.min(fanout, MAX_DIRECT_MEMBERS) || !peers.ring().remote().isEmpty();
+        return peers.livePeerCount() > FANOUT || !peers.ring().remote().isEmpty();
     }
 
     /** Returns true if there are too many live peers to send a packet to each of them. */
@@ -44,16 +35,10 @@ public final class Topology
         return peers.livePeerCount() > MAX_DIRECT_MEMBERS;
     }
 
-    /** Returns the interval between delayed ACKs for the packets of one peer. */
-    public long ackDelayNs()
-    {
-        return ackDelayNs;
-    }
-
     /** Returns the interval between ACKs for relayed messages. It limits a publisher to 50,000 ACKs a second. */
     public long relayedAckIntervalNs()
     {
-        return Math.max(ackDelayNs, (peers.livePeerCount() + 1) * ACK_COST_NS);
+        return Math.max(ACK_DELAY_NS, (peers.livePeerCount() + 1) * ACK_COST_NS);
     }
 
     /**

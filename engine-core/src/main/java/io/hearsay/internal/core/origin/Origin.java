@@ -56,7 +56,6 @@ public final class Origin
     private long lastSeenNs;
     /** Number of log records that report lost messages of this origin. */
     private int gapCount;
-    private long duplicateCount;
     /**
      * The sequence number that identifies the message most recently reported as undeliverable. A fragmented message is
      * identified by its first fragment, so that it is reported once instead of once per fragment.
@@ -113,7 +112,6 @@ public final class Origin
         isRestored = false;
         rereadFrom = 0;
         gapCount = 0;
-        duplicateCount = 0;
         reportedMessage = 0;
         sync.reset();
     }
@@ -289,19 +287,13 @@ public final class Origin
     }
 
     /** Writes this origin's statistics to a row of the status table. */
-    public void writeStatus(final CounterTable table, final int row, final long nowNs, final long nowMs)
+    public void writeStatus(final CounterTable table, final int row)
     {
         // Point-to-point sequence numbers have an internal offset, which monitoring tools must not show.
         final long offset = isPointToPoint ? MAX_SEQUENCE : 0;
-        table.set(row, CounterDescriptor.ORIGIN_BASE, window.base() - offset);
         table.set(row, CounterDescriptor.ORIGIN_CONTIGUOUS, window.contiguous() - offset);
-        table.set(row, CounterDescriptor.ORIGIN_HIGHEST, window.highest() - offset);
         table.set(row, CounterDescriptor.ORIGIN_MISSING, window.missingCount());
-        table.set(row, CounterDescriptor.ORIGIN_RETAINED, retainedCount);
         table.set(row, CounterDescriptor.ORIGIN_LOST, window.lostCount());
-        table.set(row, CounterDescriptor.ORIGIN_DUPLICATES, duplicateCount);
-        table.set(row, CounterDescriptor.ORIGIN_REPAIRING, sync.isRepairing());
-        table.set(row, CounterDescriptor.ORIGIN_LAST_SEEN, nowMs - (nowNs - lastSeenNs) / 1_000_000);
     }
 
     /**
@@ -427,11 +419,6 @@ public final class Origin
     public void onGapEvicted()
     {
         gapCount--;
-    }
-
-    public void onDuplicates(final int count)
-    {
-        duplicateCount += count;
     }
 
     public long reportedMessage()

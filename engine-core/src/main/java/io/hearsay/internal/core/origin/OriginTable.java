@@ -12,7 +12,7 @@ import org.agrona.collections.Long2ObjectHashMap;
  * origin after its node ID changes. {@link Origin} instances are allocated on demand and reused.
  * <p>
  * When an origin is evicted, the table keeps a tombstone that records the origin's highest sequence number. The
- * tombstone prevents old messages from being delivered again. The table keeps up to <code>originTombstones</code>
+ * tombstone prevents old messages from being delivered again. The table keeps up to a fixed number of
  * tombstones.
  * <p>
  * An outbound point-to-point stream never reuses a sequence number, because its destination would acknowledge the new
@@ -172,10 +172,8 @@ public final class OriginTable
     /**
      * Evicts an origin (message stream) and leaves a tombstone that stores the origin's highest sequence number. The
      * origin must have no records in the log.
-     *
-     * @return 1 if the oldest tombstone was removed to free space for the new tombstone, otherwise 0.
      */
-    public int evict(final Origin origin, final long nowNs)
+    public void evict(final Origin origin, final long nowNs)
     {
         originById.remove(SecretHash.mix(origin.id()));
         origins[origin.index()] = null;
@@ -186,7 +184,10 @@ public final class OriginTable
         final long highest = Math.max(known, Math.min(known + MAX_UNVERIFIED_COUNT, origin.sync.reportedUpTo()));
 
         highestEvictedOutbound = Math.max(highestEvictedOutbound, origin.isOutbound() ? known : 0);
-        return highest == 0 ? 0 : addTombstone(origin.id(), highest, nowNs);
+        if (highest > 0)
+        {
+            addTombstone(origin.id(), highest, nowNs);
+        }
     }
 
     /**
@@ -194,9 +195,8 @@ public final class OriginTable
      * stream's highest sequence number, so that this node can recognize old messages as duplicates.
      *
      * @param highest the highest sequence number to treat as a duplicate.
-     * @return the number of older tombstones that were evicted to free space, either 0 or 1.
      */
-    public int addTombstone(final long id, final long highest, final long nowNs)
+    public void addTombstone(final long id, final long highest, final long nowNs)
     {
         if (tombstoneCount == tombstoneOrder.length && tombstoneCount < maxTombstones)
         {
@@ -207,18 +207,15 @@ public final class OriginTable
         }
 
         final int at = (int)(tombstoneCount++ % tombstoneOrder.length);
-        int evicted = 0;
         final long oldest = SecretHash.mix(tombstoneOrder[at]);
         if (tombstoneCount > tombstoneOrder.length && tombstones.get(oldest) == tombstoneHighest[at])
         {
             tombstones.remove(oldest);
             tombstoneEvictedNs = tombstoneNs[at];
-            evicted = 1;
         }
         tombstoneHighest[at] = highest;
         tombstoneNs[at] = nowNs;
         tombstones.put(SecretHash.mix(id), highest);
         tombstoneOrder[at] = id;
-        return evicted;
     }
 }

@@ -8,8 +8,8 @@ import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.RouteFlyweight;
 
 /**
- * A remote node from which this node has received an authenticated packet. Stores the node's ID, address, RTT and
- * traffic statistics, and the per-peer state of the push and pull protocols.
+ * A remote node from which this node has received an authenticated packet. Stores the node's ID, address and RTT,
+ * and the per-peer state of the push and pull protocols.
  */
 public final class Peer extends Liveness<Peer>
 {
@@ -56,16 +56,6 @@ public final class Peer extends Liveness<Peer>
     private int consecutiveLosses;
     /** The state of path MTU discovery for this peer. Null until a lost packet first triggers path MTU discovery. */
     private PathMtu pathMtu;
-
-    /** Number of messages received from this peer, including duplicates. */
-    private long messagesReceived;
-    /** The number of messages that this node has accepted from this peer, excluding duplicates. */
-    private long messagesNew;
-    private long packetsReceived;
-    private long bytesReceived;
-    private long packetsSent;
-    private long bytesSent;
-    private long ackTimeouts;
 
     /** The number of probe timeouts since the peer last received messages or advanced a cumulative ACK. */
     private int timeoutCount;
@@ -158,7 +148,6 @@ public final class Peer extends Liveness<Peer>
     /** Records an expired probe timeout. */
     public void onAckTimeout(final long nowNs)
     {
-        ackTimeouts++;
         statusSentNs = nowNs;
         timeoutCount = Math.min(MAX_TIMEOUT_DOUBLINGS, timeoutCount + 1);
     }
@@ -214,8 +203,6 @@ public final class Peer extends Liveness<Peer>
 
     void onPacket(final int length, final long nowNs)
     {
-        packetsReceived++;
-        bytesReceived += length;
         credit += length;
         markSeen(nowNs);
     }
@@ -227,30 +214,14 @@ public final class Peer extends Liveness<Peer>
         return isEnough;
     }
 
-    public void onSent(final int length)
-    {
-        packetsSent++;
-        bytesSent += length;
-    }
-
     /** Writes this peer's statistics to a row of the status table. */
-    public void writeStatus(final CounterTable table, final int row, final long nowNs, final long nowMs)
+    public void writeStatus(final CounterTable table, final int row)
     {
-        table.set(row, CounterDescriptor.PEER_ACK_EXPECTED, path.isResponsive());
         table.set(row, CounterDescriptor.PEER_MULTICAST_REACHABLE, isMulticastReachable);
-        table.set(row, CounterDescriptor.PEER_LAST_SEEN, nowMs - (nowNs - lastSeenNs()) / 1_000_000);
         table.set(row, CounterDescriptor.PEER_RTT, rttNs());
-        table.set(row, CounterDescriptor.PEER_PACKETS_RECEIVED, packetsReceived);
-        table.set(row, CounterDescriptor.PEER_BYTES_RECEIVED, bytesReceived);
-        table.set(row, CounterDescriptor.PEER_PACKETS_SENT, packetsSent);
-        table.set(row, CounterDescriptor.PEER_BYTES_SENT, bytesSent);
-        table.set(row, CounterDescriptor.PEER_MESSAGES_RECEIVED, messagesReceived);
-        table.set(row, CounterDescriptor.PEER_MESSAGES_NEW, messagesNew);
-        table.set(row, CounterDescriptor.PEER_ACK_TIMEOUTS, ackTimeouts);
         table.set(row, CounterDescriptor.PEER_LIMITING_TIME, limitingNs);
         table.set(row, CounterDescriptor.PEER_RECEIVE_WINDOW, path.pushWindow());
         table.set(row, CounterDescriptor.PEER_CONGESTION_WINDOW, path.congestionWindow());
-        table.set(row, CounterDescriptor.PEER_PROBES_UNACKED, unackedProbes());
     }
 
     /** Returns true if discovery lists the peer's address or a probe was acknowledged from that address. */
@@ -352,12 +323,6 @@ public final class Peer extends Liveness<Peer>
     public void startPathMtuDiscovery(final int interfaceLength, final long nowNs)
     {
         pathMtu = new PathMtu(interfaceLength, nowNs);
-    }
-
-    public void onMessages(final int receivedCount, final int newCount)
-    {
-        messagesReceived += receivedCount;
-        messagesNew += newCount;
     }
 
     int index()

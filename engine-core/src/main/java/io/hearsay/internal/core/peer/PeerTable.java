@@ -5,7 +5,6 @@ import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import java.util.random.RandomGenerator;
 
-import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.congestion.SentPackets;
 import io.hearsay.internal.core.counters.CounterDescriptor;
@@ -75,7 +74,7 @@ public final class PeerTable
             (peer) -> suspicionListener.accept(peer.id()),
             this::onFailed);
         probes = new ProbeSchedule(addresses, localAddresses, detector, settings);
-        sentPackets = new SentPackets(PACKETS_PER_ACK_WINDOW * settings.getInt(EngineOption.ACK_WINDOWS) + MIN_PACKETS);
+        sentPackets = new SentPackets(PACKETS_PER_ACK_WINDOW * settings.ackWindowCount() + MIN_PACKETS);
         registry = new PeerRegistry(
             transport, addresses, localAddresses, detector, probes, counters, sentPackets, this::onRemoved);
         openProbes = registry.openProbes();
@@ -311,7 +310,7 @@ public final class PeerTable
         }
         if (address >= maxPeers)
         {
-            counters.increment(CounterDescriptor.REJECTED_PEERS_FULL);
+            counters.increment(CounterDescriptor.REJECTED_OVER_LIMIT);
             return null;
         }
 

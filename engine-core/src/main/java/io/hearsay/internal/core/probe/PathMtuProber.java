@@ -2,7 +2,6 @@ package io.hearsay.internal.core.probe;
 
 import java.util.ArrayList;
 
-import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.PacketSender;
@@ -13,6 +12,8 @@ import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.ErrorHandler;
+
+import static io.hearsay.internal.core.config.ProtocolParameters.ACK_TIMEOUT_NS;
 
 /**
  * Runs path MTU discovery for peers that appear to lose datagrams, and limits the length of outgoing datagrams
@@ -35,7 +36,6 @@ public final class PathMtuProber
     private final ErrorHandler errorHandler;
     private final PacketTransport transport;
     private final Prober prober;
-    private final long ackTimeoutNs;
 
     /** Peers whose path MTU is being measured, or is known to be smaller than the MTU of the local interface. */
     private final ArrayList<Peer> watched = new ArrayList<>();
@@ -58,7 +58,6 @@ public final class PathMtuProber
         errorHandler = env.errorHandler();
         this.transport = transport;
         this.prober = prober;
-        ackTimeoutNs = env.settings().get(EngineOption.ACK_TIMEOUT);
         beginLap();
     }
 
@@ -154,7 +153,7 @@ public final class PathMtuProber
     private int search(final Peer peer)
     {
         final PathMtu path = peer.pathMtu();
-        if (!path.isReady() && path.ageNs(clock.nowNs()) < ackTimeoutNs)
+        if (!path.isReady() && path.ageNs(clock.nowNs()) < ACK_TIMEOUT_NS)
         {
             if (path.isControlDue())
             {

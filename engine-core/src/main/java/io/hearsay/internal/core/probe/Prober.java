@@ -1,7 +1,5 @@
 package io.hearsay.internal.core.probe;
 
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.handshake.SecurityPolicy;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.Env;
@@ -18,7 +16,6 @@ public final class Prober
     private final CycleClock clock;
     private final PeerTable peers;
     private final PacketSender sender;
-    private final EngineCounters counters;
     private final SecurityPolicy security;
 
     public Prober(final Env env, final PeerTable peers, final PacketSender sender, final SecurityPolicy security)
@@ -26,7 +23,6 @@ public final class Prober
         clock = env.clock();
         this.peers = peers;
         this.sender = sender;
-        counters = env.counters();
         this.security = security;
     }
 
@@ -92,7 +88,6 @@ public final class Prober
     {
         final long packetNumber = sender.sealProbe(id, paddingLength, clock.nowUs());
         sender.sendTo(address, clock.nowNs());
-        counters.increment(CounterDescriptor.PROBES_SENT);
         return packetNumber;
     }
 }

@@ -8,11 +8,12 @@ import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.node.RttStats;
-import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.PacketTransport;
+
+import static io.hearsay.internal.core.config.ProtocolParameters.FANOUT;
 
 /**
  * Sends a PullSync to <code>fanout</code> random peers when they may be missing messages that the publisher will not
@@ -38,7 +39,6 @@ public final class Advertiser
 
     public Advertiser(
         final Env env,
-        final Topology topology,
         final RttStats rtt,
         final OriginTable origins,
         final PeerTable peers,
@@ -52,7 +52,7 @@ public final class Advertiser
         this.sender = sender;
         counters = env.counters();
         this.writer = writer;
-        targets = new int[topology.fanout()];
+        targets = new int[FANOUT];
     }
 
     /** Schedules a sync for a broadcast stream. */

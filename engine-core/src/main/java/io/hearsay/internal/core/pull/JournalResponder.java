@@ -1,6 +1,5 @@
 package io.hearsay.internal.core.pull;
 
-import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
@@ -12,16 +11,18 @@ import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketValidator;
 import org.agrona.DirectBuffer;
 
+import static io.hearsay.internal.core.config.ProtocolParameters.GAP_TIMEOUT_NS;
+
 /**
  * Serves peers' requests for messages that have been evicted from the in-memory log, by reading the messages
  * asynchronously from the journal. Each request has at most one read in progress. A slow journal delays only the
  * requests that need it.
  * <p>
- * A read expires if the journal makes no progress for a quarter of <code>gapTimeout</code>. It also expires if the
+ * A read expires if the journal makes no progress for a quarter of the gap timeout. It also expires if the
  * journal skips it and completes a later read.
  * <p>
  * When a read expires, this node sends the peer a list of the available messages, so that the peer can request them
- * again. The read is counted in <code>journal-reads-expired</code>, and its late results are ignored.
+ * again. The read is counted in <code>requests-rejected</code>, and its late results are ignored.
  */
 final class JournalResponder implements MessageJournal.ReadHandler
 {
@@ -40,18 +41,16 @@ final class JournalResponder implements MessageJournal.ReadHandler
      */
     private static final int MAX_SEQUENCES = 1_024;
     /**
-     * The divisor that is applied to <code>gapTimeout</code> to get the timeout for journal reads. A peer that requests
-     * missing messages declares them lost after <code>gapTimeout</code>. Reads must time out sooner, so that the peer
-     * has time to retry.
+     * The timeout for journal reads. A peer that requests missing messages declares them lost after the gap timeout.
+     * Reads must time out sooner, so that the peer has time to retry.
      */
-    private static final int READ_TIMEOUTS_PER_GAP_TIMEOUT = 4;
+    private static final long READ_TIMEOUT_NS = GAP_TIMEOUT_NS / 4;
 
     private final CycleClock clock;
     private final MessageJournal journal;
     private final PacketSender sender;
     private final EngineCounters counters;
     private final ResponseWriter writer;
-    private final long readTimeoutNs;
     /** The pending journal reads, in a ring buffer indexed by each read's sequential ID (its token). */
     private final Read[] reads = new Read[MAX_READS];
     private long firstToken;
@@ -81,7 +80,6 @@ final class JournalResponder implements MessageJournal.ReadHandler
         this.sender = sender;
         counters = env.counters();
         this.writer = writer;
-        readTimeoutNs = env.settings().get(EngineOption.GAP_TIMEOUT) / READ_TIMEOUTS_PER_GAP_TIMEOUT;
         progressNs = env.clock().nowNs();
     }
 
@@ -92,7 +90,7 @@ final class JournalResponder implements MessageJournal.ReadHandler
     void startRead(final PendingResponse response, final long origin, final long first, final long endOfStored)
     {
         final long last = Math.min(endOfStored, first + MAX_SEQUENCES - 1);
-        if (isStalled && clock.nowNs() - triedNs < readTimeoutNs)
+        if (isStalled && clock.nowNs() - triedNs < READ_TIMEOUT_NS)
         {
             skipRange(response, origin, first, last);
             return;
@@ -101,7 +99,6 @@ final class JournalResponder implements MessageJournal.ReadHandler
         triedNs = clock.nowNs();
         if (nextToken - firstToken == MAX_READS || !journal.requestRead(nextToken, origin, first, last))
         {
-            counters.increment(CounterDescriptor.JOURNAL_READS_REJECTED);
             onRejected(response, origin, first, last);
             return;
         }
@@ -213,7 +210,7 @@ final class JournalResponder implements MessageJournal.ReadHandler
 
     private boolean isStalledSince(final long fromNs)
     {
-        return clock.nowNs() - fromNs >= readTimeoutNs && clock.nowNs() - progressNs >= readTimeoutNs;
+        return clock.nowNs() - fromNs >= READ_TIMEOUT_NS && clock.nowNs() - progressNs >= READ_TIMEOUT_NS;
     }
 
     private void expireFirst()
@@ -226,14 +223,14 @@ final class JournalResponder implements MessageJournal.ReadHandler
         }
         else
         {
-            counters.increment(CounterDescriptor.JOURNAL_READS_EXPIRED);
+            counters.increment(CounterDescriptor.REQUESTS_REJECTED);
         }
         closeFirst();
     }
 
     private void skipRange(final PendingResponse response, final long origin, final long first, final long last)
     {
-        counters.increment(CounterDescriptor.JOURNAL_READS_EXPIRED);
+        counters.increment(CounterDescriptor.REQUESTS_REJECTED);
         response.isRejected = false;
         response.skip(origin, first, last);
     }
@@ -241,7 +238,6 @@ final class JournalResponder implements MessageJournal.ReadHandler
     private void closeFirst()
     {
         final Read read = reads[slotOf(firstToken++)];
-        counters.add(CounterDescriptor.JOURNAL_MESSAGES_SENT, read.foundCount);
         read.response = null;
         if (read.localHandler != null)
         {
@@ -271,7 +267,7 @@ final class JournalResponder implements MessageJournal.ReadHandler
         }
         if (!isValid(read, buffer, offset, length))
         {
-            counters.increment(CounterDescriptor.JOURNAL_BATCHES_INVALID);
+            counters.increment(CounterDescriptor.RECORDS_REJECTED);
             return true;
         }
 
@@ -325,7 +321,6 @@ final class JournalResponder implements MessageJournal.ReadHandler
             if (missingCount > 0)
             {
                 response.skip(read.origin, read.first, read.last);
-                counters.add(CounterDescriptor.JOURNAL_READ_MISSES, missingCount);
             }
         }
         closeFirst();

@@ -11,12 +11,14 @@ import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 
+import static io.hearsay.internal.core.config.ProtocolParameters.GAP_TIMEOUT_NS;
+
 /**
  * Decides when the first hole of one stream can no longer be filled, and notifies clients of the gap. Messages are lost
  * in either of two cases:
  * <ul>
  * <li>The publisher no longer has them, and no other peer has advertised them during a grace period.</li>
- * <li>Requests have not filled any part of the hole for {@code gapTimeout}.</li>
+ * <li>Requests have not filled any part of the hole for the gap timeout.</li>
  * </ul>
  * If only another peer's status shows that the messages exist, the gap is reported but the receive window does not
  * move. A false status therefore cannot make this node discard real messages. If the messages are later proven to
@@ -32,7 +34,6 @@ final class LossDetector
     private final PeerTable peers;
     private final EngineCounters counters;
     private final Availability availability;
-    private final long gapTimeoutNs;
 
     /** The grace period. It lets every peer re-establish contact after a partition and advertise its messages. */
     private final long graceNs;
@@ -53,8 +54,7 @@ final class LossDetector
         this.peers = peers;
         counters = env.counters();
         this.availability = availability;
-        gapTimeoutNs = env.settings().get(EngineOption.GAP_TIMEOUT);
-        graceNs = Math.min(gapTimeoutNs, env.settings().get(EngineOption.PROBE_INTERVAL));
+        graceNs = Math.min(GAP_TIMEOUT_NS, env.settings().get(EngineOption.PROBE_INTERVAL));
     }
 
     /** Restarts the timeout, because the stream has advanced or this node was unable to request messages. */
@@ -97,7 +97,7 @@ final class LossDetector
             return declare(origin, availability.unavailableUpTo());
         }
         if (nowNs - (isAdvertised && !isAdvertisingFutile ?
-            Math.max(stalledNs, skippedNs) : stalledNs) < gapTimeoutNs ||
+            Math.max(stalledNs, skippedNs) : stalledNs) < GAP_TIMEOUT_NS ||
             attempts < MIN_ATTEMPTS)
         {
             return false;

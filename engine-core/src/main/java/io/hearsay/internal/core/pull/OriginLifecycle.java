@@ -2,7 +2,6 @@ package io.hearsay.internal.core.pull;
 
 import java.util.ArrayList;
 
-import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.LocalNode;
@@ -17,6 +16,9 @@ import io.hearsay.internal.core.origin.OriginTable;
  */
 public final class OriginLifecycle
 {
+    /** The idle time after which a point-to-point stream with no messages in the log is evicted. */
+    public static final long LINGER_NS = 60_000 * CycleClock.MS_NS;
+
     private static final int ORIGINS_PER_SCAN = 64;
     private static final long SCAN_INTERVAL_NS = 10 * CycleClock.MS_NS;
     private static final int LAPS_PER_LINGER = 16;
@@ -26,7 +28,6 @@ public final class OriginLifecycle
     private final MessageStore store;
     private final OriginTable origins;
     private final ArrayList<OriginHandler> handlers = new ArrayList<>();
-    private final long originLingerNs;
     private int next;
     private long scannedNs;
 
@@ -36,7 +37,6 @@ public final class OriginLifecycle
         this.localNode = localNode;
         this.store = store;
         origins = store.origins();
-        originLingerNs = env.settings().get(EngineOption.ORIGIN_LINGER);
     }
 
     public void addHandler(final OriginHandler handler)
@@ -98,7 +98,7 @@ public final class OriginLifecycle
         {
             next = next + 1 < origins.indexLimit() ? next + 1 : 0;
             final Origin origin = origins.at(next);
-            if (origin != null && origin.isPointToPoint() && clock.nowNs() - origin.lastSeenNs() > originLingerNs &&
+            if (origin != null && origin.isPointToPoint() && clock.nowNs() - origin.lastSeenNs() > LINGER_NS &&
                 store.isEvictable(origin))
             {
                 store.evictOrigin(origin);
@@ -112,6 +112,6 @@ public final class OriginLifecycle
     public long deadlineNs()
     {
         return origins.pointToPointCount() == 0 ? CycleClock.NEVER : scannedNs + Math.max(
-            SCAN_INTERVAL_NS, originLingerNs / LAPS_PER_LINGER / (1 + origins.indexLimit() / ORIGINS_PER_SCAN));
+            SCAN_INTERVAL_NS, LINGER_NS / LAPS_PER_LINGER / (1 + origins.indexLimit() / ORIGINS_PER_SCAN));
     }
 }

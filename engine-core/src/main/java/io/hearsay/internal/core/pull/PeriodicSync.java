@@ -2,7 +2,6 @@ package io.hearsay.internal.core.pull;
 
 import java.util.function.Predicate;
 
-import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.log.MessageLog;
@@ -17,8 +16,10 @@ import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.table.TableReplica;
 
+import static io.hearsay.internal.core.config.ProtocolParameters.SYNC_INTERVAL_NS;
+
 /**
- * Drives anti-entropy by sending a sync packet to a random peer every <code>syncInterval</code>, and to each new peer
+ * Drives anti-entropy by sending a sync packet to a random peer every sync interval, and to each new peer
  * immediately. The packet contains the digests of the replicated table and of the members, and advertises the messages
  * that this node can provide.
  * <p>
@@ -34,8 +35,7 @@ public final class PeriodicSync
 
     /** The number of syncs without a change after which the interval grows. They repair the loss of a last message. */
     private static final int QUIET_SYNCS = 10;
-    private static final int QUIET_FACTOR = 5;
-    private static final long MAX_QUIET_INTERVAL_NS = 1_000_000_000L;
+    private static final long QUIET_INTERVAL_NS = 5 * SYNC_INTERVAL_NS;
 
     /**
      * The minimum interval between anti-entropy packets that carry only the digest of the replicated table. This
@@ -51,8 +51,6 @@ public final class PeriodicSync
     private final TableReplica table;
     private final EngineCounters counters;
     private final SyncWriter writer;
-    private final long intervalNs;
-    private final long quietIntervalNs;
     private final int[] target = new int[1];
     private long dueNs;
 
@@ -84,11 +82,9 @@ public final class PeriodicSync
         this.table = table;
         counters = env.counters();
         this.writer = writer;
-        intervalNs = env.settings().get(EngineOption.SYNC_INTERVAL);
-        quietIntervalNs = Math.max(intervalNs, Math.min(QUIET_FACTOR * intervalNs, MAX_QUIET_INTERVAL_NS));
         // A random initial delay prevents nodes that start together from all sending their anti-entropy packets at the
         // same time.
-        dueNs = startNs + 1 + (long)(env.random().nextDouble() * intervalNs);
+        dueNs = startNs + 1 + (long)(env.random().nextDouble() * SYNC_INTERVAL_NS);
     }
 
     public int onCycle()
@@ -96,7 +92,7 @@ public final class PeriodicSync
         if (quietCount > 0 && fingerprint != fingerprint())
         {
             quietCount = 0;
-            dueNs = Math.min(dueNs, clock.nowNs() + intervalNs);
+            dueNs = Math.min(dueNs, clock.nowNs() + SYNC_INTERVAL_NS);
         }
         if (!sender.isReady(clock.nowNs()))
         {
@@ -112,7 +108,7 @@ public final class PeriodicSync
         if (newcomers > 0 && !table.isComplete())
         {
             earlySyncs = EARLY_SYNCS;
-            dueNs = Math.min(dueNs, clock.nowNs() + (intervalNs >> earlySyncs));
+            dueNs = Math.min(dueNs, clock.nowNs() + (SYNC_INTERVAL_NS >> earlySyncs));
         }
         if (newcomers > 0 || !sender.isReady(clock.nowNs()))
         {
@@ -157,9 +153,9 @@ public final class PeriodicSync
     {
         quietCount = isQuiet ? Math.min(quietCount + 1, QUIET_SYNCS) : 0;
         fingerprint = fingerprint();
-        final long nextNs = quietCount == QUIET_SYNCS ? quietIntervalNs : intervalNs;
+        final long nextNs = quietCount == QUIET_SYNCS ? QUIET_INTERVAL_NS : SYNC_INTERVAL_NS;
         dueNs = earlySyncs > 0 ?
-            clock.nowNs() + (intervalNs >> earlySyncs) : Math.max(dueNs + nextNs, clock.nowNs() + nextNs / 2);
+            clock.nowNs() + (SYNC_INTERVAL_NS >> earlySyncs) : Math.max(dueNs + nextNs, clock.nowNs() + nextNs / 2);
     }
 
     /** Returns a number that changes with the messages, the table and the live peers. */

@@ -169,7 +169,6 @@ public final class PullResponder
         {
             response.sentLength += responseWriter.length();
             final boolean isLocal = origin.publisher() == localNode.id();
-            counters.add(CounterDescriptor.RETRANSMITS, isLocal ? 1 : 0);
             responseWriter.sendTo(peer);
             if (!isLocal && last < origin.window.highest() && response.lowest(id) < 0 && !response.hasMissing())
             {

@@ -1,7 +1,5 @@
 package io.hearsay.internal.core.pull;
 
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.PacketSender;
@@ -26,7 +24,6 @@ final class RequestWriter
     private final CycleClock clock;
     private final PeerTable peers;
     private final PacketSender sender;
-    private final EngineCounters counters;
     private final int[] selected = new int[1];
     private long wireId;
     private int at;
@@ -36,7 +33,6 @@ final class RequestWriter
         clock = env.clock();
         this.peers = peers;
         this.sender = sender;
-        counters = env.counters();
     }
 
     boolean isReady()
@@ -85,7 +81,6 @@ final class RequestWriter
             sender.seal(PacketFlyweight.PULL_REQUEST, at - PacketFlyweight.BODY_OFFSET, true, clock.nowUs());
         if (sender.sendTo(peer.address(), clock.nowNs()))
         {
-            counters.increment(CounterDescriptor.REQUESTS_SENT);
             peer.path().onControlSent(packetNumber, clock.nowNs());
         }
 

@@ -1,7 +1,5 @@
 package io.hearsay.internal.core.pull;
 
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.PacketSender;
@@ -30,7 +28,6 @@ final class ResponseWriter
     private final CycleClock clock;
     private final PeerTable peers;
     private final PacketSender sender;
-    private final EngineCounters counters;
     private final BatchSlice slice = new BatchSlice();
     private long unlistedDueNs;
     private int capacity;
@@ -41,7 +38,6 @@ final class ResponseWriter
         clock = env.clock();
         this.peers = peers;
         this.sender = sender;
-        counters = env.counters();
         unlistedDueNs = env.clock().nowNs();
     }
 
@@ -106,7 +102,6 @@ final class ResponseWriter
     {
         assert canSend(peer) : "A pull response exceeds the limits of its path";
         final boolean requestsAck = peer.path().needsAck(length);
-        counters.add(CounterDescriptor.SEND_TOO_LONG, exceedsMtu(peer) ? 1 : 0);
         final long packetNumber = sender.seal(PacketFlyweight.PULL_RESPONSE, length, requestsAck, clock.nowUs());
         if (!peers.isDiscovered(peer.address()))
         {
@@ -115,7 +110,6 @@ final class ResponseWriter
         }
         sender.sendTo(peer.address(), clock.nowNs());
         peer.path().onSent(packetNumber, length, requestsAck, clock.nowNs());
-        counters.increment(CounterDescriptor.RESPONSES_SENT);
         length = 0;
     }
 }

@@ -167,7 +167,7 @@ public final class StartPositions implements OriginHandler
         if (store.journal() != null && position > 0 &&
             !store.journal().appendStart(origin.id(), position, clock.nowMs()))
         {
-            counters.increment(CounterDescriptor.JOURNAL_BACK_PRESSURED);
+            counters.increment(CounterDescriptor.RECORDS_REJECTED);
         }
     }
 

@@ -1,9 +1,6 @@
 package io.hearsay.internal.core.pull;
 
-import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.congestion.RttEstimator;
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.Env;
@@ -14,6 +11,8 @@ import io.hearsay.internal.core.origin.ReceiveWindow;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.reliability.AckSender;
+
+import static io.hearsay.internal.core.config.ProtocolParameters.ACK_TIMEOUT_NS;
 
 /**
  * Requests the missing messages of one stream from one peer at a time, the <em>source</em>.
@@ -34,13 +33,11 @@ final class StreamRepair
     private final Topology topology;
     private final MessageStore store;
     private final PeerTable peers;
-    private final EngineCounters counters;
     private final RequestWriter writer;
     private final AckSender ackSender;
     private final Availability availability = new Availability();
     private final RelayedRepair relayed = new RelayedRepair();
     private final LossDetector lossDetector;
-    private final long maxRoundNs;
     private long pushedNs;
     private int meanLength;
     private long lastContiguous;
@@ -89,11 +86,9 @@ final class StreamRepair
         this.topology = topology;
         this.store = store;
         this.peers = peers;
-        counters = env.counters();
         this.writer = writer;
         this.ackSender = ackSender;
         lossDetector = new LossDetector(env, store, peers, availability);
-        maxRoundNs = env.settings().get(EngineOption.ACK_TIMEOUT);
         reset();
     }
 
@@ -292,7 +287,6 @@ final class StreamRepair
             peers.isLive(source);
         if (source != null && roundCount == 0 && requestedUpTo >= next)
         {
-            counters.add(CounterDescriptor.REQUESTS_EXPIRED, isSourceExhausted || roundEndNs == 0 ? 0 : 1);
             timeouts++;
             silentRounds = isSourceExhausted ? 0 : Math.min(timeouts, silentRounds + 1);
         }
@@ -331,7 +325,7 @@ final class StreamRepair
         final long timeoutNs = source == null ? RttEstimator.GRANULARITY_NS : source.path().rtt().timeoutNs();
         final int doublings = Math.min(MAX_DOUBLINGS, policy.doublings(timeouts, silentRounds));
         roundEndNs = clock.nowNs() +
-            Math.max(timeoutNs, Math.min(maxRoundNs, timeoutNs << doublings));
+            Math.max(timeoutNs, Math.min(ACK_TIMEOUT_NS, timeoutNs << doublings));
         roundCount = 0;
         roundStartNs = clock.nowNs();
         firstAttemptNs = attempts++ == 0 ? clock.nowNs() : firstAttemptNs;
@@ -347,7 +341,7 @@ final class StreamRepair
             source.path().ackedNs() >= roundStartNs &&
 
             clock.nowNs() - chosenNs <
-            policy.patience(source == publisher || source == availability.advertiser()) * maxRoundNs;
+            policy.patience(source == publisher || source == availability.advertiser()) * ACK_TIMEOUT_NS;
     }
 
     /**

@@ -2,8 +2,6 @@ package io.hearsay.internal.core.pull;
 
 import java.util.function.ObjIntConsumer;
 
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.LocalNode;
@@ -32,7 +30,6 @@ public final class SyncWriter
     private final PeerTable peers;
     private final PacketSender sender;
     private final TableReplica table;
-    private final EngineCounters counters;
     private final MutableDirectBuffer buffer;
     private ObjIntConsumer<MutableDirectBuffer> memberDigestWriter;
     private int digestCount;
@@ -52,7 +49,6 @@ public final class SyncWriter
         this.peers = peers;
         this.sender = sender;
         this.table = table;
-        counters = env.counters();
         buffer = sender.packet();
     }
 
@@ -207,7 +203,6 @@ public final class SyncWriter
         {
             return false;
         }
-        counters.increment(CounterDescriptor.SYNCS_SENT);
         final Peer peer = peers.at(address);
         if (peer != null)
         {

@@ -2,7 +2,6 @@ package io.hearsay.internal.core.push;
 
 import java.util.ArrayList;
 
-import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.congestion.NetworkPath;
 import io.hearsay.internal.core.congestion.RttEstimator;
 import io.hearsay.internal.core.node.CycleClock;
@@ -16,6 +15,9 @@ import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.pull.SyncWriter;
 import io.hearsay.internal.core.reliability.OutboundStream;
 import io.hearsay.internal.core.reliability.OutboundStreams;
+
+import static io.hearsay.internal.core.config.ProtocolParameters.ACK_DELAY_NS;
+import static io.hearsay.internal.core.config.ProtocolParameters.ACK_TIMEOUT_NS;
 
 /**
  * The probe timeout (PTO) of RFC 9002, section 6.2. A member whose ACK is overdue is sent a PullSync with the status of
@@ -34,7 +36,6 @@ public final class ProbeTimer
     private final OutboundStreams streams;
     private final SyncWriter writer;
     private final RelayControl relayControl;
-    private final long ackTimeoutNs;
     private long scannedNs;
     private int next;
 
@@ -54,7 +55,6 @@ public final class ProbeTimer
         this.streams = streams;
         this.writer = writer;
         this.relayControl = relayControl;
-        ackTimeoutNs = env.settings().get(EngineOption.ACK_TIMEOUT);
     }
 
     public int onCycle()
@@ -70,7 +70,7 @@ public final class ProbeTimer
         {
             next = next + 1 < members.size() ? next + 1 : 0;
             final Peer member = members.get(next);
-            if (member.path().isTimedOut(ackTimeoutNs, clock.nowNs()))
+            if (member.path().isTimedOut(ACK_TIMEOUT_NS, clock.nowNs()))
             {
                 member.path().onOutage(clock.nowNs());
             }
@@ -91,7 +91,7 @@ public final class ProbeTimer
         for (int i = 0; i < members.size(); i++)
         {
             final Peer member = members.get(i);
-            deadlineNs = Math.min(deadlineNs, member.path().timeoutNs(ackTimeoutNs));
+            deadlineNs = Math.min(deadlineNs, member.path().timeoutNs(ACK_TIMEOUT_NS));
             deadlineNs = Math.min(deadlineNs, ackDeadlineNs(member, broadcastWaitingSinceNs(member)));
         }
         for (int i = 1; i < streams.size(); i++)
@@ -132,12 +132,12 @@ public final class ProbeTimer
     private long ackDeadlineNs(final Peer member, final long waitingSinceNs)
     {
         return waitingSinceNs == NOT_WAITING ?
-            CycleClock.NEVER : member.ackDeadlineNs(waitingSinceNs, timeoutNs(member), ackTimeoutNs);
+            CycleClock.NEVER : member.ackDeadlineNs(waitingSinceNs, timeoutNs(member), ACK_TIMEOUT_NS);
     }
 
     private long timeoutNs(final Peer member)
     {
-        return member.path().rtt().timeoutNs() + topology.ackDelayNs();
+        return member.path().rtt().timeoutNs() + ACK_DELAY_NS;
     }
 
     private int check(final Peer member, final long waitingSinceNs)
@@ -148,7 +148,7 @@ public final class ProbeTimer
         }
         if (!isSuspended(member) &&
             clock.nowNs() - Math.max(member.lastSeenNs(), waitingSinceNs) >=
-            2 * Math.max(ackTimeoutNs, 2 * timeoutNs(member)))
+            2 * Math.max(ACK_TIMEOUT_NS, 2 * timeoutNs(member)))
         {
             // The member has gone silent while nothing was in flight to it, for example with a closed window.
             member.path().onOutage(clock.nowNs());

@@ -19,6 +19,8 @@ import io.hearsay.internal.core.wire.BatchSlice;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import static io.hearsay.internal.core.config.ProtocolParameters.ACK_DELAY_NS;
+
 /**
  * Packs messages of one stream into a PushMessage, seals it once, and sends it to the selected peers. Each copy is
  * charged to the recipient's {@link NetworkPath}.
@@ -28,7 +30,6 @@ public final class PushWriter
     private static final long MIN_ACK_WINDOW_NS = 5 * CycleClock.MS_NS;
 
     private final CycleClock clock;
-    private final Topology topology;
     private final MessageLog log;
     private final PeerTable peers;
     private final PacketSender sender;
@@ -42,14 +43,12 @@ public final class PushWriter
 
     public PushWriter(
         final Env env,
-        final Topology topology,
         final MessageLog log,
         final PeerTable peers,
         final PacketSender sender,
         final AckWindows ackWindows)
     {
         clock = env.clock();
-        this.topology = topology;
         this.log = log;
         this.peers = peers;
         this.sender = sender;
@@ -64,12 +63,8 @@ public final class PushWriter
         targetCount = 0;
         length = 0;
         entriesLength = 0;
-        if (!ackWindows.hasCapacity() || peers.sentPackets().freeCount() < targets.length)
-        {
-            counters.increment(CounterDescriptor.PUSHES_DELAYED);
-            return false;
-        }
-        return sender.isReady(clock.nowNs());
+        return ackWindows.hasCapacity() && peers.sentPackets().freeCount() >= targets.length &&
+            sender.isReady(clock.nowNs());
     }
 
     void addTarget(final Peer peer)
@@ -153,7 +148,7 @@ public final class PushWriter
         {
             requestsAck |= targets[i].path().needsAck(length);
             multicastCount += targets[i].isMulticastReachable() ? 1 : 0;
-            timeoutNs = Math.max(timeoutNs, targets[i].path().rtt().timeoutNs() + topology.ackDelayNs());
+            timeoutNs = Math.max(timeoutNs, targets[i].path().rtt().timeoutNs() + ACK_DELAY_NS);
         }
         final long nowNs = clock.nowNs();
         final long number = sender.seal(PacketFlyweight.PUSH_MESSAGE, length, requestsAck, clock.nowUs());

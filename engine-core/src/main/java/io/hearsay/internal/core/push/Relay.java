@@ -24,6 +24,9 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.Hashing;
 
+import static io.hearsay.internal.core.config.ProtocolParameters.ACK_DELAY_NS;
+import static io.hearsay.internal.core.config.ProtocolParameters.FANOUT;
+
 /**
  * Sends routed pushes, both for this node's broadcasts and on behalf of other publishers.
  * <p>
@@ -45,7 +48,6 @@ public final class Relay
     private static final int RESERVED_PACKETS = 4 * Topology.MAX_DIRECT_MEMBERS;
 
     private final CycleClock clock;
-    private final Topology topology;
     private final OriginTable origins;
     private final PeerTable peers;
     private final MemberRing ring;
@@ -68,14 +70,12 @@ public final class Relay
 
     public Relay(
         final Env env,
-        final Topology topology,
         final OriginTable origins,
         final PeerTable peers,
         final PacketSender sender,
         final AckWindows ackWindows)
     {
         clock = env.clock();
-        this.topology = topology;
         this.origins = origins;
         this.peers = peers;
         this.ring = peers.ring();
@@ -101,7 +101,7 @@ public final class Relay
         final ArrayList<Peer> local = ring.local();
         if (hasBacklog)
         {
-            delegate(local, 0, local.size(), 0, RouteFlyweight.MAX_POSITION, topology.fanout());
+            delegate(local, 0, local.size(), 0, RouteFlyweight.MAX_POSITION, FANOUT);
         }
         else
         {
@@ -111,7 +111,7 @@ public final class Relay
         for (int i = 0; i < ring.remote().size(); i++)
         {
             final ArrayList<Peer> zone = ring.remote().get(i);
-            final int fanout = hasBacklog ? topology.fanout() : latencyFanout(zone.size());
+            final int fanout = hasBacklog ? FANOUT : latencyFanout(zone.size());
             delegate(zone, 0, zone.size(), 0, RouteFlyweight.MAX_POSITION, fanout);
         }
         for (int i = 0; i < ring.unassigned().size(); i++)
@@ -126,7 +126,7 @@ public final class Relay
                 addLeaf(member);
             }
         }
-        end(CounterDescriptor.PUSHES_SENT);
+        end();
     }
 
     /** Forwards the valid body of a routed push to the arc in its route. */
@@ -140,7 +140,7 @@ public final class Relay
             BatchFlyweight.hops(batches, at, Math.min(BatchFlyweight.hops(batches, at) + 1, 255));
         }
         cut(RouteFlyweight.first(buffer, body), RouteFlyweight.last(buffer, body), RouteFlyweight.fanout(buffer, body));
-        end(CounterDescriptor.PUSHES_RELAYED);
+        end();
     }
 
     /** Returns the fanout that reaches a zone soonest: one hop if the zone is small, and otherwise two. */
@@ -207,7 +207,7 @@ public final class Relay
         final boolean requestsAck = path.needsAck(bodyLength);
         final long number = sender.sealRouted(bodyLength, requestsAck, clock.nowUs());
         firstNumber = relayCount++ == 0 ? number : firstNumber;
-        timeoutNs = Math.max(timeoutNs, path.rtt().timeoutNs() + topology.ackDelayNs());
+        timeoutNs = Math.max(timeoutNs, path.rtt().timeoutNs() + ACK_DELAY_NS);
         copyCount += sender.sendTo(relay.address(), clock.nowNs()) ? 1 : 0;
         path.onRouted(number, bodyLength, requestsAck, clock.nowNs());
     }
@@ -269,7 +269,7 @@ public final class Relay
     {
         if (!sender.isReady(clock.nowNs()) || fanout > 0 && peers.sentPackets().freeCount() <= reserve)
         {
-            counters.increment(CounterDescriptor.RELAYS_DROPPED);
+            counters.increment(CounterDescriptor.SEND_FAILED);
             return false;
         }
         RouteFlyweight.put(sender.packet(), PacketFlyweight.BODY_OFFSET, first, last, fanout, burst);
@@ -278,7 +278,7 @@ public final class Relay
         return true;
     }
 
-    private void end(final CounterDescriptor counter)
+    private void end()
     {
         if (!leaves.isEmpty() && prepare(0, 0, 0))
         {
@@ -289,7 +289,7 @@ public final class Relay
             }
         }
         leaves.clear();
-        counters.add(counter, copyCount);
+        counters.add(CounterDescriptor.PUSHES_SENT, copyCount);
 
         final Origin origin = origins.find(publisher);
         if (relayCount > 0 && origin != null && ackWindows.isMostlyFree())

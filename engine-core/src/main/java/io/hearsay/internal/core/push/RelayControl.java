@@ -2,7 +2,6 @@ package io.hearsay.internal.core.push;
 
 import java.util.ArrayList;
 
-import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.congestion.RelayWindow;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.Env;
@@ -15,6 +14,9 @@ import io.hearsay.internal.core.peer.PeerProgress;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.reliability.BroadcastStream;
 import io.hearsay.internal.core.reliability.SlowMemberMonitor;
+
+import static io.hearsay.internal.core.config.ProtocolParameters.ACK_TIMEOUT_NS;
+import static io.hearsay.internal.core.config.ProtocolParameters.FANOUT;
 
 /**
  * Decides whether this node's broadcasts go through relays, and how fast. Only the publisher makes this decision, so
@@ -44,7 +46,6 @@ public final class RelayControl
     private final BroadcastStream stream;
     private final Relay relay;
     private final SlowMemberMonitor monitor;
-    private final long ackTimeoutNs;
     private final RelayWindow window = new RelayWindow();
 
     private Origin origin;
@@ -73,7 +74,6 @@ public final class RelayControl
         this.stream = stream;
         this.relay = relay;
         this.monitor = monitor;
-        ackTimeoutNs = env.settings().get(EngineOption.ACK_TIMEOUT);
     }
 
     /** Applies the members' ACKs and chooses the route for the packets of this duty cycle. */
@@ -170,7 +170,7 @@ public final class RelayControl
             }
         }
 
-        return hasBacklog() && unicastCount(stream.members()) > topology.fanout();
+        return hasBacklog() && unicastCount(stream.members()) > FANOUT;
     }
 
     private static int unicastCount(final ArrayList<Peer> members)
@@ -204,7 +204,7 @@ public final class RelayControl
             final long stalledNs =
                 nowNs - Math.max(progress.stalledSinceNs(), isBehind ? 0 : window.oldestSentNs(nowNs));
             final boolean isAwaited = state.isAwaited() &&
-                (!member.path().isOpen() || stalledNs < ackTimeoutNs + 4 * member.path().rtt().smoothedNs());
+                (!member.path().isOpen() || stalledNs < ACK_TIMEOUT_NS + 4 * member.path().rtt().smoothedNs());
             progress.onPush(isAwaited && isBehind, sent);
             if (!isAwaited || isBehind && (!hasBacklog() || progress.isGaining(sent)))
             {

@@ -86,10 +86,6 @@ public final class Acceptor
         }
         counters.add(CounterDescriptor.PAYLOAD_COPIES, packet.messageCount);
         counters.add(isPull ? CounterDescriptor.MESSAGES_BY_PULL : CounterDescriptor.MESSAGES_BY_PUSH, acceptedCount);
-        if (packet.peer != null)
-        {
-            packet.peer.onMessages(packet.messageCount, acceptedCount);
-        }
     }
 
     /** Returns the stream to which a batch belongs, or counts the batch as rejected and returns null. */
@@ -102,13 +98,13 @@ public final class Acceptor
         final boolean isPointToPoint = first > Origin.MAX_SEQUENCE;
         if (id == localNode.id() && !isPointToPoint)
         {
-            return reject(CounterDescriptor.REJECTED_LOCAL_ORIGIN, count);
+            return reject(CounterDescriptor.MESSAGES_REJECTED, count);
         }
         if (isPointToPoint ?
             id != localNode.id() || last > Origin.MAX_POINT_TO_POINT_SEQUENCE : last > Origin.MAX_SEQUENCE)
         {
             // The sequence numbers are out of range, or the batch is addressed to a previous incarnation of this node.
-            return reject(CounterDescriptor.REJECTED_BEYOND_WINDOW, count);
+            return reject(CounterDescriptor.MESSAGES_REJECTED, count);
         }
         final Origin origin = isPointToPoint ?
             lifecycle.findOrAddPointToPoint(packet.sender, id, last) : lifecycle.findOrAdd(id, last);
@@ -117,7 +113,7 @@ public final class Acceptor
             final long tombstone = origins.tombstone(isPointToPoint ?
                 OriginTable.pointToPointId(packet.sender, id) : id);
             return reject(last <= tombstone ?
-                CounterDescriptor.BELOW_BASE : CounterDescriptor.REJECTED_ORIGINS_FULL, count);
+                CounterDescriptor.DUPLICATES_DROPPED : CounterDescriptor.MESSAGES_REJECTED, count);
         }
         if (!origin.window.isStarted() && first == 1 && recordFlags == RecordDescriptor.FROM_ORIGIN)
         {
@@ -125,9 +121,9 @@ public final class Acceptor
         }
         if (!origin.window.isStarted())
         {
-            return reject(CounterDescriptor.REJECTED_NOT_STARTED, count);
+            return reject(CounterDescriptor.MESSAGES_REJECTED, count);
         }
-        return origin.window.isPlausible(last) ? origin : reject(CounterDescriptor.REJECTED_BEYOND_WINDOW, count);
+        return origin.window.isPlausible(last) ? origin : reject(CounterDescriptor.MESSAGES_REJECTED, count);
     }
 
     private void acceptBatch(final Origin origin, final int batch, final int batchEnd)
@@ -153,9 +149,7 @@ public final class Acceptor
             }
             else
             {
-                counters.add(sequence <= window.base() ?
-                    CounterDescriptor.BELOW_BASE : CounterDescriptor.DUPLICATES_DROPPED, count);
-                origin.onDuplicates(count);
+                counters.add(CounterDescriptor.DUPLICATES_DROPPED, count);
             }
             sequence = end + 1;
             entry = sliceEnd;

@@ -2,7 +2,6 @@ package io.hearsay.internal.core.receive;
 
 import java.util.function.LongConsumer;
 
-import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.congestion.NetworkPath;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
@@ -18,6 +17,8 @@ import io.hearsay.internal.core.reliability.OutboundStreams;
 import io.hearsay.internal.core.wire.AckFlyweight;
 import org.agrona.DirectBuffer;
 
+import static io.hearsay.internal.core.config.ProtocolParameters.ACK_TIMEOUT_NS;
+
 /**
  * Processes PushAck packets. A cumulative ACK updates the path and the member's progress.
  */
@@ -32,7 +33,6 @@ public final class AckReceiver
     private final PathMtuProber pathMtuProber;
     private final ProbeReceiver probeReceiver;
     private final LongConsumer onPacketResolved;
-    private final long ackTimeoutNs;
 
     public AckReceiver(
         final Env env,
@@ -53,20 +53,19 @@ public final class AckReceiver
         this.pathMtuProber = pathMtuProber;
         this.probeReceiver = probeReceiver;
         onPacketResolved = ackWindows::onAck;
-        ackTimeoutNs = env.settings().get(EngineOption.ACK_TIMEOUT);
     }
 
     void onAck(final Packet packet)
     {
         if (AckFlyweight.to(packet.buffer, packet.body) != localNode.id())
         {
-            counters.increment(CounterDescriptor.ACKS_MISDIRECTED);
+            counters.increment(CounterDescriptor.REJECTED_MISDIRECTED);
             return;
         }
         final long number = AckFlyweight.packetNumber(packet.buffer, packet.body);
         final boolean isExpected = packet.bodyLength == AckFlyweight.PROBE_LENGTH ?
             probeReceiver.onProbeAck(packet.sender, packet.address, number) : onCumulativeAck(packet, number);
-        counters.increment(isExpected ? CounterDescriptor.ACKS_RECEIVED : CounterDescriptor.ACKS_UNSOLICITED);
+        counters.add(CounterDescriptor.REJECTED_MISDIRECTED, isExpected ? 0 : 1);
     }
 
     private boolean onCumulativeAck(final Packet packet, final long largest)
@@ -90,7 +89,8 @@ public final class AckReceiver
         final NetworkPath path = peer.path();
         final int inFlight = path.inFlight();
         final int delivered = path.delivered();
-        final long delayNs = Math.min(ackTimeoutNs, Integer.toUnsignedLong(AckFlyweight.delayUs(buffer, body)) * 1_000);
+        final long delayNs =
+            Math.min(ACK_TIMEOUT_NS, Integer.toUnsignedLong(AckFlyweight.delayUs(buffer, body)) * 1_000);
         path.onWindowUpdate(
             AckFlyweight.receiveWindow(buffer, body), AckFlyweight.pushWindow(buffer, body), clock.nowNs());
         path.onAck(largest, AckFlyweight.received(buffer, body), delayNs, onPacketResolved, clock.receivedNs());

@@ -103,7 +103,7 @@ public final class IdRenewal
             return;
         }
 
-        counters.increment(CounterDescriptor.ID_CONFLICTS);
+        counters.increment(CounterDescriptor.REJECTED_MISDIRECTED);
         if (isPauseOver())
         {
             onConflict(sender.describe(address));
@@ -129,7 +129,7 @@ public final class IdRenewal
     /** Handles a packet that this node has sent to itself. */
     void onReflected(final int address, final long packetNumber)
     {
-        counters.increment(CounterDescriptor.REFLECTED);
+        counters.increment(CounterDescriptor.REJECTED_MISDIRECTED);
         peers.onReflected(address, clock.nowNs());
         peers.onProbeReflected(packetNumber, clock.nowNs());
     }

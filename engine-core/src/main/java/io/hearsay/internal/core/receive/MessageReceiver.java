@@ -2,18 +2,14 @@ package io.hearsay.internal.core.receive;
 
 import java.util.function.Consumer;
 
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.push.Relay;
 import io.hearsay.internal.core.reliability.AckSender;
-import io.hearsay.internal.core.wire.PacketFlyweight;
 
 /** Processes PushMessage and PullResponse packets: relays them if necessary, and passes their batches on. */
 public final class MessageReceiver
 {
-    private final EngineCounters counters;
     private final LocalNode localNode;
     private final PeerTable peers;
     private final Relay relay;
@@ -22,7 +18,6 @@ public final class MessageReceiver
     private final Consumer<Packet> acceptor;
 
     public MessageReceiver(
-        final EngineCounters counters,
         final LocalNode localNode,
         final PeerTable peers,
         final Relay relay,
@@ -30,7 +25,6 @@ public final class MessageReceiver
         final Acceptor acceptor,
         final OriginGate originGate)
     {
-        this.counters = counters;
         this.localNode = localNode;
         this.peers = peers;
         this.relay = relay;
@@ -40,7 +34,6 @@ public final class MessageReceiver
 
     void onMessages(final Packet packet)
     {
-        counters.add(CounterDescriptor.RESPONSES_RECEIVED, packet.type == PacketFlyweight.PULL_RESPONSE ? 1 : 0);
         if (packet.batchCount == 0)
         {
             return;

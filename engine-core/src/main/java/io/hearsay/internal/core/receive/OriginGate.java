@@ -131,7 +131,7 @@ public final class OriginGate
     private void drop(final Packet packet)
     {
         counters.add(CounterDescriptor.PAYLOAD_COPIES, packet.messageCount);
-        counters.add(CounterDescriptor.REJECTED_UNVERIFIED, packet.messageCount);
+        counters.add(CounterDescriptor.MESSAGES_REJECTED, packet.messageCount);
     }
 
     /** Marks the batches that must be rejected, and returns false if a result is still pending. */
@@ -149,7 +149,7 @@ public final class OriginGate
             }
             else if (verdict == BurstVerifier.Verdict.UNKNOWN_ORIGIN)
             {
-                packet.reject(i, CounterDescriptor.REJECTED_UNVERIFIED);
+                packet.reject(i, CounterDescriptor.MESSAGES_REJECTED);
                 if (packet.peer != null)
                 {
                     credentialRequester.accept(packet.peer, BatchFlyweight.origin(packet.buffer, batch));

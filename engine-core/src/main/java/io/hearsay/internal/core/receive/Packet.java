@@ -14,6 +14,12 @@ import org.agrona.DirectBuffer;
  */
 final class Packet
 {
+    /** The result of {@link Packet#check()}. */
+    enum Validity
+    {
+        VALID, MALFORMED, UNKNOWN_FLAG
+    }
+
     DirectBuffer buffer;
     int address;
     byte type;
@@ -64,13 +70,13 @@ final class Packet
 
     /**
      * Validates the packet's flags and body. Also records where each batch of messages ends, so that later processing
-     * need not parse the body again. Returns null if the packet is valid, or else the error counter to increment.
+     * need not parse the body again.
      */
-    CounterDescriptor check()
+    Validity check()
     {
         if (!PacketValidator.arePacketFlagsKnown(flags))
         {
-            return CounterDescriptor.REJECTED_FLAGS;
+            return Validity.UNKNOWN_FLAG;
         }
         if (isRouted())
         {
@@ -82,7 +88,7 @@ final class Packet
         }
 
         return bodyLength >= 0 && PacketValidator.isBodyValid(type, buffer, body, bodyLength) ?
-            null : CounterDescriptor.MALFORMED_BODY;
+            Validity.VALID : Validity.MALFORMED;
     }
 
     boolean requestsAck()
@@ -136,7 +142,7 @@ final class Packet
         return rejections[index];
     }
 
-    private CounterDescriptor readBatches()
+    private Validity readBatches()
     {
         final int end = body + bodyLength;
         int at = firstBatch();
@@ -145,8 +151,7 @@ final class Packet
             final int batchEnd = PacketValidator.endOfBatch(buffer, at, end);
             if (batchEnd < 0)
             {
-                return batchEnd == PacketValidator.UNKNOWN_FLAG ?
-                    CounterDescriptor.REJECTED_FLAGS : CounterDescriptor.MALFORMED_BODY;
+                return batchEnd == PacketValidator.UNKNOWN_FLAG ? Validity.UNKNOWN_FLAG : Validity.MALFORMED;
             }
             messageCount += BatchFlyweight.count(buffer, at);
             rejections[batchCount] = null;
@@ -154,28 +159,28 @@ final class Packet
             at = batchEnd;
         }
 
-        return null;
+        return Validity.VALID;
     }
 
     /** Validates a routed packet, which carries the broadcasts of exactly one publisher. */
-    private CounterDescriptor readRouted()
+    private Validity readRouted()
     {
         if (type != PacketFlyweight.PUSH_MESSAGE || bodyLength <= RouteFlyweight.LENGTH ||
             RouteFlyweight.first(buffer, body) > RouteFlyweight.last(buffer, body))
         {
-            return CounterDescriptor.MALFORMED_BODY;
+            return Validity.MALFORMED;
         }
 
-        final CounterDescriptor violation = readBatches();
-        for (int i = 0; violation == null && i < batchCount; i++)
+        final Validity validity = readBatches();
+        for (int i = 0; validity == Validity.VALID && i < batchCount; i++)
         {
             final int batch = i == 0 ? firstBatch() : batchEnds[i - 1];
             if (BatchFlyweight.isPointToPoint(buffer, batch) || BatchFlyweight.origin(buffer, batch) != publisher())
             {
-                return CounterDescriptor.MALFORMED_BODY;
+                return Validity.MALFORMED;
             }
         }
 
-        return violation;
+        return validity;
     }
 }

@@ -59,17 +59,16 @@ public final class PacketReceiver implements PacketHandler
         clock.onDatagram(length);
         counters.increment(CounterDescriptor.PACKETS_RECEIVED);
         counters.add(CounterDescriptor.BYTES_RECEIVED, length);
-        final CounterDescriptor violation = checkHeader(buffer, offset, length);
-        if (violation != null)
+        if (!isHeaderValid(buffer, offset, length))
         {
-            rejections.onHeader(address, violation, buffer, offset);
+            rejections.onHeader(address, buffer, offset, length);
             return;
         }
 
         if (security.usesSessions() && PacketFlyweight.sender(buffer, offset) == localNode.id() &&
             PacketFlyweight.type(buffer, offset) != PacketFlyweight.KEY_EXCHANGE)
         {
-            counters.increment(CounterDescriptor.REFLECTED); // A node has no session with itself.
+            counters.increment(CounterDescriptor.REJECTED_MISDIRECTED); // A node has no session with itself.
             return;
         }
 
@@ -98,10 +97,10 @@ public final class PacketReceiver implements PacketHandler
             return;
         }
 
-        final CounterDescriptor bodyViolation = packet.check();
-        if (bodyViolation != null)
+        final Packet.Validity validity = packet.check();
+        if (validity != Packet.Validity.VALID)
         {
-            rejections.onBody(address, bodyViolation);
+            rejections.onBody(address, validity);
         }
         else if (isHandshake)
         {
@@ -120,17 +119,11 @@ public final class PacketReceiver implements PacketHandler
         }
     }
 
-    private CounterDescriptor checkHeader(final DirectBuffer buffer, final int offset, final int length)
+    private boolean isHeaderValid(final DirectBuffer buffer, final int offset, final int length)
     {
-        final CounterDescriptor violation = PacketValidator.checkHeader(buffer, offset, length);
-        if (violation != null || security.usesSessions())
-        {
-            return violation;
-        }
-
         // Handshakes and MACs exist only in clusters with certificates.
-        return PacketFlyweight.type(buffer, offset) >= PacketFlyweight.KEY_EXCHANGE ? CounterDescriptor.MALFORMED_TYPE :
-            (PacketFlyweight.flags(buffer, offset) & PacketFlyweight.HAS_MACS) != 0 ?
-            CounterDescriptor.MALFORMED_BODY : null;
+        return PacketValidator.isHeaderValid(buffer, offset, length) && (security.usesSessions() ||
+            PacketFlyweight.type(buffer, offset) < PacketFlyweight.KEY_EXCHANGE &&
+            (PacketFlyweight.flags(buffer, offset) & PacketFlyweight.HAS_MACS) == 0);
     }
 }

@@ -8,6 +8,7 @@ import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.core.wire.PacketValidator;
 import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 import org.agrona.collections.Long2LongCounterMap;
@@ -50,15 +51,21 @@ public final class Rejections
     }
 
     /** Records a packet with an invalid header. */
-    void onHeader(final int address, final CounterDescriptor cause, final DirectBuffer packet, final int offset)
+    void onHeader(final int address, final DirectBuffer packet, final int offset, final int length)
     {
-        counters.increment(cause);
-        if (cause == CounterDescriptor.MALFORMED_VERSION && shouldReport(address, VERSION))
+        counters.increment(CounterDescriptor.REJECTED_MALFORMED);
+        if (!PacketValidator.isLengthValid(packet, offset, length))
+        {
+            return;
+        }
+
+        final boolean isSameVersion = PacketFlyweight.version(packet, offset) == PacketFlyweight.VERSION;
+        if (!isSameVersion && shouldReport(address, VERSION))
         {
             report(address, "the sender uses protocol version " + PacketFlyweight.version(packet, offset) +
                 ", but this node uses version " + PacketFlyweight.VERSION + ". Run the same Hearsay release on both.");
         }
-        else if (cause == CounterDescriptor.MALFORMED_TYPE &&
+        else if (isSameVersion &&
             PacketFlyweight.type(packet, offset) == PacketFlyweight.KEY_EXCHANGE && shouldReport(address, CERTIFICATES))
         {
             report(address, "the sender uses certificates, but this node does not. Set hearsay.certificates on both.");
@@ -84,10 +91,10 @@ public final class Rejections
     }
 
     /** Counts a packet that passed authentication but was rejected because of unsupported flags or a malformed body. */
-    void onBody(final int address, final CounterDescriptor cause)
+    void onBody(final int address, final Packet.Validity validity)
     {
-        counters.increment(cause);
-        if (cause == CounterDescriptor.REJECTED_FLAGS && counts.incrementAndGet(key(address, FLAGS)) == 1)
+        counters.increment(CounterDescriptor.REJECTED_MALFORMED);
+        if (validity == Packet.Validity.UNKNOWN_FLAG && counts.incrementAndGet(key(address, FLAGS)) == 1)
         {
             report(
                 address, "the sender uses a protocol feature that this release does not support. Upgrade this node.");
@@ -116,34 +123,16 @@ public final class Rejections
 
     private static CounterDescriptor counterOf(final int code)
     {
-        switch (code)
+        return switch (code)
         {
-            case PacketProtection.UNKNOWN_KEY:
-                return CounterDescriptor.REJECTED_UNKNOWN_KEY;
-
-            case PacketProtection.ALGORITHM_NOT_ACCEPTED:
-                return CounterDescriptor.REJECTED_ALGORITHM;
-
-            case PacketProtection.STALE:
-                return CounterDescriptor.REJECTED_STALE;
-
-            case PacketProtection.REPLAYED:
-                return CounterDescriptor.REJECTED_REPLAYED;
-
-            case PacketProtection.TOO_OLD:
-                return CounterDescriptor.REJECTED_TOO_OLD;
-
-            case PacketProtection.SENDERS_FULL:
-                return CounterDescriptor.REJECTED_SENDERS_FULL;
-
-            case PacketProtection.DERIVATIONS_EXHAUSTED:
-                return CounterDescriptor.REJECTED_DERIVATIONS;
-
-            case PacketProtection.MALFORMED:
-                return CounterDescriptor.MALFORMED_LENGTH;
-
-            default:
-                return CounterDescriptor.REJECTED_NOT_AUTHENTIC;
-        }
+            case PacketProtection.UNKNOWN_KEY, PacketProtection.ALGORITHM_NOT_ACCEPTED ->
+                CounterDescriptor.REJECTED_UNKNOWN_KEY;
+            case PacketProtection.STALE -> CounterDescriptor.REJECTED_STALE;
+            case PacketProtection.REPLAYED -> CounterDescriptor.REJECTED_REPLAYED;
+            case PacketProtection.TOO_OLD, PacketProtection.SENDERS_FULL, PacketProtection.DERIVATIONS_EXHAUSTED ->
+                CounterDescriptor.REJECTED_OVER_LIMIT;
+            case PacketProtection.MALFORMED -> CounterDescriptor.REJECTED_MALFORMED;
+            default -> CounterDescriptor.REJECTED_NOT_AUTHENTIC;
+        };
     }
 }

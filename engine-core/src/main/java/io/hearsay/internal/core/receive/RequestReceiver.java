@@ -31,12 +31,11 @@ public final class RequestReceiver
 
     void onRequest(final Packet packet)
     {
-        counters.increment(CounterDescriptor.REQUESTS_RECEIVED);
         final int ranges = packet.body + RangeFlyweight.TO_LENGTH;
         final int length = packet.bodyLength - RangeFlyweight.TO_LENGTH;
         if (packet.buffer.getLong(packet.body, ByteOrder.BIG_ENDIAN) != localNode.id())
         {
-            counters.increment(CounterDescriptor.REQUESTS_MISDIRECTED);
+            counters.increment(CounterDescriptor.REJECTED_MISDIRECTED);
         }
         else if (packet.peer != null && length > 0 && RangeFlyweight.isMembers(packet.buffer, ranges))
         {

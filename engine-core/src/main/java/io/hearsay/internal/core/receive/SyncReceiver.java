@@ -38,7 +38,6 @@ public final class SyncReceiver
 
     void onSync(final Packet packet)
     {
-        counters.increment(CounterDescriptor.SYNCS_RECEIVED);
         if (packet.peer != null)
         {
             read(packet.peer, packet.buffer, packet.body, packet.bodyLength);

@@ -22,6 +22,8 @@ import io.hearsay.internal.core.wire.AckFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.collections.ArrayListUtil;
 
+import static io.hearsay.internal.core.config.ProtocolParameters.ACK_DELAY_NS;
+
 /**
  * Sends cumulative ACKs, each of which also advertises the receive window. An ACK is sent in the same duty cycle if the
  * peer requested that or has not been sent an ACK recently. Under load, one ACK per interval covers all packets.
@@ -93,14 +95,14 @@ public final class AckSender
     {
         if (publisher != null)
         {
-            final long flightNs = publisher.path().rtt().smoothedNs() + topology.ackDelayNs();
+            final long flightNs = publisher.path().rtt().smoothedNs() + ACK_DELAY_NS;
             shares.onData(publisher.acks(), length, flightNs, clock.nowNs());
         }
     }
 
     private long intervalNs(final AckState acks)
     {
-        return acks.hasUnackedPackets() ? topology.ackDelayNs() : topology.relayedAckIntervalNs();
+        return acks.hasUnackedPackets() ? ACK_DELAY_NS : topology.relayedAckIntervalNs();
     }
 
     /** Schedules an ACK to the publisher of a stream whose released sequence number has advanced. */
@@ -137,7 +139,7 @@ public final class AckSender
         }
         else
         {
-            counters.increment(CounterDescriptor.ACKS_DROPPED);
+            counters.increment(CounterDescriptor.SEND_FAILED);
         }
     }
 
@@ -203,7 +205,7 @@ public final class AckSender
             OriginTable.pointToPointId(peer.id(), localNode.id()));
         final long outOfOrder = broadcast == null ? 0 : broadcast.window.heldCount();
         send(peer.address(), AckFlyweight.putOutOfOrder(sender.packet(), body, outOfOrder));
-        acks.onSent(pushWindow == 0, QUICK_ACK_COUNT, topology.ackDelayNs(), clock.nowNs());
+        acks.onSent(pushWindow == 0, QUICK_ACK_COUNT, ACK_DELAY_NS, clock.nowNs());
     }
 
     /** Sends an ACK that covers no packets to the address in a publisher's member entry. */
@@ -278,9 +280,6 @@ public final class AckSender
     private void send(final int address, final int bodyLength)
     {
         sender.seal(PacketFlyweight.PUSH_ACK, bodyLength, clock.nowUs());
-        if (sender.sendTo(address, clock.nowNs()))
-        {
-            counters.increment(CounterDescriptor.ACKS_SENT);
-        }
+        sender.sendTo(address, clock.nowNs());
     }
 }

@@ -62,14 +62,10 @@ public final class AckWindows
         return head - tail <= mask / 2;
     }
 
-    public int openCount()
-    {
-        return missingAcksByPacket.size();
-    }
-
     /** Opens the window of a push. The caller must check {@link #hasCapacity()} first. */
     public void open(final long packetNumber, final int originIndex, final int recipientCount, final long deadlineNs)
     {
+        assert hasCapacity() : "A push was sent without a free ACK window";
         final int slot = (int)head++ & mask;
         packetNumbers[slot] = packetNumber;
         deadlinesNs[slot] = deadlineNs;
@@ -101,7 +97,6 @@ public final class AckWindows
         else if (missing == 1)
         {
             missingAcksByPacket.remove(packetNumber);
-            counters.increment(CounterDescriptor.PUSHES_ACKNOWLEDGED);
         }
     }
 

@@ -185,8 +185,7 @@ public final class BroadcastStream extends OutboundStream
             return true;
         }
         lastUnconfirmed = numberOf(last);
-        counters.add(isConfirmed ?
-            CounterDescriptor.MESSAGES_BELOW_MIN_MEMBERS : CounterDescriptor.DELIVERY_TIMEOUTS, count);
+        counters.add(CounterDescriptor.DELIVERY_TIMEOUTS, isConfirmed ? 0 : count);
         if (!isConfirmed && !isAcked)
         {
             if (isolatedCount == 0)

@@ -14,6 +14,8 @@ import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerProgress;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import static io.hearsay.internal.core.config.ProtocolParameters.ACK_TIMEOUT_NS;
+
 /**
  * A stream that this node publishes, and its <em>stable watermark</em>: the minimum of the members' cumulative ACKs.
  * The watermark is recomputed from one {@link PeerProgress} per member, and is the only input to receipts and
@@ -45,7 +47,6 @@ public abstract class OutboundStream
     private final ArrayList<Peer> members = new ArrayList<>();
     private final SendWindow window = new SendWindow();
     private final long deliveryTimeoutNs;
-    private final long ackTimeoutNs;
     private Origin origin;
     private long settled;
     private long lastReliable;
@@ -58,7 +59,6 @@ public abstract class OutboundStream
         clock = env.clock();
         this.store = store;
         deliveryTimeoutNs = env.settings().get(EngineOption.DELIVERY_TIMEOUT);
-        ackTimeoutNs = env.settings().get(EngineOption.ACK_TIMEOUT);
     }
 
     public abstract PeerProgress progressOf(Peer member);
@@ -160,7 +160,7 @@ public abstract class OutboundStream
             final long needed = isServedFromJournal(position) ?
                 sent : Math.max(position, waitingNs < deliveryTimeoutNs ? progress.start() : settled);
             final boolean isSilent =
-                waitingNs >= ackTimeoutNs && MemberState.of(member, clock.nowNs()) == MemberState.SUSPENDED;
+                waitingNs >= ACK_TIMEOUT_NS && MemberState.of(member, clock.nowNs()) == MemberState.SUSPENDED;
             if (!isSilent && needed < responsiveWatermark)
             {
                 responsiveWatermark = needed;

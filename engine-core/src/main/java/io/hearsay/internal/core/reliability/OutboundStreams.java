@@ -173,7 +173,7 @@ public final class OutboundStreams implements PeerHandler
         final long contiguous = AckFlyweight.contiguous(buffer, at);
         if (origin == null || contiguous > origin.window.highest())
         {
-            counters.increment(CounterDescriptor.ACKS_UNSOLICITED);
+            counters.increment(CounterDescriptor.REJECTED_MISDIRECTED);
             return false;
         }
         return progress.onAck(contiguous, AckFlyweight.highestSkipped(buffer, at), clock.nowNs());

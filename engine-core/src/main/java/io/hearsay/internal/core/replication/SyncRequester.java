@@ -115,7 +115,6 @@ final class SyncRequester
             if (result == MergeResult.STORED)
             {
                 overheadLength -= length;
-                counters.increment(CounterDescriptor.TABLE_REPAIRED);
             }
             return true;
         }

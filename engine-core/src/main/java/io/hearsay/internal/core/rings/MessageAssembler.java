@@ -33,7 +33,7 @@ public final class MessageAssembler
 
     /**
      * The time without a new fragment after which an incomplete message may be evicted to make space for the messages
-     * of other streams. It is much longer than the default {@code gapTimeout}, so the rest is unlikely to arrive.
+     * of other streams. It is much longer than the gap timeout, so the rest is unlikely to arrive.
      */
     static final long IDLE_TIMEOUT_NS = 60_000_000_000L;
 

@@ -20,7 +20,7 @@ public interface PacketProtection extends AutoCloseable
 
     /**
      * Result code for a rejected packet: the sender is unknown, and the packet's timestamp differs from the local clock
-     * by more than {@code maxClockSkew}.
+     * by more than the maximum clock skew.
      */
     int STALE = -3;
 

@@ -76,12 +76,12 @@ public final class TableHealth
     /** Counts an entry or a sync message that could not be used. */
     public void onMalformed()
     {
-        counters.increment(CounterDescriptor.TABLE_ENTRIES_REJECTED);
+        counters.increment(CounterDescriptor.RECORDS_REJECTED);
     }
 
     void onLocalWriteRejected(final MergeResult result)
     {
-        counters.increment(CounterDescriptor.TABLE_ENTRIES_REJECTED);
+        counters.increment(CounterDescriptor.RECORDS_REJECTED);
         if (result == MergeResult.FULL)
         {
             if (replica.store().isOutOfMemory())
@@ -160,8 +160,6 @@ public final class TableHealth
         counters.set(CounterDescriptor.TABLE_DEGRADED, isMissingWrite || clock.nowUs() < outOfMemoryEndUs ? 1 : 0);
         counters.set(CounterDescriptor.TABLE_USED, replica.usedLength());
         counters.set(CounterDescriptor.TABLE_CAPACITY, replica.capacity());
-        counters.set(CounterDescriptor.TABLE_ALLOCATED, replica.allocatedLength());
-        counters.set(CounterDescriptor.TABLE_WRITERS, replica.writerCount());
     }
 
     private void report(final String message)

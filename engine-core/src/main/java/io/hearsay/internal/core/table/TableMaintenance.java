@@ -3,8 +3,6 @@ package io.hearsay.internal.core.table;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.counters.EngineCounters;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.LongHashSet;
 
@@ -31,7 +29,6 @@ public final class TableMaintenance
     private final SegmentLog log;
     private final EntryLifetimes lifetimes;
     private final LongSupplier localId;
-    private final EngineCounters counters;
 
     /** The previous IDs of this node whose ephemeral entries have yet to be written under the current ID. */
     private final LongHashSet formerIds = new LongHashSet();
@@ -52,12 +49,10 @@ public final class TableMaintenance
      * @param isLive returns true if the failure detector considers a peer live.
      */
     public TableMaintenance(
-        final TableReplica replica, final LongSupplier localId, final LongPredicate isLive,
-        final EngineCounters counters)
+        final TableReplica replica, final LongSupplier localId, final LongPredicate isLive)
     {
         this.replica = replica;
         this.localId = localId;
-        this.counters = counters;
         memory = replica.memory();
         layout = replica.layout();
         clock = replica.clock();
@@ -172,7 +167,6 @@ public final class TableMaintenance
         if (isExpired && (!clock.isProvisional() || writer.id() == currentId) || isEvicted && !writer.isPresent())
         {
             isDone = replica.discard(record, isExpired);
-            counters.increment(CounterDescriptor.TABLE_EXPIRED);
         }
         else if (isEvicted && writer.id() == currentId || isEphemeral && formerIds.contains(writer.id()))
         {

@@ -1,6 +1,5 @@
 package io.hearsay.internal.core.wire;
 
-import io.hearsay.internal.core.counters.CounterDescriptor;
 import org.agrona.DirectBuffer;
 
 import static io.hearsay.internal.core.wire.PacketFlyweight.MAX_PACKET_LENGTH;
@@ -26,25 +25,20 @@ public final class PacketValidator
     {
     }
 
-    /**
-     * Validates a datagram's length, protocol version and type before authentication. Returns null if they are valid,
-     * or otherwise the error counter to increment.
-     */
-    public static CounterDescriptor checkHeader(final DirectBuffer buffer, final int offset, final int length)
+    /** Returns true if a datagram's length matches its header, so that the other header fields can be read. */
+    public static boolean isLengthValid(final DirectBuffer buffer, final int offset, final int length)
     {
-        if (length < PacketFlyweight.BODY_OFFSET || length > MAX_PACKET_LENGTH ||
-            PacketFlyweight.size(buffer, offset) != length - PacketFlyweight.LABEL_LENGTH)
-        {
-            return CounterDescriptor.MALFORMED_LENGTH;
-        }
-        if (PacketFlyweight.version(buffer, offset) != PacketFlyweight.VERSION)
-        {
-            return CounterDescriptor.MALFORMED_VERSION;
-        }
+        return length >= PacketFlyweight.BODY_OFFSET && length <= MAX_PACKET_LENGTH &&
+            PacketFlyweight.size(buffer, offset) == length - PacketFlyweight.LABEL_LENGTH;
+    }
 
-        final byte type = PacketFlyweight.type(buffer, offset);
-        return type < PacketFlyweight.PUSH_MESSAGE || type > PacketFlyweight.CREDENTIALS ?
-            CounterDescriptor.MALFORMED_TYPE : null;
+    /** Validates a datagram's length, protocol version and type before authentication. */
+    public static boolean isHeaderValid(final DirectBuffer buffer, final int offset, final int length)
+    {
+        return isLengthValid(buffer, offset, length) &&
+            PacketFlyweight.version(buffer, offset) == PacketFlyweight.VERSION &&
+            PacketFlyweight.type(buffer, offset) >= PacketFlyweight.PUSH_MESSAGE &&
+            PacketFlyweight.type(buffer, offset) <= PacketFlyweight.CREDENTIALS;
     }
 
     /** Returns true if none of the critical (must-understand) flags is set. */

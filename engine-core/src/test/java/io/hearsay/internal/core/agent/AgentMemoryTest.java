@@ -1,6 +1,7 @@
 package io.hearsay.internal.core.agent;
 
 import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.ProtocolParameters;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.testing.AgentMemory;
@@ -26,7 +27,7 @@ class AgentMemoryTest
      */
     private static final double MAX_UNBATCHED_OVERHEAD = 64;
 
-    private static final int GAP_MS = (int)(EngineOption.GAP_TIMEOUT.defaultValue() / 1_000_000) + 1_000;
+    private static final int GAP_MS = (int)(ProtocolParameters.GAP_TIMEOUT_NS / 1_000_000) + 1_000;
 
     @ParameterizedTest
     @Sweep(value = "8", whenLong = {"20", "113"})

@@ -38,9 +38,7 @@ final class FuzzedNode
 
     private static final CounterDescriptor[] COPY_OUTCOMES = {
         CounterDescriptor.MESSAGES_BY_PUSH, CounterDescriptor.MESSAGES_BY_PULL, CounterDescriptor.DUPLICATES_DROPPED,
-        CounterDescriptor.BELOW_BASE, CounterDescriptor.REJECTED_LOG_FULL, CounterDescriptor.REJECTED_BEYOND_WINDOW,
-        CounterDescriptor.REJECTED_ORIGINS_FULL, CounterDescriptor.REJECTED_NOT_STARTED,
-        CounterDescriptor.REJECTED_LOCAL_ORIGIN};
+        CounterDescriptor.REJECTED_LOG_FULL, CounterDescriptor.MESSAGES_REJECTED};
 
     final FakeTransport transport = new FakeTransport();
     final GossipAgent agent;
@@ -71,18 +69,10 @@ final class FuzzedNode
             .set(EngineOption.LOG_LENGTH, LOG_LENGTH)
             .set(EngineOption.MAX_ORIGINS, MAX_ORIGINS)
             .set(EngineOption.MAX_PEERS, MAX_PEERS)
-            // Exactly-once delivery is guaranteed only while no origin tombstone is evicted.
-            .set(EngineOption.ORIGIN_TOMBSTONES, 1_024)
-            .set(EngineOption.ACK_WINDOWS, 16)
-            .set(EngineOption.ACK_TIMEOUT, 10 * MS_NS)
-            .set(EngineOption.SYNC_INTERVAL, 10 * MS_NS)
-            .set(EngineOption.PEER_TIMEOUT, 100 * MS_NS)
-            .set(EngineOption.PROBE_INTERVAL, 20 * MS_NS)
-            // These timeouts exceed the client timeout, so messages rejected because of a stalled client are not lost.
-            .set(EngineOption.GAP_TIMEOUT, 2_000 * MS_NS)
-            .set(EngineOption.DELIVERY_TIMEOUT, 2_000 * MS_NS)
-            .set(EngineOption.CLIENT_LIVENESS_TIMEOUT, 200 * MS_NS)
-            .set(EngineOption.ORIGIN_LINGER, 200 * MS_NS)
+            .set(EngineOption.PEER_TIMEOUT, 500 * MS_NS)
+            .set(EngineOption.PROBE_INTERVAL, 100 * MS_NS)
+            // The gap and delivery timeouts are longer, so messages rejected because of a stalled client are not lost.
+            .set(EngineOption.CLIENT_LIVENESS_TIMEOUT, 1_000 * MS_NS)
             .conclude();
     }
 

@@ -101,7 +101,7 @@ final class FuzzedWorld
         victim.transport.sendResult(0);
         for (int i = 0; i < MAX_RECOVERY_STEPS && !isConnected(); i++)
         {
-            step(MS_NS);
+            step(5 * MS_NS);
         }
         assertTrue(isConnected(), "The two nodes did not reconnect");
 
@@ -111,7 +111,7 @@ final class FuzzedWorld
         {
             offered += offered < FINAL_MESSAGES && offer(client, offered) ? 1 : 0;
             honestOffered += honestOffered < FINAL_MESSAGES && offer(honestClient, honestOffered) ? 1 : 0;
-            step(i < 100 ? MS_NS / 2 : 3 * MS_NS);
+            step(i < 100 ? MS_NS / 2 : 15 * MS_NS);
             if (client.count(HONEST) == FINAL_MESSAGES && honestClient.count(VICTIM) == FINAL_MESSAGES)
             {
                 return;

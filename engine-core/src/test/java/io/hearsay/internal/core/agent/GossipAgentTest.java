@@ -79,7 +79,7 @@ class GossipAgentTest
 
         receive(PacketBuilder.of(PUSH, NodeFixture.NODE_ID, probe, node.nowUs));
         assertEquals(0, agent.state().peers.peerCount());
-        assertEquals(1, node.count(CounterDescriptor.REFLECTED));
+        assertEquals(1, node.count(CounterDescriptor.REJECTED_MISDIRECTED));
 
         receive(PacketBuilder.of(PUSH, NodeFixture.NODE_ID, probe + 1_000, node.nowUs));
         assertEquals(1, agent.state().peers.peerCount(), "a clone that has kept the former ID");
@@ -158,7 +158,7 @@ class GossipAgentTest
         receive(node.from(PEER, PUSH).batchOnTopic(BatchFlyweight.MEMBER_TOPIC, PEER, 1, 1,
             record(9, 1, "other"), record(PEER, Long.MAX_VALUE, "future"), new byte[3], record(PEER, 1, "peer")));
 
-        assertEquals(3, node.count(CounterDescriptor.MEMBER_RECORDS_REJECTED));
+        assertEquals(3, node.count(CounterDescriptor.RECORDS_REJECTED));
         assertEquals(
             List.of("local", "peer"),
             agent.members().entries().stream().map((entry) -> entry.get(MemberEntry.NAME)).toList());
@@ -188,8 +188,7 @@ class GossipAgentTest
         assertAcked(8, onlySent(ACK));
 
         assertEquals(4, node.count(CounterDescriptor.MESSAGES_BY_PUSH));
-        assertEquals(2, node.count(CounterDescriptor.DUPLICATES_DROPPED));
-        assertEquals(1, node.count(CounterDescriptor.BELOW_BASE));
+        assertEquals(3, node.count(CounterDescriptor.DUPLICATES_DROPPED));
         assertEquals(7, node.count(CounterDescriptor.PAYLOAD_COPIES));
     }
 
@@ -200,7 +199,7 @@ class GossipAgentTest
         receive(node.from(PEER, PUSH).batch(PEER, 1, 1, payload(1)).batch(PEER, Long.MAX_VALUE, 1, payload(1)));
 
         assertAcked(1, onlySent(ACK));
-        assertEquals(1, node.count(CounterDescriptor.REJECTED_BEYOND_WINDOW));
+        assertEquals(1, node.count(CounterDescriptor.MESSAGES_REJECTED));
     }
 
     @Test
@@ -209,7 +208,7 @@ class GossipAgentTest
         connectPeer();
         receive(node.from(PEER, PUSH).batch(NodeFixture.NODE_ID, 1, 1, payload(1)));
         assertAcked(AckFlyweight.NONE, onlySent(ACK));
-        assertEquals(1, node.count(CounterDescriptor.REJECTED_LOCAL_ORIGIN));
+        assertEquals(1, node.count(CounterDescriptor.MESSAGES_REJECTED));
         assertEquals(0, node.count(CounterDescriptor.MESSAGES_BY_PUSH));
     }
 
@@ -236,7 +235,7 @@ class GossipAgentTest
             node.from(PEER, PUSH).route(0, 9, 1).batch(PEER, 1, 1, first).batch(9, 1, 1, first),
             node.from(PEER, PUSH).route(0, 9, 1).batch(NodeFixture.NODE_ID, Origin.MAX_SEQUENCE + 1, 1, first)))
         {
-            assertRejected(CounterDescriptor.MALFORMED_BODY, packet.bytes());
+            assertRejected(CounterDescriptor.REJECTED_MALFORMED, packet.bytes());
         }
     }
 
@@ -266,30 +265,30 @@ class GossipAgentTest
         {
             final byte[] truncated = new byte[length];
             System.arraycopy(valid, 0, truncated, 0, length);
-            assertRejected(CounterDescriptor.MALFORMED_LENGTH, truncated);
+            assertRejected(CounterDescriptor.REJECTED_MALFORMED, truncated);
         }
-        assertRejected(CounterDescriptor.MALFORMED_LENGTH, new byte[PacketFlyweight.MAX_PACKET_LENGTH + 1]);
+        assertRejected(CounterDescriptor.REJECTED_MALFORMED, new byte[PacketFlyweight.MAX_PACKET_LENGTH + 1]);
         for (int bit = 0; bit < 32; bit++)
         {
-            assertRejected(CounterDescriptor.MALFORMED_LENGTH, flip(valid, PacketFlyweight.SIZE_OFFSET * 8 + bit));
+            assertRejected(CounterDescriptor.REJECTED_MALFORMED, flip(valid, PacketFlyweight.SIZE_OFFSET * 8 + bit));
         }
         for (int bit = 0; bit < 8; bit++)
         {
-            assertRejected(CounterDescriptor.MALFORMED_VERSION, flip(valid, PacketFlyweight.VERSION_OFFSET * 8 + bit));
+            assertRejected(CounterDescriptor.REJECTED_MALFORMED, flip(valid, PacketFlyweight.VERSION_OFFSET * 8 + bit));
             final byte[] flipped = flip(valid, bit);
             if (flipped[0] != RESPONSE)
             {
-                assertRejected(flipped[0] == SYNC ? CounterDescriptor.MALFORMED_BODY :
-                    CounterDescriptor.MALFORMED_TYPE, flipped);
+                assertRejected(CounterDescriptor.REJECTED_MALFORMED, flipped);
             }
         }
-        assertRejected(CounterDescriptor.MALFORMED_BODY, node.from(PEER, PUSH).batch(PEER, 0, 1, payload(1)).bytes());
-        assertRejected(CounterDescriptor.MALFORMED_BODY, node.from(PEER, PUSH).batch(PEER, 1, 1).bytes());
-        assertRejected(CounterDescriptor.MALFORMED_BODY, node.from(PEER, ACK).raw(new byte[7]).bytes());
-        assertRejected(CounterDescriptor.MALFORMED_BODY, node.from(PEER, SYNC).status(9, 3, 1).bytes());
-        assertRejected(CounterDescriptor.MALFORMED_BODY, node.from(PEER, REQUEST).to(1).raw(new byte[1]).bytes());
-        assertRejected(CounterDescriptor.MALFORMED_BODY, node.from(PEER, RESPONSE).bytes());
-        assertRejected(CounterDescriptor.MALFORMED_BODY,
+        assertRejected(
+            CounterDescriptor.REJECTED_MALFORMED, node.from(PEER, PUSH).batch(PEER, 0, 1, payload(1)).bytes());
+        assertRejected(CounterDescriptor.REJECTED_MALFORMED, node.from(PEER, PUSH).batch(PEER, 1, 1).bytes());
+        assertRejected(CounterDescriptor.REJECTED_MALFORMED, node.from(PEER, ACK).raw(new byte[7]).bytes());
+        assertRejected(CounterDescriptor.REJECTED_MALFORMED, node.from(PEER, SYNC).status(9, 3, 1).bytes());
+        assertRejected(CounterDescriptor.REJECTED_MALFORMED, node.from(PEER, REQUEST).to(1).raw(new byte[1]).bytes());
+        assertRejected(CounterDescriptor.REJECTED_MALFORMED, node.from(PEER, RESPONSE).bytes());
+        assertRejected(CounterDescriptor.REJECTED_MALFORMED,
             node.from(PEER, RESPONSE).batch(PEER, 1, 1, payload(1)).raw((byte)0).bytes());
 
         receive(ADDRESS, valid);
@@ -304,11 +303,11 @@ class GossipAgentTest
         {
             assertRejected(
                 // Flag bits 4 and 5 announce trailing MACs and a route, which this packet does not have.
-                bit <= 5 ? CounterDescriptor.MALFORMED_BODY : CounterDescriptor.REJECTED_FLAGS,
+                CounterDescriptor.REJECTED_MALFORMED,
                 flip(valid, PacketFlyweight.FLAGS_OFFSET * 8 + bit));
             assertRejected(
                 // Flag bit 4 announces an origin authenticator, which this batch does not have.
-                bit == 4 ? CounterDescriptor.MALFORMED_BODY : CounterDescriptor.REJECTED_FLAGS,
+                CounterDescriptor.REJECTED_MALFORMED,
                 flip(valid, (BODY + BatchFlyweight.FLAGS_OFFSET) * 8 + bit));
         }
         assertEquals(1, node.errors.stream().map(Throwable::getMessage)
@@ -333,10 +332,11 @@ class GossipAgentTest
             PacketProtection.REPLAYED, PacketProtection.TOO_OLD, PacketProtection.NOT_AUTHENTIC,
             PacketProtection.SENDERS_FULL, PacketProtection.DERIVATIONS_EXHAUSTED, PacketProtection.MALFORMED};
         final CounterDescriptor[] causes = {
-            CounterDescriptor.REJECTED_UNKNOWN_KEY, CounterDescriptor.REJECTED_ALGORITHM,
-            CounterDescriptor.REJECTED_STALE, CounterDescriptor.REJECTED_REPLAYED, CounterDescriptor.REJECTED_TOO_OLD,
-            CounterDescriptor.REJECTED_NOT_AUTHENTIC, CounterDescriptor.REJECTED_SENDERS_FULL,
-            CounterDescriptor.REJECTED_DERIVATIONS, CounterDescriptor.MALFORMED_LENGTH};
+            CounterDescriptor.REJECTED_UNKNOWN_KEY, CounterDescriptor.REJECTED_UNKNOWN_KEY,
+            CounterDescriptor.REJECTED_STALE, CounterDescriptor.REJECTED_REPLAYED,
+            CounterDescriptor.REJECTED_OVER_LIMIT, CounterDescriptor.REJECTED_NOT_AUTHENTIC,
+            CounterDescriptor.REJECTED_OVER_LIMIT, CounterDescriptor.REJECTED_OVER_LIMIT,
+            CounterDescriptor.REJECTED_MALFORMED};
         for (int i = 0; i < openResults.length; i++)
         {
             node.protection.openResult(openResults[i]);
@@ -351,7 +351,7 @@ class GossipAgentTest
         final List<FakeTransport.Packet> probes = node.transport.takeSent();
         assertEquals(1, probes.size());
         receive(ADDRESS, probes.get(0).bytes());
-        assertEquals(1, node.count(CounterDescriptor.REFLECTED));
+        assertEquals(1, node.count(CounterDescriptor.REJECTED_MISDIRECTED));
         assertTrue(node.transport.takeSent().isEmpty());
 
         node.transport.receive(ADDRESS, PacketBuilder.of(PUSH, NodeFixture.NODE_ID, 1_000, node.nowUs).bytes());
@@ -375,13 +375,13 @@ class GossipAgentTest
         receive(node.from(PEER, PUSH).batch(PEER, 1, 1, payload(1)));
         node.transport.takeSent();
         receive(node.from(PEER, ACK).to(NodeFixture.NODE_ID + 1).ack(0));
-        assertEquals(1, node.count(CounterDescriptor.ACKS_MISDIRECTED));
+        assertEquals(1, node.count(CounterDescriptor.REJECTED_MISDIRECTED));
         receive(node.from(PEER, REQUEST).to(NodeFixture.NODE_ID + 1).range(PEER, 1, 1));
-        assertEquals(1, node.count(CounterDescriptor.REQUESTS_MISDIRECTED));
-        assertEquals(0, node.count(CounterDescriptor.RESPONSES_SENT));
+        assertEquals(2, node.count(CounterDescriptor.REJECTED_MISDIRECTED));
+        assertEquals(0, countOfType(node.transport.takeSent(), RESPONSE));
         receive(node.from(PEER, ACK).to(NodeFixture.NODE_ID).ack(12_346));
         receive(node.from(PEER, ACK).to(NodeFixture.NODE_ID).cumulativeAck(12_345, 0, 1, 0, AckFlyweight.NONE));
-        assertEquals(2, node.count(CounterDescriptor.ACKS_UNSOLICITED));
+        assertEquals(4, node.count(CounterDescriptor.REJECTED_MISDIRECTED));
     }
 
     @Test
@@ -416,8 +416,9 @@ class GossipAgentTest
                 other.advance(MS_NS);
                 tested.doWork();
             }
-            assertTrue(other.count(CounterDescriptor.PROBES_SENT) >= 2, "Probes at " + startNs);
-            assertEquals(1, other.count(CounterDescriptor.ACKS_SENT), "Acks at " + startNs);
+            final List<FakeTransport.Packet> sent = other.transport.takeSent();
+            assertTrue(countOfType(sent, PUSH) >= 2, "Probes at " + startNs);
+            assertEquals(1, countOfType(sent, ACK), "Acks at " + startNs);
             assertTrue(other.count(CounterDescriptor.PERIODIC_SYNCS_SENT) >= 1, "Periodic syncs at " + startNs);
         }
     }
@@ -453,6 +454,11 @@ class GossipAgentTest
         node.advance(MS_NS);
         agent.doWork();
         agent.doWork(); // The agent responds to a packet in the following duty cycle.
+    }
+
+    private static long countOfType(final List<FakeTransport.Packet> packets, final byte type)
+    {
+        return packets.stream().filter((packet) -> packet.bytes()[PacketFlyweight.TYPE_OFFSET] == type).count();
     }
 
     private void assertRejected(final CounterDescriptor cause, final byte[] bytes)

@@ -109,7 +109,7 @@ class JournalRestoreTest
         assertEquals(2, node.store.origins().count());
         assertEquals(50, node.store.origins().find(7).window.highest());
         assertEquals(0, node.localNode.origin().window.highest());
-        assertEquals(6, fixture.count(CounterDescriptor.JOURNAL_BATCHES_INVALID));
+        assertEquals(6, fixture.count(CounterDescriptor.RECORDS_REJECTED));
     }
 
     private void add(final long origin, final long delivered)

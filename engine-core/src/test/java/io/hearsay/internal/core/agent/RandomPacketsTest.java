@@ -32,6 +32,8 @@ class RandomPacketsTest
     private static final int PEERS = 6;
     private static final int ORIGINS = 8;
 
+    /** The numbers of accepted pushes, sent responses, sent requests and declared gaps. */
+    private final long[] totals = new long[4];
     private NodeFixture node;
     private SplittableRandom random;
     private long nextSequence = 1;
@@ -40,7 +42,6 @@ class RandomPacketsTest
     @Test
     void shouldSurviveRandomPacketsFromAuthenticatedPeers()
     {
-        final long[] totals = new long[4];
         Seeded.run(8, (seededRandom) ->
         {
             random = seededRandom;
@@ -49,14 +50,12 @@ class RandomPacketsTest
             node = new NodeFixture();
             final Settings settings = new Settings()
                 .set(EngineOption.LOG_LENGTH, 64 * 1024)
-                .set(EngineOption.MAX_ORIGINS, 4)
-                .set(EngineOption.ORIGIN_LINGER, 10 * MS_NS)
-                .set(EngineOption.GAP_TIMEOUT, 20 * MS_NS);
+                .set(EngineOption.MAX_ORIGINS, 4);
             final GossipAgent agent = new GossipAgent(node.context(settings), TestMembers.LOCAL);
             for (int i = 0; i < 5_000; i++)
             {
                 receiveRandomPacket();
-                node.advance(random.nextInt((int)MS_NS));
+                node.advance(random.nextInt(100) == 0 ? 3 * SECOND_NS : random.nextInt((int)MS_NS));
                 node.transport.sendResult(random.nextInt(10) == 0 ? PacketTransport.BACK_PRESSURED : 0);
                 if (random.nextInt(500) == 0)
                 {
@@ -65,10 +64,8 @@ class RandomPacketsTest
                 agent.doWork();
                 assertValid(node.transport.takeSent());
             }
-            assertEquals(0, node.count(CounterDescriptor.MALFORMED_BODY));
+            assertEquals(0, node.count(CounterDescriptor.REJECTED_MALFORMED));
             totals[0] += node.count(CounterDescriptor.MESSAGES_BY_PUSH);
-            totals[1] += node.count(CounterDescriptor.RESPONSES_SENT);
-            totals[2] += node.count(CounterDescriptor.REQUESTS_SENT);
             totals[3] += node.count(CounterDescriptor.GAPS_DECLARED);
         });
         for (final long total : totals)
@@ -122,6 +119,8 @@ class RandomPacketsTest
             packet.assertValid(NodeFixture.NODE_ID);
             assertTrue(node.transport.isRetained(packet.address()) || packet.address() < PEERS);
             lastPacketNumber = PacketFlyweight.packetNumber(buffer, 0);
+            totals[1] += PacketFlyweight.type(buffer, 0) == PacketFlyweight.PULL_RESPONSE ? 1 : 0;
+            totals[2] += PacketFlyweight.type(buffer, 0) == PacketFlyweight.PULL_REQUEST ? 1 : 0;
         }
     }
 

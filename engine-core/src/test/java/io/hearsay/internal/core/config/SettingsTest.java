@@ -60,9 +60,9 @@ class SettingsTest
     void shouldKeepDefaultsForUnsetProperties()
     {
         final Settings settings = new Settings()
-            .load(Map.of("hearsay.fanout", "5", "hearsay.ackTimeout", "20ms", "hearsay.logLength", "1m")::get);
-        assertEquals(5, settings.getInt(EngineOption.FANOUT));
-        assertEquals(20_000_000L, settings.get(EngineOption.ACK_TIMEOUT));
+            .load(Map.of("hearsay.maxClients", "5", "hearsay.probeInterval", "20ms", "hearsay.logLength", "1m")::get);
+        assertEquals(5, settings.getInt(EngineOption.MAX_CLIENTS));
+        assertEquals(20_000_000L, settings.get(EngineOption.PROBE_INTERVAL));
         assertEquals(1 << 20, settings.getInt(EngineOption.LOG_LENGTH));
         assertEquals(EngineOption.PEER_TIMEOUT.defaultValue(), settings.get(EngineOption.PEER_TIMEOUT));
     }
@@ -72,15 +72,17 @@ class SettingsTest
     {
         final String tooLarge = assertThrows(
             IllegalArgumentException.class,
-            () -> new Settings().load(Map.of("hearsay.fanout", "65")::get)).getMessage();
-        assertEquals("hearsay.fanout=65 is invalid: expected 1 to 64. " + EngineOption.FANOUT.explanation(), tooLarge);
+            () -> new Settings().load(Map.of("hearsay.maxClients", "1025")::get)).getMessage();
+        assertEquals(
+            "hearsay.maxClients=1025 is invalid: expected 1 to 1024. " + EngineOption.MAX_CLIENTS.explanation(),
+            tooLarge);
 
         final String noTime = assertThrows(
             IllegalArgumentException.class,
-            () -> new Settings().load(Map.of("hearsay.ackTimeout", "300")::get)).getMessage();
+            () -> new Settings().load(Map.of("hearsay.probeInterval", "300")::get)).getMessage();
         assertEquals(
-            "hearsay.ackTimeout=300 is invalid: expected an integer with a unit (ns, us, ms, s, m or h). " +
-            "The range is 1ms to 1m. " + EngineOption.ACK_TIMEOUT.explanation(),
+            "hearsay.probeInterval=300 is invalid: expected an integer with a unit (ns, us, ms, s, m or h). " +
+            "The range is 10ms to 1h. " + EngineOption.PROBE_INTERVAL.explanation(),
             noTime);
     }
 
@@ -91,15 +93,15 @@ class SettingsTest
         assertSame(settings, settings.conclude());
         assertSame(settings, settings.conclude());
         final IllegalStateException exception =
-            assertThrows(IllegalStateException.class, () -> settings.set(EngineOption.FANOUT, 4));
-        assertTrue(exception.getMessage().contains("hearsay.fanout"), exception.getMessage());
-        assertEquals(4, settings.getInt(EngineOption.FANOUT));
+            assertThrows(IllegalStateException.class, () -> settings.set(EngineOption.MAX_CLIENTS, 4));
+        assertTrue(exception.getMessage().contains("hearsay.maxClients"), exception.getMessage());
+        assertEquals(64, settings.getInt(EngineOption.MAX_CLIENTS));
     }
 
     @ParameterizedTest
     @EnumSource(
         value = EngineOption.class,
-        names = {"LOG_LENGTH", "REPLAY_WINDOW", "PUBLICATION_RING_LENGTH", "DELIVERY_RING_LENGTH"})
+        names = {"LOG_LENGTH", "PUBLICATION_RING_LENGTH", "DELIVERY_RING_LENGTH"})
     void shouldRequirePowerOfTwoLengths(final EngineOption option)
     {
         final Settings settings = new Settings().set(option, option.min() * 3);

@@ -42,15 +42,13 @@ class EngineCountersTest
     {
         assertEquals(1, CounterDescriptor.PACKETS_RECEIVED.id());
         assertEquals(4, CounterDescriptor.BYTES_SENT.id());
-        assertEquals(10, CounterDescriptor.MALFORMED_LENGTH.id());
+        assertEquals(10, CounterDescriptor.REJECTED_MALFORMED.id());
         assertEquals(19, CounterDescriptor.REJECTED_NOT_AUTHENTIC.id());
         assertEquals(30, CounterDescriptor.MESSAGES_PUBLISHED.id());
         assertEquals(33, CounterDescriptor.DUPLICATES_DROPPED.id());
         assertEquals(42, CounterDescriptor.GAPS_DECLARED.id());
         assertEquals(60, CounterDescriptor.PUSHES_SENT.id());
-        assertEquals(70, CounterDescriptor.SYNCS_SENT.id());
         assertEquals(90, CounterDescriptor.PEERS_LIVE.id());
-        assertEquals(110, CounterDescriptor.TRANSPORT_UNREACHABLE.id());
     }
 
     @Test

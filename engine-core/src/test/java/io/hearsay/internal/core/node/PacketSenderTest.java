@@ -31,7 +31,7 @@ class PacketSenderTest
         // The peer moves, and is probed at an address whose handle is only valid in this cycle.
         fixture.node.transport.sendResult(PacketTransport.BACK_PRESSURED);
         fixture.receive(5, fixture.node.from(PEER, SYNC).raw((byte)0));
-        assertEquals(1, fixture.count(CounterDescriptor.SEND_ABANDONED));
+        assertEquals(1, fixture.count(CounterDescriptor.SEND_FAILED));
         fixture.node.transport.sendResult(0);
         fixture.run(500 * MS_NS);
 
@@ -54,11 +54,11 @@ class PacketSenderTest
         fixture.node.transport.sendResult(PacketTransport.BACK_PRESSURED);
         fixture.receive(3, fixture.node.from(PEER, PUSH));
         fixture.run(10 * MS_NS);
-        assertTrue(fixture.count(CounterDescriptor.SEND_BACK_PRESSURED) > 1);
+        assertEquals(0, fixture.takeSent(ACK).size());
         fixture.node.transport.sendResult(0);
         fixture.run(MS_NS);
 
         assertEquals(1, fixture.takeSent(ACK).size());
-        assertEquals(0, fixture.count(CounterDescriptor.SEND_ABANDONED));
+        assertEquals(0, fixture.count(CounterDescriptor.SEND_FAILED));
     }
 }

@@ -27,7 +27,7 @@ class OriginTableTest
         assertSame(origin, table.find(-1));
         assertSame(origin, table.at(origin.index()));
         assertEquals(10, origin.window.base());
-        assertEquals(0, table.evict(origin, 0));
+        table.evict(origin, 0);
         assertNull(table.find(-1));
         assertNull(table.at(origin.index()));
         assertEquals(10, table.tombstone(-1));
@@ -83,9 +83,10 @@ class OriginTableTest
     {
         for (long id = 1; id <= 16; id++)
         {
-            assertEquals(0, addTombstone(id, id));
+            addTombstone(id, id);
         }
-        assertEquals(1, addTombstone(17, 17));
+        assertEquals(1, table.tombstone(1));
+        addTombstone(17, 17);
         assertEquals(0, table.tombstone(1));
         assertEquals(2, table.tombstone(2));
         assertEquals(17, table.tombstone(17));
@@ -167,13 +168,13 @@ class OriginTableTest
         return origin;
     }
 
-    private int addTombstone(final long id, final long highest)
+    private void addTombstone(final long id, final long highest)
     {
         final Origin origin = addStarted(table, id);
         if (highest > origin.window.base())
         {
             origin.accept(origin.window.base() + 1, (int)(highest - origin.window.base()), 0);
         }
-        return table.evict(origin, 0);
+        table.evict(origin, 0);
     }
 }

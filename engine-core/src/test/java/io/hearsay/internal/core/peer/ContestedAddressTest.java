@@ -75,7 +75,7 @@ class ContestedAddressTest
         assertEquals(1, acks.size());
         assertEquals(OLD_ID, new UnsafeBuffer(acks.get(0).bytes()).getLong(BODY, ByteOrder.BIG_ENDIAN));
         assertEquals(1, fixture.count(CounterDescriptor.PEERS_LIVE));
-        assertEquals(0, fixture.count(CounterDescriptor.ACKS_UNSOLICITED));
+        assertEquals(0, fixture.count(CounterDescriptor.REJECTED_MISDIRECTED));
     }
 
     @Test
@@ -102,7 +102,7 @@ class ContestedAddressTest
     {
         fixture.discover(9, 10, 11);
 
-        assertEquals(2, fixture.count(CounterDescriptor.REJECTED_PEERS_FULL));
+        assertEquals(2, fixture.count(CounterDescriptor.REJECTED_OVER_LIMIT));
     }
 
     @Test
@@ -115,7 +115,7 @@ class ContestedAddressTest
 
         fixture.receive(11, fixture.node.from(NEW_ID, PUSH));
         assertEquals(List.of(), fixture.node.transport.takeSent(), "The peer table is full");
-        assertEquals(1, fixture.count(CounterDescriptor.REJECTED_PEERS_FULL));
+        assertEquals(1, fixture.count(CounterDescriptor.REJECTED_OVER_LIMIT));
     }
 
     @Test
@@ -124,9 +124,9 @@ class ContestedAddressTest
         addPeer(true);
         fixture.node.transport.sendResult(PacketTransport.BACK_PRESSURED);
         fixture.receive(ADDRESS, fixture.node.from(OLD_ID, PUSH));
-        final long before = fixture.count(CounterDescriptor.ACKS_DROPPED);
+        final long before = fixture.count(CounterDescriptor.SEND_FAILED);
         fixture.receive(ADDRESS, fixture.node.from(NEW_ID, PUSH));
-        assertEquals(before + 1, fixture.count(CounterDescriptor.ACKS_DROPPED));
+        assertEquals(before + 1, fixture.count(CounterDescriptor.SEND_FAILED));
     }
 
     private void addPeer(final boolean isDiscovered)

@@ -76,7 +76,7 @@ class MovedPeerTest
         fixture.receive(DISCOVERED, fixture.node.from(PEER, ACK).to(NodeFixture.NODE_ID).ack(probe).leaving());
 
         assertEquals(0, fixture.count(CounterDescriptor.PEERS_LIVE));
-        assertEquals(1, fixture.count(CounterDescriptor.ACKS_RECEIVED));
+        assertEquals(0, fixture.count(CounterDescriptor.REJECTED_MISDIRECTED));
     }
 
     /** Receives a probe from the given address and returns the destinations of the resulting ACKs. */

@@ -423,7 +423,7 @@ class PeerTableTest
     {
         assertFalse(table.discovery().discover(1_000));
         assertNull(table.onPacket(1_000, 5, 100, nowNs));
-        assertEquals(1, counters.get(CounterDescriptor.REJECTED_PEERS_FULL));
+        assertEquals(1, counters.get(CounterDescriptor.REJECTED_OVER_LIMIT));
         assertTrue(table.discovery().discover(999));
         assertFalse(table.isCandidate(1_000));
         assertFalse(table.isDiscovered(5_000));

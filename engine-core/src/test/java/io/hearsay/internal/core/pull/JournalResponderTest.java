@@ -34,7 +34,7 @@ class JournalResponderTest
     private static final int PER_CYCLE = 8;
     private static final long ORIGIN = 9;
     private static final int LENGTH = 1_000;
-    /** The journal read timeout, which is a quarter of <code>gapTimeout</code>. */
+    /** The journal read timeout, which is a quarter of the gap timeout. */
     private static final long READ_TIMEOUT_NS = 2_500 * MS_NS;
 
     private final NodeFixture fixture = new NodeFixture();
@@ -71,8 +71,6 @@ class JournalResponderTest
         assertEquals(List.of(3L, 4L, 5L, 6L, 7L, 8L, 9L, 10L, 11L, 12L, 13L, 14L, 15L, 16L, 17L, 18L), sent);
         responder.onCycle();
         assertEquals(List.of(), fixture.transport.takeSent());
-        assertEquals(16, fixture.count(CounterDescriptor.JOURNAL_MESSAGES_SENT));
-        assertEquals(0, fixture.count(CounterDescriptor.JOURNAL_READ_MISSES));
     }
 
     @Test
@@ -91,8 +89,7 @@ class JournalResponderTest
         cycles(3);
 
         assertEquals(List.of(4L), responses());
-        assertEquals(4, fixture.count(CounterDescriptor.JOURNAL_BATCHES_INVALID));
-        assertEquals(4, fixture.count(CounterDescriptor.JOURNAL_READ_MISSES));
+        assertEquals(4, fixture.count(CounterDescriptor.RECORDS_REJECTED));
     }
 
     @Test
@@ -163,10 +160,10 @@ class JournalResponderTest
         responder.onCycle();
         advance(READ_TIMEOUT_NS - 1);
         cycles(2);
-        assertEquals(0, fixture.count(CounterDescriptor.JOURNAL_READS_EXPIRED));
+        assertEquals(0, fixture.count(CounterDescriptor.REQUESTS_REJECTED));
         advance(1);
         cycles(2);
-        assertEquals(1, fixture.count(CounterDescriptor.JOURNAL_READS_EXPIRED));
+        assertEquals(1, fixture.count(CounterDescriptor.REQUESTS_REJECTED));
         assertEquals(1, syncs(), "the peer receives a new PullSync");
         assertEquals(Peer.NONE, peer.responseSlot());
 
@@ -176,11 +173,10 @@ class JournalResponderTest
         journal.supply(1, 5);
         cycles(2);
         assertEquals(List.of(), responses(), "the result belongs to the expired read");
-        assertEquals(0, fixture.count(CounterDescriptor.JOURNAL_READ_MISSES));
         journal.supply(1, 5);
         cycles(2);
         assertEquals(List.of(1L, 2L, 3L, 4L, 5L), responses());
-        assertEquals(1, fixture.count(CounterDescriptor.JOURNAL_READS_EXPIRED));
+        assertEquals(1, fixture.count(CounterDescriptor.REQUESTS_REJECTED));
         assertEquals(Peer.NONE, peer.responseSlot());
     }
 
@@ -218,7 +214,7 @@ class JournalResponderTest
         journal.supply(100, 2);
         cycles(2);
 
-        assertEquals(0, fixture.count(CounterDescriptor.JOURNAL_READS_EXPIRED));
+        assertEquals(0, fixture.count(CounterDescriptor.REQUESTS_REJECTED));
         assertEquals(52, responses().size());
     }
 
@@ -239,7 +235,7 @@ class JournalResponderTest
         fixture.transport.sendResult(0);
         advance(READ_TIMEOUT_NS - 1);
         responder.onCycle();
-        assertEquals(0, fixture.count(CounterDescriptor.JOURNAL_READS_EXPIRED));
+        assertEquals(0, fixture.count(CounterDescriptor.REQUESTS_REJECTED));
         journal.supply(1, 5);
         cycles(2);
         assertEquals(List.of(1L, 2L, 3L, 4L, 5L), responses());
@@ -256,7 +252,7 @@ class JournalResponderTest
         journal.tokens.poll();
         journal.supply(11, 2);
         responder.onCycle();
-        assertEquals(1, fixture.count(CounterDescriptor.JOURNAL_READS_EXPIRED));
+        assertEquals(1, fixture.count(CounterDescriptor.REQUESTS_REJECTED));
         cycles(2);
         assertEquals(List.of(11L, 12L), responses());
         assertEquals(Peer.NONE, overtaken.responseSlot());
@@ -272,10 +268,10 @@ class JournalResponderTest
         advance(READ_TIMEOUT_NS - 1);
         request(peer, 1, 6); // A further request inherits the deadline of the previous request.
         cycles(2);
-        assertEquals(0, fixture.count(CounterDescriptor.JOURNAL_READS_EXPIRED));
+        assertEquals(0, fixture.count(CounterDescriptor.REQUESTS_REJECTED));
         advance(1);
         cycles(3);
-        assertEquals(1, fixture.count(CounterDescriptor.JOURNAL_READS_EXPIRED));
+        assertEquals(1, fixture.count(CounterDescriptor.REQUESTS_REJECTED));
         assertEquals(Peer.NONE, peer.responseSlot());
     }
 
@@ -294,7 +290,7 @@ class JournalResponderTest
             journal.supply(1 + 5 * i, 5);
             responder.onCycle();
         }
-        assertEquals(0, fixture.count(CounterDescriptor.JOURNAL_READS_EXPIRED));
+        assertEquals(0, fixture.count(CounterDescriptor.REQUESTS_REJECTED));
     }
 
     /** An unresponsive journal must not delay every request, because requests may also cover messages in the log. */

@@ -5,6 +5,7 @@ import java.util.List;
 import io.hearsay.internal.core.agent.ComponentFixture;
 import io.hearsay.internal.core.agent.NodeComponents;
 import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.ProtocolParameters;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.log.LogCursor;
@@ -21,7 +22,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class LossDetectorTest
 {
     private static final long GRACE_NS = EngineOption.PROBE_INTERVAL.defaultValue();
-    private static final long TIMEOUT_NS = EngineOption.GAP_TIMEOUT.defaultValue();
+    private static final long TIMEOUT_NS = ProtocolParameters.GAP_TIMEOUT_NS;
 
     private final ComponentFixture fixture = new ComponentFixture(new Settings());
     private final NodeComponents node = fixture.node;

@@ -10,7 +10,6 @@ import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.junit.jupiter.api.Test;
 
-import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -25,14 +24,14 @@ class OriginLifecycleTest
 
     private final AgentFixture fixture = new AgentFixture(new Settings()
         .set(EngineOption.LOG_LENGTH, 64 * 1024)
-        .set(EngineOption.MAX_ORIGINS, 4)
-        .set(EngineOption.ORIGIN_LINGER, 10 * MS_NS));
+        .set(EngineOption.MAX_ORIGINS, 4));
     private final OriginTable origins = fixture.agent.state().store.origins();
 
     @Test
     void shouldKeepIdleBroadcastStreamUntilTableIsFull()
     {
         addIdleOrigin();
+        fixture.run(2 * OriginLifecycle.LINGER_NS);
         assertNotNull(origins.find(ORIGIN));
 
         fixture.receive(3, fixture.node.from(PEER, SYNC).status(20, 1, 1).status(21, 1, 1));
@@ -68,7 +67,7 @@ class OriginLifecycleTest
         fixture.run(20 * SECOND_NS);
 
         assertEquals(before + 3, fixture.count(CounterDescriptor.MESSAGES_BY_PUSH));
-        assertEquals(4, fixture.count(CounterDescriptor.BELOW_BASE));
+        assertEquals(4, fixture.count(CounterDescriptor.DUPLICATES_DROPPED));
         assertEquals(0, fixture.count(CounterDescriptor.GAPS_DECLARED));
     }
 
@@ -76,11 +75,11 @@ class OriginLifecycleTest
     void shouldEvictIdlePointToPointStream()
     {
         push(NodeFixture.NODE_ID, Origin.MAX_SEQUENCE + 1, 1);
-        fixture.run(SECOND_NS);
+        fixture.run(OriginLifecycle.LINGER_NS + SECOND_NS);
         assertNotNull(origins.findPointToPoint(PEER, NodeFixture.NODE_ID), "its message is still in the log");
 
         overwriteLog();
-
+        fixture.run(OriginLifecycle.LINGER_NS / 2);
         assertNull(origins.findPointToPoint(PEER, NodeFixture.NODE_ID));
     }
 

@@ -1,8 +1,12 @@
 package io.hearsay.internal.core.pull;
 
+import java.util.ArrayList;
+import java.util.List;
+
 import io.hearsay.internal.core.agent.ComponentFixture;
 import io.hearsay.internal.core.agent.NodeComponents;
 import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.ProtocolParameters;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.log.LogCursor;
@@ -13,9 +17,6 @@ import io.hearsay.internal.core.testing.AcceptingJournal;
 import io.hearsay.internal.core.wire.StatusFlyweight;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-
-import java.util.ArrayList;
-import java.util.List;
 
 import static io.hearsay.internal.core.testing.TimeUnits.HOUR_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.MINUTE_NS;
@@ -30,8 +31,7 @@ class StartPositionsTest
     private static final long BEFORE_NS = CycleClock.START_NS - HOUR_NS;
 
     private final List<Long> journaled = new ArrayList<>();
-    private final ComponentFixture fixture =
-        new ComponentFixture(new Settings().set(EngineOption.ORIGIN_TOMBSTONES, 16), new StartJournal());
+    private final ComponentFixture fixture = new ComponentFixture(new Settings(), new StartJournal());
     private final NodeComponents node = fixture.node;
     private final AckSender ackSender = fixture.newAckSender(Integer.MAX_VALUE);
     private final StartPositions positions = new StartPositions(node.env, node.store, node.peers, ackSender);
@@ -91,7 +91,7 @@ class StartPositionsTest
     void shouldNotRestartStreamWhoseTombstoneMayHaveBeenDiscarded()
     {
         fixture.advance(MINUTE_NS);
-        for (int id = 100; id <= 116; id++)
+        for (int id = 100; id <= 100 + ProtocolParameters.ORIGIN_TOMBSTONES; id++)
         {
             node.store.origins().addTombstone(id, 1, fixture.nowNs());
         }
@@ -105,7 +105,7 @@ class StartPositionsTest
     void shouldReportGapInsteadOfRestartingStreamWhoseTombstoneMayHaveBeenDiscarded()
     {
         fixture.advance(MINUTE_NS);
-        for (int id = 100; id <= 116; id++)
+        for (int id = 100; id <= 100 + ProtocolParameters.ORIGIN_TOMBSTONES; id++)
         {
             node.store.origins().addTombstone(id, 1, fixture.nowNs());
         }

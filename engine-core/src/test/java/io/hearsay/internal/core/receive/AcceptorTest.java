@@ -45,7 +45,7 @@ class AcceptorTest
         fixture.discover(ADDRESS);
         push(PEER, 2);
         push(9, 1); // A relayed first message may be an old one.
-        assertEquals(2, fixture.count(CounterDescriptor.REJECTED_NOT_STARTED));
+        assertEquals(2, fixture.count(CounterDescriptor.MESSAGES_REJECTED));
 
         push(PEER, 1);
         push(PEER, 2);

@@ -3,6 +3,7 @@ package io.hearsay.internal.core.reliability;
 import io.hearsay.internal.core.agent.ComponentFixture;
 import io.hearsay.internal.core.agent.NodeFixture;
 import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.ProtocolParameters;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.log.LogCursor;
 import io.hearsay.internal.core.log.MessageLog;
@@ -26,7 +27,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class AckSenderTest
 {
     private static final int SOCKET_BUFFER_LENGTH = 40_000;
-    private static final long INTERVAL_NS = EngineOption.ACK_DELAY.defaultValue();
+    private static final long INTERVAL_NS = ProtocolParameters.ACK_DELAY_NS;
 
     private final ComponentFixture fixture =
         new ComponentFixture(new Settings().set(EngineOption.LOG_LENGTH, 256 * 1024));

@@ -24,15 +24,15 @@ class AckWindowsTest
     @ValueSource(ints = {1, 2, 3, 4, 63})
     void shouldCloseWhenMoreThanHalfHaveAcknowledged(final int recipients)
     {
-        windows.open(0, 7, recipients, 100);
-        for (int acks = 1; acks <= recipients; acks++)
+        for (int acks = 0; acks <= recipients; acks++)
         {
-            windows.onAck(0);
-            assertEquals(2 * acks > recipients ? 0 : 1, windows.openCount());
+            windows.open(acks, 7, recipients, 100);
+            for (int i = 0; i < acks; i++)
+            {
+                windows.onAck(acks);
+            }
+            assertEquals(2 * acks > recipients ? 0 : 1, windows.onCycle(100));
         }
-
-        assertEquals(0, windows.onCycle(100));
-        assertEquals(1, counters.get(CounterDescriptor.PUSHES_ACKNOWLEDGED));
     }
 
     @Test
@@ -61,8 +61,8 @@ class AckWindowsTest
         windows.onAck(1);
         windows.onAck(2);
 
-        assertEquals(0, windows.openCount());
-        assertEquals(0, counters.get(CounterDescriptor.PUSHES_ACKNOWLEDGED));
+        assertEquals(0, windows.onCycle(200));
+        assertEquals(List.of(7), expired);
     }
 
     @Test

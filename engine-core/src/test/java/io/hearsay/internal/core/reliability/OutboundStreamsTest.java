@@ -4,6 +4,7 @@ import io.hearsay.internal.core.agent.ComponentFixture;
 import io.hearsay.internal.core.agent.NodeComponents;
 import io.hearsay.internal.core.agent.NodeFixture;
 import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.ProtocolParameters;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.log.RecordDescriptor;
@@ -84,7 +85,7 @@ class OutboundStreamsTest
         ack(member, 3, 0);
 
         assertOutcomes(0, 0);
-        assertEquals(1, fixture.count(CounterDescriptor.ACKS_UNSOLICITED));
+        assertEquals(1, fixture.count(CounterDescriptor.REJECTED_MISDIRECTED));
     }
 
     @Test
@@ -129,7 +130,7 @@ class OutboundStreamsTest
         final Peer member = fixture.addPeer(4);
         publish(5);
         ack(member, 5, 0);
-        run(EngineOption.ACK_TIMEOUT.defaultValue());
+        run(ProtocolParameters.ACK_TIMEOUT_NS);
         assertEquals(0, window.released(), "the member is slow but not silent");
 
         silent.path().onOutage(fixture.nowNs());
@@ -151,7 +152,7 @@ class OutboundStreamsTest
         final Peer member = fixture.addPeer(4);
         publish(1);
         silent.path().onOutage(fixture.nowNs());
-        run(EngineOption.ACK_TIMEOUT.defaultValue());
+        run(ProtocolParameters.ACK_TIMEOUT_NS);
         for (int sequence = 2; sequence <= 100; sequence++)
         {
             publish(1);
@@ -265,7 +266,7 @@ class OutboundStreamsTest
         final Peer member = fixture.addPeer(3);
         publish(1);
         ack(member, 1, 0);
-        assertEquals(1, fixture.count(CounterDescriptor.MESSAGES_BELOW_MIN_MEMBERS));
+        assertEquals(1, broadcast.lastUnconfirmed());
 
         final Peer other = fixture.addPeer(4);
         publish(1);

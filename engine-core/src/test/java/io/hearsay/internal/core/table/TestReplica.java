@@ -63,7 +63,7 @@ final class TestReplica implements TableMemory
         table = new TableReplica(tableLength, this, clock, errors::add);
         health = new TableHealth(table, COUNTERS, errors::add);
         writer = new TableWriter(table, health);
-        maintenance = new TableMaintenance(table, () -> id, livePeers::contains, COUNTERS);
+        maintenance = new TableMaintenance(table, () -> id, livePeers::contains);
     }
 
     long wallUs()

@@ -182,7 +182,6 @@ public final class AgentMemory
     {
         return new Settings()
             .set(EngineOption.LOG_LENGTH, logLength)
-            .set(EngineOption.MAX_ORIGINS, maxOrigins)
-            .set(EngineOption.ACK_WINDOWS, EngineOption.ACK_WINDOWS.min());
+            .set(EngineOption.MAX_ORIGINS, maxOrigins);
     }
 }

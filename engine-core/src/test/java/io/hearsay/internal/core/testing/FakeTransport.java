@@ -1,5 +1,11 @@
 package io.hearsay.internal.core.testing;
 
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
 import io.hearsay.internal.core.spi.PacketHandler;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.wire.PacketFlyweight;
@@ -9,14 +15,7 @@ import org.agrona.BufferUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
@@ -43,7 +42,8 @@ public final class FakeTransport implements PacketTransport
         public void assertValid(final long senderId)
         {
             final UnsafeBuffer buffer = new UnsafeBuffer(bytes);
-            assertNull(PacketValidator.checkHeader(buffer, 0, bytes.length), "The node sent an invalid packet header");
+            assertTrue(
+                PacketValidator.isHeaderValid(buffer, 0, bytes.length), "The node sent an invalid packet header");
             final int bodyLength = bytes.length - PacketFlyweight.BODY_OFFSET - PassThroughProtection.TAG_LENGTH -
                 PacketFlyweight.padding(buffer, 0);
             final int route =

@@ -2,7 +2,6 @@ package io.hearsay.internal.core.wire;
 
 import java.util.SplittableRandom;
 
-import io.hearsay.internal.core.counters.CounterDescriptor;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,7 +14,6 @@ import static io.hearsay.internal.core.wire.PacketFlyweight.PUSH_ACK;
 import static io.hearsay.internal.core.wire.PacketFlyweight.PUSH_MESSAGE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class PacketValidatorTest
@@ -30,12 +28,12 @@ class PacketValidatorTest
         for (byte type = PUSH_MESSAGE; type <= PULL_RESPONSE; type++)
         {
             putHeader(type, LENGTH);
-            assertNull(PacketValidator.checkHeader(buffer, 0, LENGTH));
+            assertTrue(PacketValidator.isHeaderValid(buffer, 0, LENGTH));
         }
         putHeader(PUSH_MESSAGE, 38);
-        assertNull(PacketValidator.checkHeader(buffer, 0, 38));
+        assertTrue(PacketValidator.isHeaderValid(buffer, 0, 38));
         putHeader(PUSH_MESSAGE, 8_192);
-        assertNull(PacketValidator.checkHeader(buffer, 0, 8_192));
+        assertTrue(PacketValidator.isHeaderValid(buffer, 0, 8_192));
     }
 
     @Test
@@ -44,11 +42,11 @@ class PacketValidatorTest
         for (final int length : new int[]{0, 1, 6, 37, 8_193})
         {
             putHeader(PUSH_MESSAGE, length);
-            assertEquals(CounterDescriptor.MALFORMED_LENGTH, PacketValidator.checkHeader(buffer, 0, length));
+            assertFalse(PacketValidator.isHeaderValid(buffer, 0, length));
         }
         putHeader(PUSH_MESSAGE, LENGTH);
-        assertEquals(CounterDescriptor.MALFORMED_LENGTH, PacketValidator.checkHeader(buffer, 0, LENGTH - 1));
-        assertEquals(CounterDescriptor.MALFORMED_LENGTH, PacketValidator.checkHeader(buffer, 0, LENGTH + 1));
+        assertFalse(PacketValidator.isHeaderValid(buffer, 0, LENGTH - 1));
+        assertFalse(PacketValidator.isHeaderValid(buffer, 0, LENGTH + 1));
     }
 
     @Test
@@ -56,11 +54,11 @@ class PacketValidatorTest
     {
         putHeader(PUSH_MESSAGE, LENGTH);
         buffer.putByte(PacketFlyweight.VERSION_OFFSET, (byte)2);
-        assertEquals(CounterDescriptor.MALFORMED_VERSION, PacketValidator.checkHeader(buffer, 0, LENGTH));
+        assertFalse(PacketValidator.isHeaderValid(buffer, 0, LENGTH));
         for (final int type : new int[]{0, 8, 255})
         {
             putHeader((byte)type, LENGTH);
-            assertEquals(CounterDescriptor.MALFORMED_TYPE, PacketValidator.checkHeader(buffer, 0, LENGTH));
+            assertFalse(PacketValidator.isHeaderValid(buffer, 0, LENGTH));
         }
     }
 
@@ -70,7 +68,7 @@ class PacketValidatorTest
         putHeader(PUSH_MESSAGE, LENGTH);
         buffer.putByte(PacketFlyweight.FLAGS_OFFSET, (byte)0xFF);
         buffer.putShort(PacketFlyweight.PADDING_OFFSET, (short)0xFFFF);
-        assertNull(PacketValidator.checkHeader(buffer, 0, LENGTH));
+        assertTrue(PacketValidator.isHeaderValid(buffer, 0, LENGTH));
     }
 
     @Test

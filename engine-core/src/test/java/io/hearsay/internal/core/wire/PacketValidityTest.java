@@ -53,7 +53,7 @@ class PacketValidityTest
 
         final byte type = (byte)(1 + random.nextInt(5));
         final boolean isValid = PacketValidator.isBodyValid(type, buffer, prefix, length);
-        PacketValidator.checkHeader(buffer, prefix, length);
+        PacketValidator.isHeaderValid(buffer, prefix, length);
         if (isValid && PacketFlyweight.hasBatches(type))
         {
             int at = prefix;

@@ -22,7 +22,6 @@ import static java.nio.ByteOrder.BIG_ENDIAN;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
@@ -63,7 +62,7 @@ class ProtocolExamplesTest
 
         PacketFlyweight.putHeader(packet, 0, PUSH_MESSAGE, A, 5, 1_700_000_000_000_000L);
         PacketFlyweight.putProtection(packet, 0, (byte)0, end, CLEAR_KEY_ID);
-        assertNull(PacketValidator.checkHeader(packet, 0, end));
+        assertTrue(PacketValidator.isHeaderValid(packet, 0, end));
         assertTrue(examples.contains(hex(0, end)), hex(0, end));
     }
 
@@ -158,7 +157,7 @@ class ProtocolExamplesTest
         PacketFlyweight.putHeader(packet, 0, PUSH_MESSAGE, A, 6, 1_700_000_000_000_000L);
         PacketFlyweight.padding(packet, 0, 6);
         PacketFlyweight.putProtection(packet, 0, (byte)0, end, CLEAR_KEY_ID);
-        assertNull(PacketValidator.checkHeader(packet, 0, end));
+        assertTrue(PacketValidator.isHeaderValid(packet, 0, end));
         assertEquals(6, PacketFlyweight.padding(packet, 0));
         assertTrue(examples.contains(hex(0, end)), hex(0, end));
     }

@@ -41,7 +41,7 @@ class WireFuzzer
         // The buffer ends with the datagram, so reading too far throws.
         final UnsafeBuffer buffer = new UnsafeBuffer(new byte[prefix + datagram.length]);
         buffer.putBytes(prefix, datagram);
-        final boolean isHeaderValid = PacketValidator.checkHeader(buffer, prefix, datagram.length) == null;
+        final boolean isHeaderValid = PacketValidator.isHeaderValid(buffer, prefix, datagram.length);
         assertEquals(ReferenceValidator.isHeaderValid(datagram), isHeaderValid, "the header");
         if (datagram.length < PacketFlyweight.BODY_OFFSET)
         {

@@ -9,7 +9,7 @@ import org.agrona.collections.Long2ObjectHashMap;
  * peer discovery.
  * <p>
  * A sender is evicted only when a replay of its packets would be rejected because of their old timestamps. The sender
- * must also have been idle for twice {@code maxClockSkew}. A new sender never displaces an existing sender.
+ * must also have been idle for twice the clock skew limit. A new sender never displaces an existing sender.
  * <p>
  * On JDK 17, a sender takes about 2.5 KiB of heap (1.2 KiB with AES-256-GCM), mostly for JCE ciphers. A busy sender
  * needs another 2 KiB for its {@link ReplayWindow}. At the default limit of 16,384 senders, the table takes up to 75

@@ -23,6 +23,7 @@ import java.util.Comparator;
 import java.util.Iterator;
 import java.util.concurrent.TimeUnit;
 
+import static io.hearsay.internal.core.config.ProtocolParameters.REPLAY_WINDOW;
 import static io.hearsay.internal.core.wire.PacketFlyweight.BODY_OFFSET;
 import static io.hearsay.internal.core.wire.PacketFlyweight.MAX_PACKET_LENGTH;
 
@@ -38,7 +39,6 @@ public final class Sessions implements AutoCloseable
     private static final long SWEEP_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final SuiteRing ring;
-    private final int replayWindow;
     private final int capacity;
     private final Long2ObjectHashMap<PeerSessions> peers = new Long2ObjectHashMap<>();
     private final CipherFactory ciphers = new CipherFactory(MAX_PACKET_LENGTH);
@@ -69,7 +69,6 @@ public final class Sessions implements AutoCloseable
     Sessions(final Settings settings, final SuiteRing ring)
     {
         this.ring = ring;
-        replayWindow = settings.getInt(EngineOption.REPLAY_WINDOW);
         capacity = SenderTable.capacity(settings.getInt(EngineOption.MAX_SENDERS), Runtime.getRuntime().maxMemory());
     }
 
@@ -256,7 +255,7 @@ public final class Sessions implements AutoCloseable
 
     private SessionKey newReceivingKey(final ClusterKey secret, final long peerId)
     {
-        return new SessionKey(secret, peerId, ciphers, new ReplayWindow(replayWindow));
+        return new SessionKey(secret, peerId, ciphers, new ReplayWindow(REPLAY_WINDOW));
     }
 
     /** The MACs cover a hash of the whole packet, because a node with the sender key can find colliding tags. */

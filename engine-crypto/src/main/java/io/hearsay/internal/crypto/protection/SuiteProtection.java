@@ -12,6 +12,8 @@ import io.hearsay.internal.crypto.keys.ClusterKey;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
+import static io.hearsay.internal.core.config.ProtocolParameters.MAX_CLOCK_SKEW_NS;
+import static io.hearsay.internal.core.config.ProtocolParameters.REPLAY_WINDOW;
 import static io.hearsay.internal.core.wire.PacketFlyweight.BODY_OFFSET;
 import static io.hearsay.internal.core.wire.PacketFlyweight.LABEL_LENGTH;
 import static io.hearsay.internal.core.wire.PacketFlyweight.MAX_PACKET_LENGTH;
@@ -27,6 +29,7 @@ import static io.hearsay.internal.core.wire.PacketFlyweight.MAX_PACKET_LENGTH;
 final class SuiteProtection implements Keyring
 {
     private static final long NS_PER_US = 1_000;
+    private static final long MAX_CLOCK_SKEW_US = MAX_CLOCK_SKEW_NS / NS_PER_US;
     private static final int NONCE_HIGH = 0;
 
     /**
@@ -41,7 +44,6 @@ final class SuiteProtection implements Keyring
     private final Sealer sealer;
     private final SenderTable senders;
     private final DerivationBudget derivations = new DerivationBudget();
-    private final long maxClockSkewUs;
 
     private long nowNs;
     private long nowUs;
@@ -63,13 +65,10 @@ final class SuiteProtection implements Keyring
     {
         this.hasReplayWindows = hasReplayWindows;
         this.ring = ring;
-        final int replayWindow = settings.getInt(EngineOption.REPLAY_WINDOW);
-        final long maxClockSkewNs = settings.get(EngineOption.MAX_CLOCK_SKEW);
-        maxClockSkewUs = maxClockSkewNs / NS_PER_US;
-        sealer = new Sealer(replayWindow);
+        sealer = new Sealer(REPLAY_WINDOW);
         final int maxSenders = hasReplayWindows ?
             SenderTable.capacity(settings.getInt(EngineOption.MAX_SENDERS), Runtime.getRuntime().maxMemory()) : 2;
-        senders = new SenderTable(maxSenders, replayWindow, maxClockSkewNs);
+        senders = new SenderTable(maxSenders, REPLAY_WINDOW, MAX_CLOCK_SKEW_NS);
     }
 
     @Override
@@ -158,8 +157,8 @@ final class SuiteProtection implements Keyring
             {
                 final long aheadMs = (PacketFlyweight.sentAtUs(packet, offset) - nowUs) / 1_000;
                 yield "the sender's clock is " + Math.abs(aheadMs) + " ms " + (aheadMs > 0 ? "ahead of" : "behind") +
-                    " the local clock, and the limit is " + maxClockSkewUs / 1_000 +
-                    " ms (hearsay.maxClockSkew). Synchronize both clocks with NTP.";
+                    " the local clock, and the limit is " + MAX_CLOCK_SKEW_US / 1_000 +
+                    " ms. Synchronize both clocks with NTP.";
             }
             case SENDERS_FULL -> "the sender table is full. Increase hearsay.maxSenders or the heap size.";
             default -> null;
@@ -315,15 +314,15 @@ final class SuiteProtection implements Keyring
     {
         final int result = sender.window.check(PacketFlyweight.packetNumber(packet, offset));
         final long sentAtUs = PacketFlyweight.sentAtUs(packet, offset);
-        final boolean needsFreshTimestamp = sentAtUs <= sender.firstSeenUs + maxClockSkewUs ||
-            sentAtUs > nowUs + (sender.isUnlisted() ? maxClockSkewUs : MAX_AHEAD_US);
+        final boolean needsFreshTimestamp = sentAtUs <= sender.firstSeenUs + MAX_CLOCK_SKEW_US ||
+            sentAtUs > nowUs + (sender.isUnlisted() ? MAX_CLOCK_SKEW_US : MAX_AHEAD_US);
         return result == 0 && needsFreshTimestamp && !isFresh(packet, offset) ? STALE : result;
     }
 
     private boolean isFresh(final MutableDirectBuffer packet, final int offset)
     {
         final long sentAtUs = PacketFlyweight.sentAtUs(packet, offset);
-        return sentAtUs >= nowUs - maxClockSkewUs && sentAtUs <= nowUs + maxClockSkewUs;
+        return sentAtUs >= nowUs - MAX_CLOCK_SKEW_US && sentAtUs <= nowUs + MAX_CLOCK_SKEW_US;
     }
 
     private void accept(

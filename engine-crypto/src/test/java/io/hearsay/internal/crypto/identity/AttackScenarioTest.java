@@ -86,7 +86,7 @@ class AttackScenarioTest
         }
 
         assertEquals(1, cluster.livePeers(1));
-        assertTrue(cluster.node(1).since(CounterDescriptor.REJECTED_CREDENTIALS) > 0);
+        assertTrue(cluster.node(1).since(CounterDescriptor.HANDSHAKES_REJECTED) > 0);
         cluster.node(M).client().offer("revoked");
         assertHonestNodesWork();
         assertEquals(List.of(), cluster.node(M).client().texts());
@@ -137,7 +137,7 @@ class AttackScenarioTest
         }
         cluster.nodes.run(40 * SECOND_NS);
 
-        assertEquals(records.size(), cluster.node(0).since(CounterDescriptor.MEMBER_RECORDS_REJECTED));
+        assertEquals(records.size(), cluster.node(0).since(CounterDescriptor.RECORDS_REJECTED));
         assertEquals(names, names(0));
     }
 
@@ -214,7 +214,6 @@ class AttackScenarioTest
         }
 
         assertTrue(cluster.node(0).since(CounterDescriptor.HANDSHAKES_REJECTED) >= 200);
-        assertEquals(0, cluster.node(0).since(CounterDescriptor.HANDSHAKES_COMPLETED));
         assertEquals(0, responses.size());
     }
 

@@ -78,7 +78,7 @@ class AlgorithmScenarioTest
             cluster.takeCaptured();
             cluster.run(100 * MS_NS);
 
-            assertEquals(10, node.counter(CounterDescriptor.REJECTED_ALGORITHM));
+            assertEquals(10, node.counter(CounterDescriptor.REJECTED_UNKNOWN_KEY));
             final List<ProtectedCluster.Capture> all = cluster.takeCaptured();
             assertTrue(all.stream().noneMatch((captured) -> captured.to().equals(ProtectedCluster.ATTACKER)));
             assertTrue(all.stream().allMatch((captured) -> captured.from().equals(ProtectedCluster.ATTACKER) ||

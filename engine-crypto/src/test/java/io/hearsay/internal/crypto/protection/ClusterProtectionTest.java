@@ -81,9 +81,9 @@ class ClusterProtectionTest
         try (ClusterKey key = TestPacket.key(0))
         {
             final ClusterProtection cluster =
-                new ClusterProtection().key(key).settings(new Settings().set(EngineOption.REPLAY_WINDOW, 100));
+                new ClusterProtection().key(key).settings(new Settings().set(EngineOption.LOG_LENGTH, 100_000));
             final String message = assertThrows(IllegalArgumentException.class, cluster::build).getMessage();
-            assertTrue(message.contains("hearsay.replayWindow=100"), message);
+            assertTrue(message.contains("hearsay.logLength=100000"), message);
         }
     }
 }

@@ -22,7 +22,7 @@ import static io.hearsay.internal.core.wire.PacketFlyweight.BODY_OFFSET;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Verifies that the engine and the reference implementation both reproduce the golden datagrams.
@@ -60,7 +60,7 @@ class GoldenDatagramTest
 
                 receiver.onCycle(0, sentAtUs);
                 final TestPacket received = TestPacket.from(hex(golden, "datagram"));
-                assertNull(PacketValidator.checkHeader(received.buffer, TestPacket.OFFSET, received.length));
+                assertTrue(PacketValidator.isHeaderValid(received.buffer, TestPacket.OFFSET, received.length));
                 assertEquals(body.length, received.openInPlace(receiver, true));
                 assertArrayEquals(body, received.bytes(BODY_OFFSET, body.length));
                 final boolean isValid =

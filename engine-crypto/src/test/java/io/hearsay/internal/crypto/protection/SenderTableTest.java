@@ -3,7 +3,7 @@ package io.hearsay.internal.crypto.protection;
 import java.lang.reflect.Proxy;
 import java.util.Set;
 
-import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.ProtocolParameters;
 import io.hearsay.internal.core.testing.MemoryFootprint;
 import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.crypto.cipher.PacketCipher;
@@ -76,7 +76,7 @@ class SenderTableTest
         final Sender[] senders = new Sender[count];
         for (int i = 0; i < count; i++)
         {
-            senders[i] = new Sender(i, (int)EngineOption.REPLAY_WINDOW.defaultValue(), 0);
+            senders[i] = new Sender(i, ProtocolParameters.REPLAY_WINDOW, 0);
             senders[i].cache(ring.sending(), 0, ring.sending().newOpener(i, 0));
             senders[i].cache(ring.sending(), 1, ring.sending().newOpener(i, 1));
             senders[i].window.accept(1);

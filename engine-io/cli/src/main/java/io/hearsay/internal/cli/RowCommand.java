@@ -35,11 +35,8 @@ final class RowCommand
         description = {
             "List the peers of an engine with their RTT and path MTU.",
             "live: whether the peer responds.",
-            "seen: time since the peer's last packet.",
             "rtt: recent minimum round-trip time.",
             "mtu: largest UDP payload that reaches the peer, in bytes.",
-            "new: new messages received from the peer.",
-            "late: number of times that an ACK from the peer was overdue.",
             "Use --json for all counters. This command also works after a crash."})
     static final class Peers implements Callable<Integer>
     {
@@ -63,10 +60,7 @@ final class RowCommand
                 "node). Each stream is numbered from 1.",
             "contiguous: sequence number up to which no message is missing.",
             "missing: messages that are being requested.",
-            "retained: messages in the log.",
             "lost: messages that no peer supplied.",
-            "repair: whether this node is requesting missing messages from peers.",
-            "seen: time since the last message or sync record for the origin.",
             "Use --json for all counters. This command also works after a crash."})
     static final class Origins implements Callable<Integer>
     {
@@ -85,9 +79,7 @@ final class RowCommand
         mixinStandardHelpOptions = true,
         description = {
             "List the clients that are attached to an engine.",
-            "in use: utilization of the publication ring and of the delivery ring.",
             "lag: bytes in the log that have not been delivered to the client.",
-            "dropped: best-effort messages dropped because the log was full.",
             "stalled: time for which the client has been blocking the log.",
             "Use --json for all counters. This command also works after a crash."})
     static final class Clients implements Callable<Integer>
@@ -104,11 +96,10 @@ final class RowCommand
 
     private static int show(final StatusView view, final CounterScope scope) throws IOException
     {
-        return view.show((status, isJson) -> lines(scope, status.rows(scope), System.currentTimeMillis(), isJson));
+        return view.show((status, isJson) -> lines(scope, status.rows(scope), isJson));
     }
 
-    static List<String> lines(
-        final CounterScope scope, final List<StatusRow> rows, final long nowMs, final boolean isJson)
+    static List<String> lines(final CounterScope scope, final List<StatusRow> rows, final boolean isJson)
     {
         if (isJson)
         {
@@ -117,8 +108,8 @@ final class RowCommand
 
         final ReportTable<StatusRow> table = switch (scope)
         {
-            case PEER -> peers(nowMs);
-            case ORIGIN -> origins(nowMs);
+            case PEER -> peers();
+            case ORIGIN -> origins();
             default -> clients();
         };
         final Comparator<StatusRow> order = scope == CounterScope.PEER ?
@@ -128,31 +119,25 @@ final class RowCommand
         return lines;
     }
 
-    private static ReportTable<StatusRow> peers(final long nowMs)
+    private static ReportTable<StatusRow> peers()
     {
         return new ReportTable<StatusRow>()
             .text("node", row -> row.key() == 0 ? "(unknown)" : Amounts.nodeId(row.key()))
             .text("address", StatusRow::label)
-            .text("live", yesOrNo(CounterDescriptor.PEER_LIVE))
-            .number("seen", ago(CounterDescriptor.PEER_LAST_SEEN, nowMs))
+            .text("live", row -> row.is(CounterDescriptor.PEER_LIVE) ? "yes" : "no")
             .number("rtt", row -> unlessZero(
                 TimeUnit.NANOSECONDS.toMicros(row.get(CounterDescriptor.PEER_RTT)), Amounts::time))
-            .number("mtu", row -> unlessZero(row.get(CounterDescriptor.PEER_PATH_MTU), Long::toString))
-            .number("new", counter(CounterDescriptor.PEER_MESSAGES_NEW))
-            .number("late", counter(CounterDescriptor.PEER_ACK_TIMEOUTS));
+            .number("mtu", row -> unlessZero(row.get(CounterDescriptor.PEER_PATH_MTU), Long::toString));
     }
 
-    private static ReportTable<StatusRow> origins(final long nowMs)
+    private static ReportTable<StatusRow> origins()
     {
         return new ReportTable<StatusRow>()
             .text("origin", row -> Amounts.nodeId(row.key()))
             .text("stream", row -> row.label().isEmpty() ? "remote" : row.label())
             .number("contiguous", counter(CounterDescriptor.ORIGIN_CONTIGUOUS))
             .number("missing", counter(CounterDescriptor.ORIGIN_MISSING))
-            .number("retained", counter(CounterDescriptor.ORIGIN_RETAINED))
-            .number("lost", counter(CounterDescriptor.ORIGIN_LOST))
-            .text("repair", yesOrNo(CounterDescriptor.ORIGIN_REPAIRING))
-            .number("seen", ago(CounterDescriptor.ORIGIN_LAST_SEEN, nowMs));
+            .number("lost", counter(CounterDescriptor.ORIGIN_LOST));
     }
 
     private static ReportTable<StatusRow> clients()
@@ -160,15 +145,8 @@ final class RowCommand
         return new ReportTable<StatusRow>()
             .number("id", StatusRow::key)
             .text("process", StatusRow::label)
-            .number("published", counter(CounterDescriptor.CLIENT_PUBLISHED))
-            .number("in use", row -> Amounts.percent(
-                row.get(CounterDescriptor.CLIENT_PUBLICATION_USED),
-                row.get(CounterDescriptor.CLIENT_PUBLICATION_LENGTH)))
             .number("delivered", counter(CounterDescriptor.CLIENT_DELIVERED))
-            .number("in use", row -> Amounts.percent(
-                row.get(CounterDescriptor.CLIENT_DELIVERY_USED), row.get(CounterDescriptor.CLIENT_DELIVERY_LENGTH)))
             .number("lag", counter(CounterDescriptor.CLIENT_LAG))
-            .number("dropped", counter(CounterDescriptor.CLIENT_DROPPED))
             .number("stalled", row -> unlessZero(
                 TimeUnit.NANOSECONDS.toMillis(row.get(CounterDescriptor.CLIENT_STALLED)), Amounts::duration));
     }
@@ -178,19 +156,9 @@ final class RowCommand
         return row -> row.get(descriptor);
     }
 
-    private static Function<StatusRow, String> yesOrNo(final CounterDescriptor descriptor)
-    {
-        return row -> row.is(descriptor) ? "yes" : "no";
-    }
-
     private static String unlessZero(final long value, final LongFunction<String> format)
     {
         return value == 0 ? "-" : format.apply(value);
-    }
-
-    private static Function<StatusRow, String> ago(final CounterDescriptor descriptor, final long nowMs)
-    {
-        return row -> row.is(descriptor) ? Amounts.duration(nowMs - row.get(descriptor)) : "never";
     }
 
     private static String json(final CounterScope scope, final StatusRow row)

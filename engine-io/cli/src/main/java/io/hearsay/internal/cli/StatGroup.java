@@ -38,9 +38,8 @@ enum StatGroup
         {
             case CERTIFICATE_EXPIRY, CERTIFICATE_INVALID, DIRECTORY_LOST, MEMBERS -> NODE;
             case DELIVERY_PROBLEMS, DELIVERY_GAPS, REQUEST_HANDLERS, MESSAGES_POINT_TO_POINT, MESSAGES_UNDELIVERABLE,
-                REJECTED_SIGNATURE, REJECTED_UNVERIFIED -> MESSAGES;
-            case RETRANSMITS -> PUSH;
-            case DISCOVERY_FAILURES, HANDSHAKES_COMPLETED, PEERS_CONTESTED, PROBES_SENT, REJECTED_PEERS_FULL -> PEERS;
+                REJECTED_SIGNATURE -> MESSAGES;
+            case DISCOVERY_FAILURES, PEERS_CONTESTED -> PEERS;
             default -> Arrays.stream(values())
                 .filter(group -> descriptor.id() >= group.from && descriptor.id() <= group.to)
                 .findFirst().orElseThrow();

@@ -90,9 +90,9 @@ class HearsayCommandTest
         assertTrue(out.toString().contains("--passphrase-file"));
         assertEquals(0, run("node", "--help-options"));
         assertTrue(out.toString().contains("hearsay.logLength=16m"));
-        assertFalse(out.toString().contains("hearsay.fanout"));
+        assertFalse(out.toString().contains("hearsay.maxClients"));
         assertEquals(0, run("node", "--help-diagnostic"));
-        assertTrue(out.toString().contains("hearsay.fanout=4"));
+        assertTrue(out.toString().contains("hearsay.maxClients=64"));
         assertTrue(out.toString().contains("hearsay.bind=0.0.0.0:7400"));
         assertEquals(0, run("keys", "--help"));
         assertEquals(0, run("keys", "id", "--help"));
@@ -277,7 +277,7 @@ class HearsayCommandTest
                     () -> run("origins", "--json", "--dir", engine.directory().toString()) == 0 &&
                     out.toString().contains(label),
                     "the " + label + " stream");
-                final String row = "(?s).*" + label + "\",\"base\":0,\"contiguous\":\\d,\"highest\":\\d,.*";
+                final String row = "(?s).*" + label + "\",\"contiguous\":\\d,.*";
                 assertTrue(out.toString().matches(row), out.toString());
             });
         }

@@ -61,7 +61,7 @@ class StatusReportsTest
     void shouldShowCountersInGroupsAndTheirRates()
     {
         values.put(CounterDescriptor.PACKETS_SENT, 1_000L);
-        values.put(CounterDescriptor.RETRANSMITS, 3L);
+        values.put(CounterDescriptor.PUSHES_SENT, 3L);
         values.put(CounterDescriptor.CLIENTS, 2L);
         final StatReport before = stat(NOW_MS, null);
         values.put(CounterDescriptor.PACKETS_SENT, 1_234_567L);
@@ -78,7 +78,7 @@ class StatusReportsTest
               bytes-sent                     199,999,999,998 bytes      99,999,999,999/s
 
             push
-              retransmits                                  3 datagrams               0/s
+              pushes-sent                                  3 datagrams               0/s
             """,
             text(stat(NOW_MS + 2_000, before).text(ALL)));
         values.remove(CounterDescriptor.BYTES_SENT);
@@ -93,10 +93,10 @@ class StatusReportsTest
             """
 
             datagrams dropped
-              reflected                                    0 datagrams
-                Datagrams dropped because this node sent them.
+              rejected-replayed                            0 datagrams
+                Datagrams dropped as duplicates or replays.
             """,
-            text(stat(NOW_MS, null).text(new StatReport.Selection(List.of("reflect"), false, false))));
+            text(stat(NOW_MS, null).text(new StatReport.Selection(List.of("replay"), false, false))));
         assertEquals(List.of("", "No counters changed."),
             stat(NOW_MS, stat(NOW_MS, null)).text(new StatReport.Selection(List.of(), true, true)));
         values.clear();
@@ -118,10 +118,10 @@ class StatusReportsTest
     void shouldPrintCountersAsJson()
     {
         final StatReport before = stat(NOW_MS, null);
-        values.put(CounterDescriptor.ACKS_SENT, 5L);
+        values.put(CounterDescriptor.PUSHES_SENT, 5L);
 
         assertEquals(
-            List.of("{\"ms\":1700000000500,\"counter\":\"acks-sent\",\"value\":5,\"unit\":\"datagrams\"," +
+            List.of("{\"ms\":1700000000500,\"counter\":\"pushes-sent\",\"value\":5,\"unit\":\"datagrams\"," +
                 "\"kind\":\"total\",\"perSecond\":10.0}"),
             stat(NOW_MS + 500, before).json(new StatReport.Selection(List.of(), false, true)));
         assertEquals(
@@ -199,7 +199,7 @@ class StatusReportsTest
     @Test
     void shouldRejectUnknownCounterName()
     {
-        final StatReport.Selection unknown = new StatReport.Selection(List.of("acks", "fish"), false, false);
+        final StatReport.Selection unknown = new StatReport.Selection(List.of("pushes", "fish"), false, false);
         assertTrue(assertThrows(IllegalArgumentException.class, unknown::validate).getMessage().contains("'fish'"));
     }
 
@@ -232,22 +232,21 @@ class StatusReportsTest
     {
         final List<StatusRow> rows = List.of(
             row(0xAB, "255.255.255.254:65535",
-                CounterDescriptor.PEER_LIVE, 1, CounterDescriptor.PEER_LAST_SEEN, NOW_MS - 1_260,
-                CounterDescriptor.PEER_RTT, 412_900, CounterDescriptor.PEER_MESSAGES_NEW, 123_456,
-                CounterDescriptor.PEER_ACK_TIMEOUTS, 7, CounterDescriptor.PEER_PATH_MTU, 1_372),
+                CounterDescriptor.PEER_LIVE, 1, CounterDescriptor.PEER_RTT, 412_900,
+                CounterDescriptor.PEER_PATH_MTU, 1_372),
             row(0, "10.0.0.2:7400", CounterDescriptor.PEER_LIVE, 0));
 
         assertEquals(
             """
 
-            node              address                live   seen     rtt   mtu     new  late
-            (unknown)         10.0.0.2:7400          no    never       -     -       0     0
-            00000000000000ab  255.255.255.254:65535  yes   1.2 s  412 us  1372  123456     7
+            node              address                live     rtt   mtu
+            (unknown)         10.0.0.2:7400          no         -     -
+            00000000000000ab  255.255.255.254:65535  yes   412 us  1372
             """,
-            text(RowCommand.lines(CounterScope.PEER, rows, NOW_MS, false)));
+            text(RowCommand.lines(CounterScope.PEER, rows, false)));
         assertEquals(
             "{\"peer\":\"0000000000000000\",\"label\":\"10.0.0.2:7400\",\"live\":false}",
-            RowCommand.lines(CounterScope.PEER, rows, NOW_MS, true).get(1));
+            RowCommand.lines(CounterScope.PEER, rows, true).get(1));
     }
 
     @Test
@@ -255,18 +254,17 @@ class StatusReportsTest
     {
         final List<StatusRow> rows = List.of(
             row(-1, "", CounterDescriptor.ORIGIN_CONTIGUOUS, 123_456_789_012L, CounterDescriptor.ORIGIN_MISSING, 9_999,
-                CounterDescriptor.ORIGIN_RETAINED, 10_000, CounterDescriptor.ORIGIN_LOST, 999_999,
-                CounterDescriptor.ORIGIN_REPAIRING, 1, CounterDescriptor.ORIGIN_LAST_SEEN, NOW_MS - 90_000_000),
-            row(0xCD, "local", CounterDescriptor.ORIGIN_LAST_SEEN, NOW_MS));
+                CounterDescriptor.ORIGIN_LOST, 999_999),
+            row(0xCD, "local", CounterDescriptor.ORIGIN_CONTIGUOUS, 0));
 
         assertEquals(
             """
 
-            origin            stream    contiguous  missing  retained    lost  repair   seen
-            00000000000000cd  local              0        0         0       0  no      0.0 s
-            ffffffffffffffff  remote  123456789012     9999     10000  999999  yes      25 h
+            origin            stream    contiguous  missing    lost
+            00000000000000cd  local              0        0       0
+            ffffffffffffffff  remote  123456789012     9999  999999
             """,
-            text(RowCommand.lines(CounterScope.ORIGIN, rows, NOW_MS, false)));
+            text(RowCommand.lines(CounterScope.ORIGIN, rows, false)));
     }
 
     @Test
@@ -274,20 +272,18 @@ class StatusReportsTest
     {
         final List<StatusRow> rows = List.of(row(
             12, "pid 4194304",
-            CounterDescriptor.CLIENT_PUBLISHED, 50_200, CounterDescriptor.CLIENT_PUBLICATION_USED, 512,
-            CounterDescriptor.CLIENT_PUBLICATION_LENGTH, 1_024, CounterDescriptor.CLIENT_DELIVERED, 1_500_000_000,
-            CounterDescriptor.CLIENT_DELIVERY_USED, 4_096, CounterDescriptor.CLIENT_DELIVERY_LENGTH, 4_096,
+            CounterDescriptor.CLIENT_DELIVERED, 1_500_000_000,
             CounterDescriptor.CLIENT_LAG, 16_000_000, CounterDescriptor.CLIENT_STALLED, 2_500_000_000L));
 
         assertEquals(
             """
 
-            id  process      published  in use   delivered  in use       lag  dropped  stalled
-            12  pid 4194304      50200     50%  1500000000    100%  16000000        0    2.5 s
+            id  process       delivered       lag  stalled
+            12  pid 4194304  1500000000  16000000    2.5 s
             """,
-            String.join("\n", RowCommand.lines(CounterScope.CLIENT, rows, NOW_MS, false)) + "\n");
-        assertTrue(RowCommand.lines(CounterScope.CLIENT, rows, NOW_MS, true).get(0)
-            .startsWith("{\"client\":12,\"label\":\"pid 4194304\",\"published\":50200,"));
+            String.join("\n", RowCommand.lines(CounterScope.CLIENT, rows, false)) + "\n");
+        assertTrue(RowCommand.lines(CounterScope.CLIENT, rows, true).get(0)
+            .startsWith("{\"client\":12,\"label\":\"pid 4194304\",\"delivered\":1500000000,"));
     }
 
     private static LatencySnapshot snapshot(final long... valuesUs)

@@ -31,18 +31,13 @@ class LossRecoveryAllocationTest
     private static final long CYCLE_NS = 50_000;
     private static final List<CounterDescriptor> COVERED_COUNTERS = List.of(
         CounterDescriptor.MESSAGES_BY_PULL,
-        CounterDescriptor.PUSHES_RELAYED,
-        CounterDescriptor.PUSHES_ACKNOWLEDGED,
         CounterDescriptor.PUSHES_WITHOUT_MAJORITY,
         CounterDescriptor.MESSAGES_CONFIRMED,
         CounterDescriptor.TRIGGERED_SYNCS_SENT,
         CounterDescriptor.PERIODIC_SYNCS_SENT,
-        CounterDescriptor.REQUESTS_SENT,
-        CounterDescriptor.RESPONSES_SENT,
         CounterDescriptor.REJECTED_NOT_AUTHENTIC,
         CounterDescriptor.REJECTED_REPLAYED,
         CounterDescriptor.REJECTED_LOG_FULL,
-        CounterDescriptor.RETRANSMITS,
         CounterDescriptor.DELIVERY_BACK_PRESSURED,
         CounterDescriptor.PUBLISH_BACK_PRESSURED);
 

@@ -262,7 +262,7 @@ class ClientTerminationScenarioTest
             cluster.run(10 * MS_NS);
 
             assertClosed(node, dead, tail < 0 ? ClientPort.CLOSED_TIMED_OUT : ClientPort.CLOSED_CORRUPT);
-            assertEquals(tail < 0 ? 0 : 1, node.counter(CounterDescriptor.CLIENTS_CORRUPT), "Tail " + tail);
+            assertEquals(tail < 0 ? 0 : 1, node.counter(CounterDescriptor.CLIENTS_REJECTED), "Tail " + tail);
         }
     }
 
@@ -305,7 +305,7 @@ class ClientTerminationScenarioTest
 
         assertEquals(1, hostile.closedCount());
         assertEquals(ClientPort.CLOSED_CORRUPT, hostile.closedReason());
-        assertEquals(1, node.counter(CounterDescriptor.CLIENTS_CORRUPT));
+        assertEquals(1, node.counter(CounterDescriptor.CLIENTS_REJECTED));
         assertEquals(1, node.errors().size());
     }
 

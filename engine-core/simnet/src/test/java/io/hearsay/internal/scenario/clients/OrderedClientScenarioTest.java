@@ -16,6 +16,7 @@ import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.junit.jupiter.api.Test;
 
+import static io.hearsay.internal.core.config.ProtocolParameters.GAP_TIMEOUT_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -39,7 +40,7 @@ class OrderedClientScenarioTest
         final ScriptedPeer peer = ScriptedPeers.addPublisher(cluster, "10.9.0.1:1", 77);
         ScriptedPeers.storeMemberEntry(peer, node);
         ScriptedPeers.publish(cluster, peer, node, 5, 1, 10);
-        assertEquals(1, node.counter(CounterDescriptor.REJECTED_NOT_STARTED));
+        assertEquals(1, node.counter(CounterDescriptor.MESSAGES_REJECTED));
 
         peer.send(
             node.address(), peer.packet(PacketFlyweight.PULL_SYNC).status(peer.nodeId(), 1, 5, 3, 60 * SECOND_NS, 0));
@@ -50,19 +51,19 @@ class OrderedClientScenarioTest
 
         assertEquals(List.of(4L, 5L), sequences(subscriber));
         assertEquals(List.of(), subscriber.gaps());
-        assertEquals(1, node.counter(CounterDescriptor.BELOW_BASE));
+        assertEquals(1, node.counter(CounterDescriptor.DUPLICATES_DROPPED));
     }
 
     @Test
     void shouldDeliverDeclaredGapsInOrder()
     {
-        final SimulatedCluster cluster = startSingleNode(3).set(EngineOption.GAP_TIMEOUT, 2 * SECOND_NS);
+        final SimulatedCluster cluster = startSingleNode(3);
         final SimulatedNode node = cluster.add();
         final SimulatedClient subscriber = node.attach(new SimulatedClient());
         final ScriptedPeer peer = ScriptedPeers.addPublisher(cluster, "10.9.0.1:1", 77);
         ScriptedPeers.publish(cluster, peer, node, 1, 2, 10);
         ScriptedPeers.publish(cluster, peer, node, 5, 1, 10);
-        cluster.run(1_500 * MS_NS);
+        cluster.run(GAP_TIMEOUT_NS - 500 * MS_NS);
         assertEquals(List.of(1L, 2L), sequences(subscriber));
 
         cluster.run(SECOND_NS);
@@ -76,14 +77,14 @@ class OrderedClientScenarioTest
     @Test
     void shouldReportLossBeforeFirstReceivedMessage()
     {
-        final SimulatedCluster cluster = startSingleNode(9).set(EngineOption.GAP_TIMEOUT, SECOND_NS / 2);
+        final SimulatedCluster cluster = startSingleNode(9);
         final SimulatedNode node = cluster.add();
         final SimulatedClient subscriber = node.attach(new SimulatedClient());
         final ScriptedPeer peer = ScriptedPeers.addPublisher(cluster, "10.9.0.1:1", 77);
         peer.advertise(node.address(), peer.nodeId(), 1, 2);
         cluster.run(ScriptedPeers.ARRIVAL_NS);
         ScriptedPeers.publish(cluster, peer, node, 3, 1, 10);
-        cluster.run(600 * MS_NS);
+        cluster.run(GAP_TIMEOUT_NS + 100 * MS_NS);
         assertGap(subscriber, 1, 2, DeliveryDescriptor.GAP_CAUSE_LOST);
         assertEquals(List.of(3L), sequences(subscriber));
     }

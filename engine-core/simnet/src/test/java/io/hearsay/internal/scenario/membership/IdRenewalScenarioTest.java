@@ -105,7 +105,7 @@ class IdRenewalScenarioTest
         assertEquals(
             3, victim.counter(CounterDescriptor.IDS_RENEWED),
             "The ID should be renewed immediately and then every 10 s");
-        assertTrue(victim.counter(CounterDescriptor.ID_CONFLICTS) > seconds * 900);
+        assertTrue(victim.counter(CounterDescriptor.REJECTED_MISDIRECTED) > seconds * 900);
         assertContinuesWithNewId(cluster, victim);
     }
 

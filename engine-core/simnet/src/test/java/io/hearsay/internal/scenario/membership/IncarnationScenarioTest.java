@@ -67,7 +67,7 @@ class IncarnationScenarioTest
         }
         cluster.run(12 * SECOND_NS);
         assertEquals(0, cluster.sum(CounterDescriptor.DELIVERY_TIMEOUTS));
-        final long retransmits = cluster.sum(CounterDescriptor.RETRANSMITS);
+        final long retransmits = cluster.sent(PacketFlyweight.PULL_RESPONSE);
         assertTrue(retransmits < MESSAGES / 4, "Too many retransmissions after the restart: " + retransmits);
         for (final SimulatedNode node : cluster.nodes())
         {
@@ -117,7 +117,6 @@ class IncarnationScenarioTest
         assertEquals(List.of(), listener.client().gaps());
         assertEquals(1, listener.counter(CounterDescriptor.PEERS_LIVE));
         assertEquals(MESSAGES, listener.messages(CounterDescriptor.MESSAGES_CONFIRMED));
-        assertEquals(0, listener.counter(CounterDescriptor.ACKS_MISDIRECTED));
         final WireTap tap = WireTap.on(cluster);
         assertTrue(listener.client().offer("to the living"));
         cluster.runUntil(cluster::isComplete, MS_NS);
@@ -154,14 +153,13 @@ class IncarnationScenarioTest
         cluster.run(SECOND_NS);
 
         assertTrue(misaddressedByType[PacketFlyweight.PUSH_ACK] > 0, "No ACK for the previous incarnation arrived");
+        final long reflectedProbes = 1;
         assertEquals(
-            misaddressedByType[PacketFlyweight.PUSH_ACK], restarted.counter(CounterDescriptor.ACKS_MISDIRECTED));
-        assertEquals(
-            misaddressedByType[PacketFlyweight.PULL_REQUEST],
-            restarted.counter(CounterDescriptor.REQUESTS_MISDIRECTED));
+            misaddressedByType[PacketFlyweight.PUSH_ACK] + misaddressedByType[PacketFlyweight.PULL_REQUEST] +
+            reflectedProbes,
+            restarted.counter(CounterDescriptor.REJECTED_MISDIRECTED));
         assertEquals(MESSAGES, cluster.ledger().receivedCount(cluster.node(0).client(), restarted.nodeId()));
         assertEquals(MESSAGES, restarted.messages(CounterDescriptor.MESSAGES_CONFIRMED));
-        assertEquals(0, restarted.counter(CounterDescriptor.ACKS_UNSOLICITED));
         assertSuffix(restarted.client(), cluster.node(0));
         cluster.assertNoErrors();
     }

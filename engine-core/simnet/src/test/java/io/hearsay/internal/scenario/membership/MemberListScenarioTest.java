@@ -124,14 +124,14 @@ class MemberListScenarioTest
     void shouldLogOptionsThatDifferBetweenMembers()
     {
         final SimulatedCluster cluster = newCluster(7).start(2);
-        cluster.set(EngineOption.ACK_DELAY, 0).start(1);
+        cluster.set(EngineOption.PEER_TIMEOUT, 3 * SECOND_NS).start(1);
         cluster.run(SECOND_NS);
 
         for (int i = 0; i < 2; i++)
         {
             assertEquals(
                 List.of(
-                    "Member node-2 at 10.0.0.2:7400 uses hearsay.ackDelay=0ns (local value 500us). Configure the " +
+                    "Member node-2 at 10.0.0.2:7400 uses hearsay.peerTimeout=3s (local value 5s). Configure the " +
                     "same values on all nodes."),
                 cluster.node(i).errors().stream().map(Throwable::getMessage).toList());
         }

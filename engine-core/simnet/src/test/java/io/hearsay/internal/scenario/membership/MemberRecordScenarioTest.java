@@ -10,6 +10,7 @@ import io.hearsay.internal.core.ids.SecretHash;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.core.testing.TestMembers;
+import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.SimulatedNetwork;
 import io.hearsay.internal.simnet.cluster.SimulatedClient;
@@ -41,7 +42,7 @@ class MemberRecordScenarioTest
         final TableClient client = new TableClient(cluster, 0);
         IntStream.range(0, 1_000).forEach((i) -> client.put("key " + i, ""));
         cluster.run(SECOND_NS);
-        assertTrue(cluster.node(0).counter(CounterDescriptor.TABLE_ENTRIES_REJECTED) > 0);
+        assertTrue(cluster.node(0).counter(CounterDescriptor.RECORDS_REJECTED) > 0);
 
         joinThroughSeed(2);
 
@@ -79,7 +80,7 @@ class MemberRecordScenarioTest
         cluster.run(10 * SECOND_NS);
 
         assertTrue(client.isConfirmed());
-        assertTrue(cluster.node(0).since(CounterDescriptor.PROBES_SENT) >= 9, "The address must still be probed");
+        assertTrue(cluster.node(0).probesSent() >= 9, "The address must still be probed");
     }
 
     @Test
@@ -101,8 +102,8 @@ class MemberRecordScenarioTest
         cluster.run(10 * SECOND_NS);
 
         assertEquals(1_024 + 2, victim.agent().members().entries().size());
-        assertTrue(victim.since(CounterDescriptor.PROBES_SENT) < 150, "Too many probes were sent");
-        assertEquals(0, cluster.since(CounterDescriptor.REQUESTS_SENT));
+        assertTrue(victim.probesSent() < 150, "Too many probes were sent");
+        assertEquals(0, cluster.sent(PacketFlyweight.PULL_REQUEST));
         joinThroughSeed(1);
     }
 
@@ -145,7 +146,7 @@ class MemberRecordScenarioTest
         cluster.run(3 * SECOND_NS);
 
         cluster.nodes().forEach((node) -> assertEquals(List.of("node-0", "node-1", "node-2"), names(node)));
-        assertTrue(victim.counter(CounterDescriptor.MEMBER_RECORDS_REJECTED) > 0);
+        assertTrue(victim.counter(CounterDescriptor.RECORDS_REJECTED) > 0);
     }
 
     @Test
@@ -161,7 +162,7 @@ class MemberRecordScenarioTest
 
         cluster.run(10 * SECOND_NS);
 
-        assertTrue(cluster.node(0).since(CounterDescriptor.PROBES_SENT) >= 9, "The address must still be probed");
+        assertTrue(cluster.node(0).probesSent() >= 9, "The address must still be probed");
     }
 
     @Test

@@ -158,7 +158,7 @@ class PeerChurnScenarioTest
         final SimulatedCluster cluster = new SimulatedCluster(14)
             .link(SimulatedLink.LAN.withDelay(2 * MS_NS, 2 * MS_NS)).start(4);
         cluster.run(SECOND_NS);
-        final long before = cluster.node(0).counter(CounterDescriptor.RTT);
+        final long before = cluster.node(0).agent().state().rtt.rttNs();
         // Pause twice to check that the limit on RTT samples still applies after the first pause.
         for (int i = 0; i < 2; i++)
         {
@@ -167,7 +167,7 @@ class PeerChurnScenarioTest
         }
 
         assertEquals(3, cluster.node(0).counter(CounterDescriptor.PEERS_LIVE));
-        final long after = cluster.node(0).counter(CounterDescriptor.RTT);
+        final long after = cluster.node(0).agent().state().rtt.rttNs();
         assertTrue(after < 2 * before, after + " ns, and " + before + " before");
     }
 
@@ -197,6 +197,7 @@ class PeerChurnScenarioTest
         cluster.crash(1);
         final SimulatedNode restarted = cluster.restart(1);
         cluster.run(100 * MS_NS);
+        cluster.mark();
 
         cluster.network().inject(restarted.address(), cluster.node(0).address(), delayedPacket);
         cluster.run(MS_NS);
@@ -206,7 +207,7 @@ class PeerChurnScenarioTest
         assertEquals(1, restarted.client().messages().stream()
             .filter((message) -> message.origin() == cluster.node(0).nodeId()).count());
         assertEquals(2, cluster.node(0).counter(CounterDescriptor.PEERS_LIVE));
-        assertEquals(0, cluster.node(0).counter(CounterDescriptor.ACKS_UNSOLICITED));
+        assertEquals(0, cluster.node(0).since(CounterDescriptor.REJECTED_MISDIRECTED));
         assertEquals(0, cluster.sum(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
         cluster.runUntil(cluster::isComplete, SECOND_NS);
     }

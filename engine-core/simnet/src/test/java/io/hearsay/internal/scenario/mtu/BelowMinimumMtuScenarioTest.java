@@ -1,6 +1,6 @@
 package io.hearsay.internal.scenario.mtu;
 
-import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.ProtocolParameters;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.scenario.support.Traffic;
@@ -29,7 +29,7 @@ class BelowMinimumMtuScenarioTest
     private static final long INTERVAL_NS = 50 * MS_NS;
 
     /** A message that goes missing while the gap timeout is running is covered by the next timeout. */
-    private static final long MAX_GAP_DELAY_NS = 2 * EngineOption.GAP_TIMEOUT.defaultValue() + SECOND_NS;
+    private static final long MAX_GAP_DELAY_NS = 2 * ProtocolParameters.GAP_TIMEOUT_NS + SECOND_NS;
 
     private final SimulatedCluster cluster = new SimulatedCluster(18).link(LINK).start(HEALTHY + 1);
     private final SimulatedNode lowMtuNode = cluster.node(HEALTHY);

@@ -14,7 +14,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Tests path MTU discovery on paths that silently drop datagrams smaller than the interface MTU, as overlays and
@@ -110,7 +109,6 @@ class PathMtuDiscoveryScenarioTest
             "The peer at 10.0.0.3:7400 cannot receive messages longer than 974 bytes because the network path drops " +
             "1200-byte IP packets. Increase the path MTU to at least 1200 bytes.",
             node.errors().get(0).getMessage());
-        assertTrue(node.counter(CounterDescriptor.SEND_TOO_LONG) > 0);
     }
 
     private static SimulatedCluster start(final int nodes)

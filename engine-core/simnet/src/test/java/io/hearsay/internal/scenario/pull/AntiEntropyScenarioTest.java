@@ -82,8 +82,7 @@ class AntiEntropyScenarioTest
     @Test
     void shouldReportGapsAndResumeAfterLongPartition()
     {
-        final SimulatedCluster cluster = new SimulatedCluster(3).set(EngineOption.GAP_TIMEOUT, 2 * SECOND_NS)
-            .set(EngineOption.LOG_LENGTH, 65_536).start(3);
+        final SimulatedCluster cluster = new SimulatedCluster(3).set(EngineOption.LOG_LENGTH, 65_536).start(3);
         cluster.run(300 * MS_NS);
         cluster.node(0).client().offer("before");
         cluster.runUntil(cluster::isComplete, SECOND_NS);

@@ -19,6 +19,7 @@ import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.junit.jupiter.api.Test;
 
+import static io.hearsay.internal.core.config.ProtocolParameters.GAP_TIMEOUT_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -193,16 +194,16 @@ class GapDeclarationScenarioTest
         assertEquals(List.of(2L), received);
         assertEquals(1, gaps.size(), gaps.toString());
         assertGap(gaps.get(0), origin, 3, 5 + FAILURE_UPDATES);
-        final long requests = cluster.sum(CounterDescriptor.REQUESTS_SENT);
+        final long requests = cluster.sent(PacketFlyweight.PULL_REQUEST);
         cluster.run(3 * SECOND_NS);
-        assertEquals(requests, cluster.sum(CounterDescriptor.REQUESTS_SENT));
+        assertEquals(requests, cluster.sent(PacketFlyweight.PULL_REQUEST));
         cluster.assertNoErrors();
     }
 
     @Test
     void shouldDeclareGapAfterTimeoutDespiteAdvertisements()
     {
-        final SimulatedCluster cluster = new SimulatedCluster(3).set(EngineOption.GAP_TIMEOUT, 2 * SECOND_NS).start(3);
+        final SimulatedCluster cluster = new SimulatedCluster(3).start(3);
         cluster.run(300 * MS_NS);
         for (int i = 0; i < 5; i++)
         {
@@ -217,7 +218,7 @@ class GapDeclarationScenarioTest
             (WireTap.type(packet) != PacketFlyweight.PULL_SYNC || from.startsWith("10.8")));
         advertiseFromFakeOrigin(cluster, 1, 2, 1, 5);
         final long missingNs = cluster.network().nowNs();
-        for (int i = 0; i < 30; i++)
+        for (int i = 0; i < 110; i++)
         {
             cluster.run(100 * MS_NS);
             advertiseFromFakeOrigin(cluster, 1, 100 + i, 1, 5);
@@ -228,7 +229,7 @@ class GapDeclarationScenarioTest
         assertGap(gaps.get(0), FAKE_ORIGIN, 1, 4);
         final long afterNs = gaps.get(0).atNs() - missingNs;
         assertTrue(
-            afterNs >= 2 * SECOND_NS - 200 * MS_NS && afterNs <= 2 * SECOND_NS + 50 * MS_NS,
+            afterNs >= GAP_TIMEOUT_NS - 200 * MS_NS && afterNs <= GAP_TIMEOUT_NS + 50 * MS_NS,
             "Elapsed time: " + afterNs);
     }
 
@@ -255,11 +256,11 @@ class GapDeclarationScenarioTest
     @Test
     void shouldNotDeclareGapForRangeAdvertisedAboveHighestReceived()
     {
-        final SimulatedCluster cluster = new SimulatedCluster(5).set(EngineOption.GAP_TIMEOUT, SECOND_NS).start(3);
+        final SimulatedCluster cluster = new SimulatedCluster(5).start(3);
         cluster.run(300 * MS_NS);
         cluster.node(0).client().offer("true");
         cluster.runUntil(cluster::isComplete, SECOND_NS);
-        for (int i = 0; i < 20; i++)
+        for (int i = 0; i < 200; i++)
         {
             ScriptedPeers.spoof(cluster, cluster.node(2).address(), cluster.node(2).nodeId(), 1_000_000 + i)
                 .advertise(cluster.node(1).address(), cluster.node(0).nodeId(), 1, 1_000_000);
@@ -268,7 +269,7 @@ class GapDeclarationScenarioTest
         cluster.node(0).client().offer("true as well");
 
         cluster.runUntil(cluster::isComplete, SECOND_NS);
-        cluster.run(5 * SECOND_NS);
+        cluster.run(2 * GAP_TIMEOUT_NS);
 
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
     }

@@ -13,6 +13,7 @@ import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.junit.jupiter.api.Test;
 
+import static io.hearsay.internal.core.config.ProtocolParameters.GAP_TIMEOUT_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -28,7 +29,7 @@ class OriginEvictionScenarioTest
     private static final long FAKE_ORIGIN = 0x6057L;
 
     private final SimulatedCluster cluster = new SimulatedCluster(4).set(EngineOption.LOG_LENGTH, 65_536)
-        .set(EngineOption.MAX_ORIGINS, MAX_ORIGINS).set(EngineOption.GAP_TIMEOUT, 2 * SECOND_NS).start(1);
+        .set(EngineOption.MAX_ORIGINS, MAX_ORIGINS).start(1);
     private final SimulatedNode node = cluster.node(0);
     private final ScriptedPeer publisher = ScriptedPeers.add(cluster, "10.8.0.1:1", FAKE_ORIGIN);
 
@@ -42,12 +43,12 @@ class OriginEvictionScenarioTest
         push(publisher, 2, 1);
         publisher.advertise(node.address(), FAKE_ORIGIN, 1, 3);
         cluster.run(SECOND_NS);
-        assertEquals(1, node.counter(CounterDescriptor.BELOW_BASE));
-        assertEquals(0, node.counter(CounterDescriptor.REQUESTS_SENT));
+        assertEquals(1, node.counter(CounterDescriptor.DUPLICATES_DROPPED));
+        assertEquals(0, node.sent(PacketFlyweight.PULL_REQUEST));
 
         push(publisher, 4, 1);
         publisher.advertise(node.address(), FAKE_ORIGIN, 1, 4);
-        cluster.run(3 * SECOND_NS);
+        cluster.run(GAP_TIMEOUT_NS + SECOND_NS);
         assertEquals(List.of(1L, 2L, 3L, 4L), received(node.client()));
         assertEquals(List.of(), node.client().gaps());
     }
@@ -61,7 +62,7 @@ class OriginEvictionScenarioTest
         evictFakeOrigin();
 
         push(publisher, 4, 1);
-        cluster.run(3 * SECOND_NS);
+        cluster.run(GAP_TIMEOUT_NS + SECOND_NS);
 
         for (final SimulatedClient client : node.clients())
         {

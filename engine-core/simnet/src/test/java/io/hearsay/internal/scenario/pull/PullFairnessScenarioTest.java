@@ -70,8 +70,7 @@ class PullFairnessScenarioTest
 
     private long measureCatchUpNs(final int greedyCount)
     {
-        final SimulatedCluster cluster =
-            new SimulatedCluster(1).set(EngineOption.SYNC_INTERVAL, MS_NS);
+        final SimulatedCluster cluster = new SimulatedCluster(1);
         final SimulatedNode late = publishDuringPartition(cluster, 1, MESSAGE_COUNT, 100).get(0);
         final List<ScriptedPeer> greedy = IntStream.range(0, greedyCount)
             .mapToObj((i) -> ScriptedPeers.add(cluster, "10.9.9." + i + ":1", 0xBAD00 + i)).toList();

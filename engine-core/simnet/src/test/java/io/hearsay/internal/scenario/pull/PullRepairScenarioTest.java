@@ -71,7 +71,7 @@ class PullRepairScenarioTest
         final double copies = (double)cluster.since(CounterDescriptor.PAYLOAD_COPIES) / (nodeCount - 1);
         assertTrue(copies <= 1.35, "Copies per node: " + copies);
         final long sent =
-            cluster.since(CounterDescriptor.PUSHES_SENT) + cluster.since(CounterDescriptor.RESPONSES_SENT);
+            cluster.since(CounterDescriptor.PUSHES_SENT) + cluster.sent(PacketFlyweight.PULL_RESPONSE);
         assertTrue(sent <= 1.5 * (nodeCount - 1), "Pushes and responses sent: " + sent);
     }
 

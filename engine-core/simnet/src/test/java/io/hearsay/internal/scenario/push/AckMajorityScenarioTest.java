@@ -1,6 +1,6 @@
 package io.hearsay.internal.scenario.push;
 
-import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.ProtocolParameters;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.scenario.support.WireTap;
@@ -27,7 +27,7 @@ class AckMajorityScenarioTest
             !to.equals(firstReceiver(tap, origin)));
         cluster.node(0).client().offer("two of three");
 
-        cluster.runUntil(() -> cluster.node(0).since(CounterDescriptor.PUSHES_ACKNOWLEDGED) == 1, 100 * MS_NS);
+        cluster.run(100 * MS_NS);
 
         cluster.network().filter(null);
         assertEquals(0, cluster.node(0).since(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
@@ -68,7 +68,7 @@ class AckMajorityScenarioTest
         cluster.run(SECOND_NS);
 
         assertEquals(triggeredSyncs, cluster.since(CounterDescriptor.TRIGGERED_SYNCS_SENT));
-        assertEquals(EngineOption.FANOUT.defaultValue(), triggeredSyncs);
+        assertEquals(ProtocolParameters.FANOUT, triggeredSyncs);
     }
 
     @Test
@@ -83,7 +83,8 @@ class AckMajorityScenarioTest
                 WireTap.type(packet) != PacketFlyweight.PUSH_MESSAGE);
         cluster.node(0).client().offer("three of four");
 
-        cluster.runUntil(() -> cluster.node(0).since(CounterDescriptor.PUSHES_ACKNOWLEDGED) == 1, 2 * MS_NS);
+        cluster.runUntil(() -> cluster.sent(PacketFlyweight.PUSH_ACK) >= 3, 2 * MS_NS);
+        cluster.run(MS_NS / 10);
         assertEquals(0, cluster.node(0).client().confirmedPosition(), "A majority should not confirm the message");
 
         cluster.runUntil(cluster.node(0).client()::isConfirmed, 50 * MS_NS);
@@ -103,7 +104,6 @@ class AckMajorityScenarioTest
         cluster.run(SECOND_NS);
 
         assertEquals(0, cluster.since(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
-        assertEquals(0, cluster.since(CounterDescriptor.PUSHES_ACKNOWLEDGED));
         assertEquals(0, cluster.since(CounterDescriptor.PUSHES_SENT));
     }
 

@@ -55,7 +55,7 @@ class EchoSuppressionScenarioTest
         cluster.runUntil(cluster::isComplete, SECOND_NS);
         cluster.run(SECOND_NS);
 
-        assertEquals(4 * MESSAGES, node.counter(CounterDescriptor.REJECTED_LOCAL_ORIGIN));
+        assertEquals(4 * MESSAGES, node.counter(CounterDescriptor.MESSAGES_REJECTED));
         assertEquals(0, node.messages(CounterDescriptor.MESSAGES_BY_PUSH));
         assertEquals(0, node.messages(CounterDescriptor.MESSAGES_BY_PULL));
         assertEquals(List.of(), node.client().messages());
@@ -69,7 +69,8 @@ class EchoSuppressionScenarioTest
             assertEquals(MESSAGES, other.client().messages().size());
         }
         assertTrue(
-            node.counter(CounterDescriptor.REFLECTED) > 0, "The node should have probed its own discovered address");
+            node.counter(CounterDescriptor.REJECTED_MISDIRECTED) > 0,
+            "The node should have probed its own discovered address");
         cluster.assertNoErrors();
     }
 

@@ -39,7 +39,7 @@ class FragmentationScenarioTest
     @Test
     void shouldNotStarveFragmentsDuringStreamOfSmallMessages()
     {
-        final SimulatedCluster cluster = new SimulatedCluster(3).set(EngineOption.ACK_WINDOWS, 16)
+        final SimulatedCluster cluster = new SimulatedCluster(3).set(EngineOption.LOG_LENGTH, 65_536)
             .link(SimulatedLink.LAN.withDelay(MS_NS, MS_NS)).rings(2 * MIB, 4 * MIB).start(2);
         cluster.run(300 * MS_NS);
         final SimulatedClient flooding = cluster.node(0).attach(new SimulatedClient().rings(2 * MIB, 2 * MIB));
@@ -121,7 +121,7 @@ class FragmentationScenarioTest
     void shouldReportUnconfirmedWhenNodeIdChangesBetweenFragments()
     {
         final SimulatedCluster cluster = new SimulatedCluster(5).link(SimulatedLink.LAN).rings(2 * MIB, 4 * MIB)
-            .set(EngineOption.PUBLISH_LIMIT, 64).start(2);
+            .set(EngineOption.LOG_LENGTH, 256 * 1024).start(2);
         cluster.run(300 * MS_NS);
         final SimulatedNode node = cluster.node(0);
         final SimulatedClient client = node.client();

@@ -3,10 +3,12 @@ package io.hearsay.internal.scenario.push;
 import java.util.List;
 
 import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.ProtocolParameters;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.OriginTable;
+import io.hearsay.internal.core.pull.OriginLifecycle;
 import io.hearsay.internal.simnet.cluster.SimulatedClient;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
@@ -21,8 +23,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 /** Tests point-to-point streams that resume after either node has evicted the stream, its tombstone or the peer. */
 class PointToPointEvictionScenarioTest
 {
-    private static final int TOMBSTONES = 16;
-
     /** The last piece of state that a node has evicted. */
     enum Evicted
     {
@@ -30,7 +30,6 @@ class PointToPointEvictionScenarioTest
     }
 
     private final SimulatedCluster cluster = new SimulatedCluster(1).set(EngineOption.LOG_LENGTH, 65_536)
-        .set(EngineOption.ORIGIN_TOMBSTONES, TOMBSTONES).set(EngineOption.ORIGIN_LINGER, 10 * MS_NS)
         .set(EngineOption.PEER_TIMEOUT, 200 * MS_NS).set(EngineOption.DELIVERY_TIMEOUT, 200 * MS_NS)
         .start(3).awaitMembers();
     private final SimulatedNode sender = cluster.node(0);
@@ -140,11 +139,11 @@ class PointToPointEvictionScenarioTest
                 node.client().offerTo(node.nodeId(), 1, new byte[1_000]);
                 cluster.run(MS_NS / 10);
             }
-            cluster.runUntil(() -> store.origins().find(streamId) == null, SECOND_NS);
+            cluster.runUntil(() -> store.origins().find(streamId) == null, 2 * OriginLifecycle.LINGER_NS);
         }
         if (evicted == Evicted.TOMBSTONE)
         {
-            for (int id = 1; id <= TOMBSTONES; id++)
+            for (int id = 1; id <= ProtocolParameters.ORIGIN_TOMBSTONES; id++)
             {
                 store.origins().addTombstone(id, 1, node.agent().state().clock.nowNs());
             }

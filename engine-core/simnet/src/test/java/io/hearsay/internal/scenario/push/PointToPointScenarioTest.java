@@ -7,6 +7,7 @@ import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.testing.Sweep;
+import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.scenario.support.WireTap;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.SimulatedNetwork;
@@ -37,8 +38,8 @@ class PointToPointScenarioTest
     {
         final SimulatedCluster cluster = new SimulatedCluster(nodeCount).start(nodeCount).awaitMembers();
         final long pushes = cluster.sum(CounterDescriptor.PUSHES_SENT);
-        final long acks = cluster.sum(CounterDescriptor.ACKS_SENT);
-        final long probes = cluster.sum(CounterDescriptor.PROBES_SENT);
+        final long acks = cluster.sent(PacketFlyweight.PUSH_ACK);
+        final long probes = probes(cluster);
         final long syncs = triggeredSyncs(cluster);
 
         final SimulatedNode to = cluster.node(nodeCount - 1);
@@ -51,16 +52,21 @@ class PointToPointScenarioTest
         assertEquals(1, cluster.messages(CounterDescriptor.MESSAGES_BY_PUSH));
         assertEquals(1, cluster.sum(CounterDescriptor.PUSHES_SENT) - pushes);
         assertEquals(
-            1, cluster.sum(CounterDescriptor.ACKS_SENT) - acks - (cluster.sum(CounterDescriptor.PROBES_SENT) - probes));
+            1, cluster.sent(PacketFlyweight.PUSH_ACK) - acks - (probes(cluster) - probes));
         assertTrue(triggeredSyncs(cluster) <= syncs);
         assertEquals(0, cluster.node(0).counter(CounterDescriptor.UNACKED_BYTES));
         cluster.settle(SECOND_NS);
     }
 
+    private static long probes(final SimulatedCluster cluster)
+    {
+        return cluster.nodes().stream().mapToLong(SimulatedNode::probesSent).sum();
+    }
+
     /** Returns the number of syncs sent, excluding periodic syncs and their replies. */
     private static long triggeredSyncs(final SimulatedCluster cluster)
     {
-        return cluster.sum(CounterDescriptor.SYNCS_SENT) - 2 * cluster.sum(CounterDescriptor.PERIODIC_SYNCS_SENT);
+        return cluster.sent(PacketFlyweight.PULL_SYNC) - 2 * cluster.sum(CounterDescriptor.PERIODIC_SYNCS_SENT);
     }
 
     @ParameterizedTest
@@ -263,7 +269,7 @@ class PointToPointScenarioTest
     void shouldReportUndeliverableOnceWhenSenderIdChangesBetweenFragments()
     {
         final SimulatedCluster cluster = new SimulatedCluster(14)
-            .set(EngineOption.PUBLISH_LIMIT, 64).rings(2 * MIB, 4 * MIB).start(2);
+            .set(EngineOption.LOG_LENGTH, 256 * 1024).rings(2 * MIB, 4 * MIB).start(2);
         cluster.run(SECOND_NS);
         final SimulatedClient sender = cluster.node(0).client();
         final SimulatedNode to = cluster.node(1);

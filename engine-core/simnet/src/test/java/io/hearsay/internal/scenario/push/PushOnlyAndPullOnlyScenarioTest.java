@@ -54,7 +54,7 @@ class PushOnlyAndPullOnlyScenarioTest
 
         assertEquals(expectedCount(nodeCount), cluster.messages(CounterDescriptor.MESSAGES_BY_PUSH));
         assertEquals(0, cluster.messages(CounterDescriptor.MESSAGES_BY_PULL));
-        assertEquals(0, cluster.since(CounterDescriptor.REQUESTS_SENT));
+        assertEquals(0, cluster.sent(PacketFlyweight.PULL_REQUEST));
         assertEquals(nodeCount * MESSAGES, cluster.messages(CounterDescriptor.MESSAGES_CONFIRMED));
         cluster.assertNoErrors();
     }

@@ -3,7 +3,6 @@ package io.hearsay.internal.scenario.push;
 import java.util.HashSet;
 import java.util.Set;
 
-import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.scenario.support.WireTap;
@@ -47,9 +46,9 @@ class PushScenarioTest
     }
 
     @Test
-    void shouldNotRelayInSmallClusterDespiteSmallFanout()
+    void shouldNotRelayInSmallClusterWithMorePeersThanFanout()
     {
-        final SimulatedCluster cluster = new SimulatedCluster(88).set(EngineOption.FANOUT, 2).start(8);
+        final SimulatedCluster cluster = new SimulatedCluster(88).start(8);
         cluster.awaitMembers().mark();
         cluster.node(0).client().offer("to all");
 

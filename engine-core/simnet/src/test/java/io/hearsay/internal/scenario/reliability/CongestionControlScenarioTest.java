@@ -138,10 +138,10 @@ class CongestionControlScenarioTest
         final SimulatedCluster cluster = startCluster(6, 2, 1 << 20, SimulatedLink.LAN, SimulatedClient.UNLIMITED);
         final SimulatedNode sender = cluster.node(0);
         cluster.run(2 * MS_NS);
-        final long initial = sender.counter(CounterDescriptor.CONGESTION_WINDOW);
+        final long initial = congestionWindow(cluster);
         final Traffic traffic = new Traffic(cluster).lengths(1_000, 1_200).from(sender.client(), 6_000);
         final long[] maxWindow = new long[1];
-        cluster.runUntil(() -> recordMaxWindow(sender, maxWindow) && traffic.isComplete(), 20 * SECOND_NS);
+        cluster.runUntil(() -> recordMaxWindow(cluster, maxWindow) && traffic.isComplete(), 20 * SECOND_NS);
 
         assertTrue(
             maxWindow[0] >= 2 * initial, "The congestion window did not double from " + initial + ": " + maxWindow[0]);
@@ -151,7 +151,7 @@ class CongestionControlScenarioTest
         new Traffic(cluster).lengths(1_000, 1_200).from(sender.client(), 6_000);
         cluster.run(2 * SECOND_NS);
 
-        final long window = sender.counter(CounterDescriptor.CONGESTION_WINDOW);
+        final long window = congestionWindow(cluster);
         assertTrue(window < maxWindow[0] / 2, "The congestion window did not shrink on a slower link: " + window);
         assertTrue(window >= 2 * 1_200, "The congestion window is below two datagrams: " + window);
     }
@@ -186,9 +186,14 @@ class CongestionControlScenarioTest
         return node.counter(CounterDescriptor.MESSAGES_DELIVERED) - before;
     }
 
-    private static boolean recordMaxWindow(final SimulatedNode node, final long[] maxWindow)
+    private static long congestionWindow(final SimulatedCluster cluster)
     {
-        maxWindow[0] = Math.max(maxWindow[0], node.counter(CounterDescriptor.CONGESTION_WINDOW));
+        return cluster.node(0).agent().state().peers.find(cluster.node(1).nodeId()).path().congestionWindow();
+    }
+
+    private static boolean recordMaxWindow(final SimulatedCluster cluster, final long[] maxWindow)
+    {
+        maxWindow[0] = Math.max(maxWindow[0], congestionWindow(cluster));
         return true;
     }
 

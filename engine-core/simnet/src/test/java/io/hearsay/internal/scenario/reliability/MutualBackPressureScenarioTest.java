@@ -266,7 +266,6 @@ class MutualBackPressureScenarioTest
         assertEquals(MESSAGES, survivor.messages(CounterDescriptor.MESSAGES_PUBLISHED));
         assertEquals(0, survivor.counter(CounterDescriptor.PEERS_LIVE));
         assertEquals(0, survivor.counter(CounterDescriptor.UNACKED_BYTES));
-        assertEquals(0, survivor.counter(CounterDescriptor.ACK_WINDOWS_OPEN));
         assertEquals(0, survivor.client().publication().size(), "The publication ring should be empty");
         assertEquals(2, survivor.errors().size(), survivor.errors().toString());
         assertTrue(survivor.errors().get(0).getMessage().startsWith("Publishing is slowed down by member node-1"));

@@ -207,7 +207,6 @@ class ReceiptScenarioTest
 
         assertEquals(0, minority.confirmedPosition());
         assertEquals(2, minority.memberCount());
-        assertEquals(1, cluster.node(4).counter(CounterDescriptor.MESSAGES_BELOW_MIN_MEMBERS));
         assertEquals(3, confirmedMemberCount(cluster, 0));
     }
 

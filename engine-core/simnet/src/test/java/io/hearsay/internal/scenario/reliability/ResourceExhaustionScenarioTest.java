@@ -73,7 +73,7 @@ class ResourceExhaustionScenarioTest
         cluster.run(2 * SECOND_NS);
 
         assertEquals(4, node.client().messages().size());
-        assertEquals(0, node.counter(CounterDescriptor.REJECTED_ORIGINS_FULL));
+        assertEquals(0, node.counter(CounterDescriptor.MESSAGES_REJECTED));
         assertEquals(evictedBefore + 1, node.counter(CounterDescriptor.ORIGINS_EVICTED));
         assertTrue(node.counter(CounterDescriptor.LOG_USED) > 32_768, "Evicting an origin should not empty the log");
     }
@@ -103,7 +103,7 @@ class ResourceExhaustionScenarioTest
             fixture.receive(3, fixture.node.from(77, PacketFlyweight.PUSH_MESSAGE).batch(200, 1, 1, new byte[10]));
             fixture.run(100 * MS_NS);
         }
-        assertTrue(fixture.count(CounterDescriptor.REJECTED_ORIGINS_FULL) > 5, "The origin table never filled up");
+        assertTrue(fixture.count(CounterDescriptor.MESSAGES_REJECTED) > 5, "The origin table never filled up");
         assertEquals(1, fixture.count(CounterDescriptor.SLOW_CLIENTS_DISCONNECTED));
         assertEquals(85, fixture.count(CounterDescriptor.MESSAGES_BY_PUSH));
     }
@@ -117,7 +117,7 @@ class ResourceExhaustionScenarioTest
         cluster.run(10 * MS_NS);
         node.transport().backPressured(true);
         // Wait until the next probe is blocked by the full send buffer.
-        cluster.runUntil(() -> node.counter(CounterDescriptor.SEND_BACK_PRESSURED) > 0, 2 * SECOND_NS);
+        cluster.runUntil(() -> !node.agent().state().sender.isReady(node.agent().state().clock.nowNs()), 2 * SECOND_NS);
 
         node.agent().discovered(new String[] {"10.9.0.2:1"});
         cluster.run(MS_NS);

@@ -58,7 +58,7 @@ class RetransmissionScenarioTest
 
         cluster.runUntil(() -> publisher.messages(CounterDescriptor.MESSAGES_CONFIRMED) == 1, SECOND_NS);
 
-        assertEquals(0, publisher.since(CounterDescriptor.RETRANSMITS));
+        assertEquals(0, publisher.sent(PacketFlyweight.PULL_RESPONSE));
         assertEquals(0, publisher.counter(CounterDescriptor.DELIVERY_TIMEOUTS));
     }
 
@@ -75,7 +75,7 @@ class RetransmissionScenarioTest
         cluster.runUntil(publisher.client()::isConfirmed, 50 * MS_NS);
         cluster.run(100 * MS_NS);
 
-        assertEquals(1, publisher.since(CounterDescriptor.RETRANSMITS));
+        assertEquals(1, publisher.sent(PacketFlyweight.PULL_RESPONSE));
         assertEquals(1, cluster.node(4).since(CounterDescriptor.MESSAGES_BY_PULL));
         assertEquals(0, cluster.since(CounterDescriptor.DUPLICATES_DROPPED));
     }

@@ -43,9 +43,6 @@ class GossipLatencyScenarioTest
             "99.9th percentile latency: " + quantile(latenciesNs, 0.999) + " ns");
         final double copied = cluster.since(CounterDescriptor.PAYLOAD_COPIES);
         assertTrue(copied <= 1.5 * latenciesNs.length, "Copies per node and message: " + copied / latenciesNs.length);
-        // A request can expire without packet loss if it goes to a random peer that does not have the message yet.
-        final long expired = cluster.since(CounterDescriptor.REQUESTS_EXPIRED);
-        assertTrue(expired <= cluster.since(CounterDescriptor.REQUESTS_SENT) / 100, "Expired requests: " + expired);
         cluster.assertNoErrors();
     }
 
@@ -74,11 +71,11 @@ class GossipLatencyScenarioTest
     void shouldLimitSyncRateDuringStream(final long seed, final int nodeCount)
     {
         final SimulatedCluster cluster = startCluster(seed, nodeCount, 0);
-        final long syncs = cluster.sum(CounterDescriptor.SYNCS_SENT);
+        final long syncs = cluster.sent(PacketFlyweight.PULL_SYNC);
 
         stream(cluster, MESSAGES);
 
-        final double sent = (double)(cluster.sum(CounterDescriptor.SYNCS_SENT) - syncs) / nodeCount / MESSAGES;
+        final double sent = (double)(cluster.sent(PacketFlyweight.PULL_SYNC) - syncs) / nodeCount / MESSAGES;
         assertTrue(sent <= 3.5, "Syncs per node and message: " + sent);
     }
 

@@ -74,19 +74,17 @@ class ByzantinePeerScenarioTest
         ackSenders.forEach(Runnable::run);
         cluster.run(MS_NS);
 
-        assertEquals(2, node.counter(CounterDescriptor.ACKS_UNSOLICITED));
-        assertEquals(1, node.counter(CounterDescriptor.ACKS_MISDIRECTED));
-        assertEquals(0, node.since(CounterDescriptor.PUSHES_ACKNOWLEDGED), "One ACK out of three is not a majority");
+        assertEquals(3, node.since(CounterDescriptor.REJECTED_MISDIRECTED));
+        // One ACK out of three is not a majority.
+        cluster.runUntil(() -> node.since(CounterDescriptor.PUSHES_WITHOUT_MAJORITY) == 1, 200 * MS_NS);
 
         ack(node, targets.get(2), node.nodeId(), number, sequence);
         cluster.run(MS_NS);
-        assertEquals(1, node.since(CounterDescriptor.PUSHES_ACKNOWLEDGED));
         assertFalse(node.client().isConfirmed(), "Two ACKs out of three should not confirm the message");
 
         ack(node, second, node.nodeId(), number, sequence);
         cluster.run(MS_NS);
         assertTrue(node.client().isConfirmed());
-        assertEquals(1, node.since(CounterDescriptor.PUSHES_ACKNOWLEDGED));
         assertEquals(List.of(), node.client().messages());
         cluster.assertNoErrors();
     }
@@ -223,10 +221,10 @@ class ByzantinePeerScenarioTest
 
         attacker.advertise(victim.address(), publisher.nodeId(), 1, 1_000 + seed);
         cluster.run(12 * SECOND_NS);
-        final long requests = victim.since(CounterDescriptor.REQUESTS_SENT);
+        final long requests = victim.sent(PacketFlyweight.PULL_REQUEST);
         assertTrue(requests > 0 && requests < 100, "Requests sent: " + requests);
         assertEquals(
-            0, cluster.node(2).since(CounterDescriptor.REQUESTS_SENT),
+            0, cluster.node(2).sent(PacketFlyweight.PULL_REQUEST),
             "An unverified advertisement should not be forwarded");
         QuiescenceCheck.assertQuiescent(cluster, 2);
 
@@ -248,7 +246,7 @@ class ByzantinePeerScenarioTest
         cluster.run(MS_NS);
         peer.advertise(node.address(), FAKE_ORIGIN, 1, 0); // The status gives the stream a start position.
         cluster.run(MS_NS);
-        final long acks = node.counter(CounterDescriptor.ACKS_SENT);
+        final long acks = node.sent(PacketFlyweight.PUSH_ACK);
 
         peer.send(node.address(), peer.messages(PacketFlyweight.PULL_RESPONSE, FAKE_ORIGIN, 1, 10));
         peer.send(node.address(), peer.messages(PacketFlyweight.PULL_RESPONSE, FAKE_ORIGIN, 1, 10));
@@ -262,7 +260,7 @@ class ByzantinePeerScenarioTest
         assertEquals(15, node.counter(CounterDescriptor.DUPLICATES_DROPPED));
         assertEquals(30, node.since(CounterDescriptor.PAYLOAD_COPIES));
         cluster.run(20 * MS_NS);
-        assertTrue(node.counter(CounterDescriptor.ACKS_SENT) > acks, "A pull response should be acknowledged");
+        assertTrue(node.sent(PacketFlyweight.PUSH_ACK) > acks, "A pull response should be acknowledged");
         cluster.runUntil(
             () -> cluster.nodes().stream().allMatch((other) -> other.client().messages().size() == 15), SECOND_NS);
         peer.send(node.address(), peer.messages(PacketFlyweight.PULL_RESPONSE, FAKE_ORIGIN, 11, 10));

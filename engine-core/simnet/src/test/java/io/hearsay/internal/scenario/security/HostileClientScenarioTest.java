@@ -80,7 +80,7 @@ class HostileClientScenarioTest
 
         assertEquals(1, hostile.closedCount());
         assertEquals(ClientPort.CLOSED_CORRUPT, hostile.closedReason());
-        assertEquals(1, node.counter(CounterDescriptor.CLIENTS_CORRUPT));
+        assertEquals(1, node.counter(CounterDescriptor.CLIENTS_REJECTED));
         assertEquals(1, node.errors().size());
         assertEquals("two", cluster.node(1).client().messages().get(0).text());
     }

@@ -46,7 +46,7 @@ class InvalidDatagramScenarioTest
     void shouldDropTruncatedDatagrams()
     {
         start(2);
-        attack((packet) -> Arrays.copyOf(packet, random.nextInt(packet.length)), CounterDescriptor.MALFORMED_LENGTH);
+        attack((packet) -> Arrays.copyOf(packet, random.nextInt(packet.length)), CounterDescriptor.REJECTED_MALFORMED);
     }
 
     @Test
@@ -55,7 +55,7 @@ class InvalidDatagramScenarioTest
         start(3);
         attack(
             (packet) -> Arrays.copyOf(packet, packet.length + 1 + random.nextInt(60_000)),
-            CounterDescriptor.MALFORMED_LENGTH);
+            CounterDescriptor.REJECTED_MALFORMED);
     }
 
     @Test
@@ -63,14 +63,14 @@ class InvalidDatagramScenarioTest
     {
         start(4);
         attack(
-            (packet) -> flip(packet, PacketFlyweight.LABEL_LENGTH, 1), CounterDescriptor.MALFORMED_VERSION);
+            (packet) -> flip(packet, PacketFlyweight.LABEL_LENGTH, 1), CounterDescriptor.REJECTED_MALFORMED);
     }
 
     @Test
     void shouldDropDatagramsWithWrongAlgorithm()
     {
         start(5);
-        attack((packet) -> flip(packet, 1, 1), CounterDescriptor.REJECTED_ALGORITHM);
+        attack((packet) -> flip(packet, 1, 1), CounterDescriptor.REJECTED_UNKNOWN_KEY);
     }
 
     @Test
@@ -90,7 +90,7 @@ class InvalidDatagramScenarioTest
                 packet[0] = (byte)(6 + random.nextInt(250));
                 return packet;
             },
-            CounterDescriptor.MALFORMED_TYPE);
+            CounterDescriptor.REJECTED_MALFORMED);
     }
 
     @Test
@@ -159,7 +159,7 @@ class InvalidDatagramScenarioTest
         final long droppedBefore = dropped();
         final long causeBefore = cause == null ? 0 : victim.counter(cause);
         final long copiesBefore = victim.counter(CounterDescriptor.PAYLOAD_COPIES);
-        final long acksBefore = victim.counter(CounterDescriptor.ACKS_SENT);
+        final long acksBefore = victim.sent(PacketFlyweight.PUSH_ACK);
         final int messagesBefore = victim.client().messages().size();
         cluster.link(SimulatedLink.LAN);
         for (final byte[] packet : packets)
@@ -175,7 +175,7 @@ class InvalidDatagramScenarioTest
         }
         assertEquals(0, responseCount, "The victim responded to an invalid datagram");
         assertEquals(copiesBefore, victim.counter(CounterDescriptor.PAYLOAD_COPIES));
-        assertEquals(acksBefore, victim.counter(CounterDescriptor.ACKS_SENT));
+        assertEquals(acksBefore, victim.sent(PacketFlyweight.PUSH_ACK));
         assertEquals(messagesBefore, victim.client().messages().size());
         assertEquals(2, victim.counter(CounterDescriptor.PEERS_LIVE));
 
@@ -192,8 +192,7 @@ class InvalidDatagramScenarioTest
         long result = 0;
         for (final CounterDescriptor descriptor : CounterDescriptor.of(CounterScope.ENGINE))
         {
-            final String name = descriptor.name();
-            if (name.startsWith("MALFORMED_") || name.startsWith("REJECTED_") || name.equals("REFLECTED"))
+            if (descriptor.name().startsWith("REJECTED_"))
             {
                 result += victim.counter(descriptor);
             }

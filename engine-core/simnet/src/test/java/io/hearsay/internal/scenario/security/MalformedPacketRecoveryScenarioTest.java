@@ -66,7 +66,7 @@ class MalformedPacketRecoveryScenarioTest
         assertEquals(MESSAGES, victim.messages(CounterDescriptor.MESSAGES_BY_PUSH));
         assertEquals(MESSAGES, victim.since(CounterDescriptor.PAYLOAD_COPIES));
         assertEquals(
-            0, victim.since(CounterDescriptor.REQUESTS_SENT), "No message should have needed a repair request");
+            0, victim.sent(PacketFlyweight.PULL_REQUEST), "No message should have needed a repair request");
         assertEquals(MESSAGES, sender.messages(CounterDescriptor.MESSAGES_CONFIRMED));
         assertEquals(0, sender.counter(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
         cluster.network().filter(null);
@@ -129,7 +129,7 @@ class MalformedPacketRecoveryScenarioTest
     private static long dropped(final SimulatedNode node)
     {
         return CounterDescriptor.of(CounterScope.ENGINE).stream()
-            .filter((counter) -> counter.name().startsWith("MALFORMED_") || counter.name().startsWith("REJECTED_"))
-            .mapToLong(node::counter).sum();
+            .filter((counter) -> counter.name().startsWith("REJECTED_"))
+            .mapToLong(node::since).sum();
     }
 }

@@ -58,7 +58,7 @@ class OriginAuthenticationScenarioTest
         final SimulatedCluster cluster = clusterWith(tampering);
         final SimulatedNode origin = cluster.node(0);
         final SimulatedNode last = cluster.node(2);
-        final long requestsBefore = last.counter(CounterDescriptor.REQUESTS_SENT);
+        final long requestsBefore = last.sent(PacketFlyweight.PULL_REQUEST);
         cluster.network().block(origin.address(), last.address());
         for (int i = 0; i < 10; i++)
         {
@@ -70,7 +70,7 @@ class OriginAuthenticationScenarioTest
         assertTrue(tampering.forgedCount > 0);
         assertTrue(last.counter(CounterDescriptor.REJECTED_SIGNATURE) > 0);
         assertEquals(0, last.client().messages().size());
-        final long requests = last.counter(CounterDescriptor.REQUESTS_SENT) - requestsBefore;
+        final long requests = last.sent(PacketFlyweight.PULL_REQUEST) - requestsBefore;
         // The relay tampers with two streams: the origin's broadcasts, and the member records that it sends itself.
         assertTrue(requests < 2 * 15, "The node should stop sending requests to the malicious relay: " + requests);
 

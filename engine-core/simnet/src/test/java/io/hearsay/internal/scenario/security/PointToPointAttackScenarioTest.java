@@ -52,7 +52,7 @@ class PointToPointAttackScenarioTest
             attacker.packet(PacketFlyweight.PULL_RESPONSE).batch(alice.nodeId(), FIRST, 1, bytes("stray")));
         cluster.run(SECOND_NS);
 
-        assertEquals(2, bob.counter(CounterDescriptor.REJECTED_BEYOND_WINDOW));
+        assertEquals(2, bob.counter(CounterDescriptor.MESSAGES_REJECTED));
         assertEquals(0, cluster.sum(CounterDescriptor.MESSAGES_DELIVERED));
         cluster.settle(SECOND_NS);
     }

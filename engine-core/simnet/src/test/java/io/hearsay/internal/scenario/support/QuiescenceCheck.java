@@ -31,7 +31,7 @@ public final class QuiescenceCheck
     {
         cluster.run(SECOND_NS);
         final long triggeredSyncs = cluster.sum(CounterDescriptor.TRIGGERED_SYNCS_SENT);
-        final long syncsBefore = cluster.sum(CounterDescriptor.SYNCS_SENT);
+        final long failedPushes = cluster.sum(CounterDescriptor.PUSHES_WITHOUT_MAJORITY);
         final long withheldBefore = cluster.sum(CounterDescriptor.SEND_WITHHELD);
         final long[] periodicBefore = periodicSyncs(cluster);
         final WireTap tap = WireTap.on(cluster);
@@ -46,8 +46,10 @@ public final class QuiescenceCheck
         assertEquals(
             triggeredSyncs, cluster.sum(CounterDescriptor.TRIGGERED_SYNCS_SENT),
             "An idle cluster should send no syncs for new messages");
+        assertEquals(
+            failedPushes, cluster.sum(CounterDescriptor.PUSHES_WITHOUT_MAJORITY),
+            "No push should have been waiting for ACKs");
         final long syncs = tap.ofType(PacketFlyweight.PULL_SYNC).size();
-        assertEquals(syncs, cluster.sum(CounterDescriptor.SYNCS_SENT) - syncsBefore);
         long periodicSyncs = 0;
         for (int i = 0; i < periodicBefore.length; i++)
         {
@@ -75,7 +77,6 @@ public final class QuiescenceCheck
     private static void assertNothingPending(final SimulatedNode node)
     {
         assertEquals(0, node.counter(CounterDescriptor.UNACKED_BYTES), "All published bytes should be acknowledged");
-        assertEquals(0, node.counter(CounterDescriptor.ACK_WINDOWS_OPEN), "No push should be waiting for ACKs");
         node.clients().forEach(
             (client) -> assertEquals(0, client.publication().size(), "The publication ring should be empty"));
     }

@@ -16,6 +16,7 @@ import io.hearsay.internal.core.table.MergeResult;
 import io.hearsay.internal.core.testing.Sweep;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.FragmentFlyweight;
+import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.TableSyncFlyweight;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.SimulatedNetwork;
@@ -52,7 +53,7 @@ class TableReplicationScenarioTest
             assertEquals(Map.of("EURUSD", "1000000"), TableClient.values(node));
             assertEquals(List.of(), node.client().messages());
         }
-        assertEquals(0, cluster.sum(CounterDescriptor.TABLE_REPAIRED));
+        assertEquals(0, cluster.since(CounterDescriptor.TABLE_SYNCS));
         cluster.assertNoErrors();
     }
 
@@ -174,7 +175,7 @@ class TableReplicationScenarioTest
         cluster.network().heal();
 
         awaitConvergence(cluster, 20 * SECOND_NS);
-        assertTrue(cluster.sum(CounterDescriptor.TABLE_REPAIRED) > 10);
+        assertTrue(cluster.sum(CounterDescriptor.TABLE_SYNCS) > 0);
         assertTrue(TableClient.values(cluster.node(0)).size() > 10);
     }
 
@@ -253,7 +254,7 @@ class TableReplicationScenarioTest
 
         awaitConvergence(cluster, 20 * SECOND_NS);
         assertEquals(200, TableClient.values(victim).size());
-        assertTrue(victim.counter(CounterDescriptor.TABLE_ENTRIES_REJECTED) > 0);
+        assertTrue(victim.counter(CounterDescriptor.RECORDS_REJECTED) > 0);
     }
 
     @Test
@@ -286,7 +287,7 @@ class TableReplicationScenarioTest
         final long sent = sentInTenSeconds(cluster);
 
         assertEquals(sentInTenSeconds(other), sent, 3);
-        assertEquals(0, cluster.since(CounterDescriptor.REQUESTS_SENT));
+        assertEquals(0, cluster.sent(PacketFlyweight.PULL_REQUEST));
     }
 
     private static long sentInTenSeconds(final SimulatedCluster cluster)

@@ -50,11 +50,11 @@ class TableSoakScenarioTest
         final SimulatedNode seed = cluster.node(0);
         final long finalLength = footprint(client);
         System.out.println("Soak: " + halfwayLength + " bytes halfway, " + finalLength + " bytes at the end, " +
-            seed.counter(CounterDescriptor.TABLE_ALLOCATED) + " of them for the table");
+            seed.agent().state().table.allocatedLength() + " of them for the table");
         assertEquals(Set.of("leader"), TableClient.values(seed).keySet());
         assertEquals(TableClient.values(seed), TableClient.values(cluster.node(1)));
-        assertEquals(0, seed.counter(CounterDescriptor.TABLE_ENTRIES_REJECTED));
-        assertTrue(seed.counter(CounterDescriptor.TABLE_ALLOCATED) <= 4 * 1024 * 1024);
+        assertEquals(0, seed.counter(CounterDescriptor.RECORDS_REJECTED));
+        assertTrue(seed.agent().state().table.allocatedLength() <= 4 * 1024 * 1024);
         // Each replacement adds a writer to the version vector, whose own limit ReconciliationTest covers.
         assertTrue(finalLength - halfwayLength < REPLACEMENTS / 2 * 1_024, halfwayLength + " became " + finalLength);
     }

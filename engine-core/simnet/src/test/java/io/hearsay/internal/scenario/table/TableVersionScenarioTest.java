@@ -4,6 +4,7 @@ import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.table.EntryFlyweight;
 import io.hearsay.internal.core.table.MergeResult;
+import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import io.hearsay.internal.simnet.cluster.TableClient;
@@ -128,7 +129,7 @@ class TableVersionScenarioTest
         while (TableClient.values(a).containsKey("key" + (count - 1)));
 
         assertTrue(client.hasFailed());
-        assertEquals(0, b.counter(CounterDescriptor.TABLE_ENTRIES_REJECTED), "the write must not reach other tables");
+        assertEquals(0, b.counter(CounterDescriptor.RECORDS_REJECTED), "the write must not reach other tables");
         assertWritable("key0");
     }
 
@@ -147,9 +148,9 @@ class TableVersionScenarioTest
 
     private void assertAntiEntropyEnds()
     {
-        final long requests = cluster.sum(CounterDescriptor.REQUESTS_SENT);
+        final long requests = cluster.sent(PacketFlyweight.PULL_REQUEST);
         cluster.run(5 * SECOND_NS);
-        assertEquals(requests, cluster.sum(CounterDescriptor.REQUESTS_SENT));
+        assertEquals(requests, cluster.sent(PacketFlyweight.PULL_REQUEST));
     }
 
     private int entry(final String key, final int flags)

@@ -16,6 +16,8 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import static io.hearsay.internal.core.config.ProtocolParameters.GAP_TIMEOUT_NS;
+
 /**
  * Checks that a node reports messages as lost only if they are known to exist and one of these rules applies:
  * <ul>
@@ -34,7 +36,6 @@ final class GapOracle
     private static final int MAX_SAMPLES = 33;
 
     private final SimulatedNode node;
-    private final long gapTimeoutNs;
     private final long graceNs;
     private final int maxSyncs;
     private final long granularityNs;
@@ -57,8 +58,7 @@ final class GapOracle
     GapOracle(final SimulatedNode node, final int nodeCount)
     {
         this.node = node;
-        gapTimeoutNs = node.settings().get(EngineOption.GAP_TIMEOUT);
-        graceNs = Math.min(gapTimeoutNs, node.settings().get(EngineOption.PROBE_INTERVAL));
+        graceNs = Math.min(GAP_TIMEOUT_NS, node.settings().get(EngineOption.PROBE_INTERVAL));
         maxSyncs = Math.max(16, 65_536 / nodeCount);
         granularityNs = nodeCount <= 64 ? 1_000_000 : 250_000_000;
     }
@@ -164,7 +164,7 @@ final class GapOracle
             return "no later message was received, and no peer advertised this message";
         }
         // A publisher's message is also unavailable if its MAC predates the node's admission.
-        if (atNs - missingNs >= gapTimeoutNs || precedesStart(origin, sequence) ||
+        if (atNs - missingNs >= GAP_TIMEOUT_NS || precedesStart(origin, sequence) ||
             node.counter(CounterDescriptor.REJECTED_SIGNATURE) > 0)
         {
             return null;
@@ -204,9 +204,8 @@ final class GapOracle
             node.counter(CounterDescriptor.PEERS_CONTESTED) == 0 &&
             node.counter(CounterDescriptor.PEERS_EVICTED) == 0 &&
             node.counter(CounterDescriptor.PEERS_MOVED) == 0 &&
-            node.counter(CounterDescriptor.REJECTED_TOO_OLD) == 0 &&
-            node.counter(CounterDescriptor.REJECTED_NOT_AUTHENTIC) == 0 &&
-            node.counter(CounterDescriptor.REJECTED_PEERS_FULL) == 0;
+            node.counter(CounterDescriptor.REJECTED_OVER_LIMIT) == 0 &&
+            node.counter(CounterDescriptor.REJECTED_NOT_AUTHENTIC) == 0;
     }
 
     /**
@@ -295,7 +294,7 @@ final class GapOracle
     private void record(final Long2ObjectHashMap<SequenceHistory> byOrigin, final long origin, final long limit)
     {
         byOrigin.computeIfAbsent(origin, (key) -> new SequenceHistory())
-            .onArrived(limit, node.clock().nanoTime(), granularityNs, gapTimeoutNs);
+            .onArrived(limit, node.clock().nanoTime(), granularityNs, GAP_TIMEOUT_NS);
     }
 
     private static long firstNs(

@@ -1,6 +1,7 @@
 package io.hearsay.internal.simnet.cluster;
 
 import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.ProtocolParameters;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
@@ -58,7 +59,7 @@ class GapOracleTest
     void shouldAlwaysAcceptGapAfterTimeout()
     {
         sync(peer, 1, 4);
-        cluster.run(EngineOption.GAP_TIMEOUT.defaultValue() - MS_NS);
+        cluster.run(ProtocolParameters.GAP_TIMEOUT_NS - MS_NS);
         assertViolation("the publisher did not report", 2, 3);
         cluster.run(MS_NS);
         assertDoesNotThrow(() -> declare(2, 3));

@@ -17,14 +17,9 @@ final class NodeInvariants
         CounterDescriptor.MESSAGES_BY_PUSH,
         CounterDescriptor.MESSAGES_BY_PULL,
         CounterDescriptor.DUPLICATES_DROPPED,
-        CounterDescriptor.BELOW_BASE,
         CounterDescriptor.REJECTED_LOG_FULL,
-        CounterDescriptor.REJECTED_BEYOND_WINDOW,
-        CounterDescriptor.REJECTED_ORIGINS_FULL,
-        CounterDescriptor.REJECTED_NOT_STARTED,
-        CounterDescriptor.REJECTED_LOCAL_ORIGIN,
+        CounterDescriptor.MESSAGES_REJECTED,
         CounterDescriptor.REJECTED_SIGNATURE,
-        CounterDescriptor.REJECTED_UNVERIFIED,
     };
 
     private final SimulatedNode node;
@@ -98,7 +93,6 @@ final class NodeInvariants
         final long logLength = get(CounterDescriptor.LOG_LENGTH);
         requireAtMost(CounterDescriptor.LOG_USED, logLength);
         requireAtMost(CounterDescriptor.UNACKED_BYTES, logLength);
-        requireAtMost(CounterDescriptor.ACK_WINDOWS_OPEN, EngineOption.ACK_WINDOWS);
         requireAtMost(
             CounterDescriptor.ORIGINS,
             node.settings().get(EngineOption.MAX_ORIGINS) + get(CounterDescriptor.IDS_RENEWED));

@@ -1,16 +1,17 @@
 package io.hearsay.internal.simnet.cluster;
 
-import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.config.Settings;
-import io.hearsay.internal.core.spi.PacketProtection;
-import io.hearsay.internal.simnet.SimulatedTransport;
-import org.agrona.concurrent.UnsafeBuffer;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.ProtocolParameters;
+import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.spi.PacketProtection;
+import io.hearsay.internal.simnet.SimulatedTransport;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The configuration that a {@link SimulatedCluster} applies to each node that it starts.
@@ -40,7 +41,6 @@ final class NodeOptions
         settings.set(EngineOption.TABLE_LENGTH, 1 << 19);
         settings.set(EngineOption.MAX_ORIGINS, 1_024);
         settings.set(EngineOption.MAX_PEERS, 16_384);
-        settings.set(EngineOption.ORIGIN_TOMBSTONES, 4_096);
         configurations.forEach((configuration) -> configuration.accept(settings));
         settings.conclude();
         return settings;
@@ -53,6 +53,6 @@ final class NodeOptions
 
     private PacketProtection clearProtection(final Settings settings)
     {
-        return new ClearProtection(keyId, settings.get(EngineOption.MAX_CLOCK_SKEW) / 1_000);
+        return new ClearProtection(keyId, ProtocolParameters.MAX_CLOCK_SKEW_NS / 1_000);
     }
 }

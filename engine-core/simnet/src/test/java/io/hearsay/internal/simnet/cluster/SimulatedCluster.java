@@ -1,6 +1,16 @@
 package io.hearsay.internal.simnet.cluster;
 
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+
 import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.ProtocolParameters;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.spi.PacketProtection;
@@ -14,15 +24,6 @@ import io.hearsay.internal.simnet.SimulatedTransport;
 import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.List;
-import java.util.SplittableRandom;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.IntFunction;
-
 /**
  * A deterministic cluster that runs in virtual time on one thread. The nodes run the real gossip agent with a simulated
  * network and clocks, and without encryption unless {@link #protections} is set. A {@link DeliveryLedger} checks every
@@ -30,7 +31,7 @@ import java.util.function.IntFunction;
  * <pre>{@code
  * SimulatedCluster cluster = new SimulatedCluster(42)
  *     .link(SimulatedLink.LAN.withLoss(0.05))
- *     .set(EngineOption.FANOUT, 3)
+ *     .set(EngineOption.MIN_MEMBERS, 3)
  *     .start(5);                                        // Each node has one client.
  * cluster.node(0).client().offer("hello");
  * cluster.runUntil(cluster::isComplete, 1_000_000_000); // Fails unless all clients receive the message.
@@ -339,6 +340,12 @@ public final class SimulatedCluster
         return this;
     }
 
+    /** Returns the number of datagrams of a packet type that all nodes have sent since {@link #mark()}. */
+    public long sent(final byte type)
+    {
+        return nodes.stream().mapToLong((node) -> node.sent(type)).sum();
+    }
+
     /** Returns the growth of a counter's {@link #sum} since {@link #mark()}. */
     public long since(final CounterDescriptor descriptor)
     {
@@ -355,7 +362,7 @@ public final class SimulatedCluster
         do
         {
             copies = sum(CounterDescriptor.PAYLOAD_COPIES);
-            run(2 * EngineOption.SYNC_INTERVAL.defaultValue());
+            run(2 * ProtocolParameters.SYNC_INTERVAL_NS);
         }
         while (copies != sum(CounterDescriptor.PAYLOAD_COPIES));
         return this;

@@ -58,8 +58,8 @@ class FloodScenarioTest
             assertEquals(20, of(victim, "from member "));
             assertEquals(20, of(victim, "from joiner "));
             assertEquals(400L * FORGED_PER_STEP, victim.counter(CounterDescriptor.REJECTED_NOT_AUTHENTIC) +
-                victim.counter(CounterDescriptor.REJECTED_DERIVATIONS));
-            assertTrue(victim.counter(CounterDescriptor.REJECTED_DERIVATIONS) > 10_000);
+                victim.counter(CounterDescriptor.REJECTED_OVER_LIMIT));
+            assertTrue(victim.counter(CounterDescriptor.REJECTED_OVER_LIMIT) > 10_000);
             assertEquals(List.of(), victim.errors());
             final List<ProtectedCluster.Capture> sent =
                 cluster.takeCaptured().stream().filter((captured) -> captured.to().startsWith("10.8.")).toList();
@@ -96,7 +96,8 @@ class FloodScenarioTest
             assertEquals(20, victim.client().texts().size());
             assertEquals(2, victim.counter(CounterDescriptor.PEERS_LIVE));
             assertEquals(
-                0, victim.counter(CounterDescriptor.REJECTED_TOO_OLD), "a forged packet advanced the replay window");
+                0, peer.counter(CounterDescriptor.PUSHES_WITHOUT_MAJORITY),
+                "a forged packet advanced the replay window");
         }
     }
 
@@ -113,7 +114,7 @@ class FloodScenarioTest
                     algorithm, TestProtection.KEY, PacketFlyweight.PUSH_MESSAGE, id, 1, cluster.nowUs()));
                 cluster.run(MS_NS);
             }
-            assertEquals(40 - 16 / 2, victim.counter(CounterDescriptor.REJECTED_SENDERS_FULL));
+            assertEquals(40 - 16 / 2, victim.counter(CounterDescriptor.REJECTED_OVER_LIMIT));
 
             for (int i = 0; i < 20; i++)
             {

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.crypto.cipher.Algorithm;
@@ -15,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
 
+import static io.hearsay.internal.core.config.ProtocolParameters.REPLAY_WINDOW;
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -25,14 +25,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  */
 class ReplayScenarioTest
 {
-    private static final int REPLAY_WINDOW = 1_024;
-
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = Mode.EXCLUDE)
     void shouldRejectReplayInsideAndOutsideWindow(final Algorithm algorithm)
     {
-        try (ProtectedCluster cluster =
-            new ProtectedCluster(1).set(EngineOption.REPLAY_WINDOW, REPLAY_WINDOW).start(2, algorithm))
+        try (ProtectedCluster cluster = new ProtectedCluster(1).start(2, algorithm))
         {
             final SimulatedNode victim = cluster.node(0);
             final SimulatedNode peer = cluster.node(1);
@@ -43,10 +40,10 @@ class ReplayScenarioTest
             assertEquals(List.of("replayed message"), victim.client().texts());
 
             assertRejected(cluster, recorded, CounterDescriptor.REJECTED_REPLAYED);
-            generateTraffic(cluster, REPLAY_WINDOW / 2);
+            generateTraffic(cluster, 500);
             assertRejected(cluster, recorded, CounterDescriptor.REJECTED_REPLAYED);
-            generateTraffic(cluster, 3 * REPLAY_WINDOW);
-            assertRejected(cluster, recorded, CounterDescriptor.REJECTED_TOO_OLD);
+            generateTraffic(cluster, REPLAY_WINDOW);
+            assertRejected(cluster, recorded, CounterDescriptor.REJECTED_OVER_LIMIT);
 
             assertEquals(1, victim.client().texts().stream().filter((text) -> text.startsWith("replayed")).count());
         }

@@ -21,7 +21,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
  */
 final class DifferentialReceivers implements AutoCloseable
 {
-    static final int REPLAY_WINDOW = 1_024;
     static final int MAX_SENDERS = 16;
 
     private static final long START_NS = Long.MAX_VALUE - 5_000_000_000L;
@@ -44,9 +43,7 @@ final class DifferentialReceivers implements AutoCloseable
     {
         this.hostile = hostile;
         this.genuine = genuine;
-        final Settings settings = new Settings()
-            .set(EngineOption.REPLAY_WINDOW, REPLAY_WINDOW)
-            .set(EngineOption.MAX_SENDERS, MAX_SENDERS);
+        final Settings settings = new Settings().set(EngineOption.MAX_SENDERS, MAX_SENDERS);
         attacked = TestProtection.acceptingAll(algorithm, TestProtection.KEY, settings);
         control = TestProtection.acceptingAll(algorithm, TestProtection.KEY, settings);
         advance(0);

@@ -48,11 +48,11 @@ class SpoofingScenarioTest
             final long sent = reflected.stream().map(SpoofingScenarioTest::number).distinct().count();
             assertTrue(sent >= 10, "too few packets: " + sent);
 
-            final long before = victim.counter(CounterDescriptor.REFLECTED);
+            final long before = victim.counter(CounterDescriptor.REJECTED_MISDIRECTED);
             reflected.forEach((datagram) -> cluster.inject(ProtectedCluster.ATTACKER, victim, datagram));
             cluster.run(10 * MS_NS);
 
-            assertEquals(sent, victim.counter(CounterDescriptor.REFLECTED) - before);
+            assertEquals(sent, victim.counter(CounterDescriptor.REJECTED_MISDIRECTED) - before);
             assertEquals(List.of(), victim.client().texts());
             assertEquals(2, victim.counter(CounterDescriptor.PEERS_LIVE));
             victim.client().offer("still running");
@@ -137,8 +137,7 @@ class SpoofingScenarioTest
             assertEquals(1, victim.counter(CounterDescriptor.PEERS_LIVE));
             assertEquals(50, peer.client().texts().size());
             assertEquals(50, victim.client().texts().size());
-            assertTrue(victim.counter(CounterDescriptor.PROBES_SENT) < 10, "at most one probe per interval");
-            assertEquals(0, peer.counter(CounterDescriptor.ACKS_UNSOLICITED));
+            assertTrue(victim.probesSent() < 10, "at most one probe per interval");
             assertEquals(
                 0, victim.counter(CounterDescriptor.PUSHES_WITHOUT_MAJORITY),
                 "the peer must keep acknowledging pushes");
@@ -206,7 +205,7 @@ class SpoofingScenarioTest
 
             final long sent = number - 1;
             assertTrue(sent > 200, "too few packets: " + sent);
-            assertEquals(sent, victim.counter(CounterDescriptor.MALFORMED_BODY));
+            assertEquals(sent, victim.counter(CounterDescriptor.REJECTED_MALFORMED));
             assertNoEffect(cluster, victim);
         }
     }
@@ -246,8 +245,6 @@ class SpoofingScenarioTest
         assertEquals(0, victim.messages(CounterDescriptor.MESSAGES_BY_PUSH));
         assertEquals(0, victim.messages(CounterDescriptor.MESSAGES_BY_PULL));
         assertEquals(0, victim.since(CounterDescriptor.PAYLOAD_COPIES));
-        assertEquals(0, victim.since(CounterDescriptor.SYNCS_RECEIVED));
-        assertEquals(0, victim.since(CounterDescriptor.REQUESTS_RECEIVED));
         assertEquals(0, victim.since(CounterDescriptor.LOG_USED));
         assertEquals(1, victim.counter(CounterDescriptor.PEERS_LIVE));
         assertTrue(

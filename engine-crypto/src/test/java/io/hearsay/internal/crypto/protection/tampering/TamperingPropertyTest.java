@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 
+import io.hearsay.internal.core.config.ProtocolParameters;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.testing.Seeded;
@@ -138,7 +139,7 @@ class TamperingPropertyTest
             final byte[] body = new byte[random.nextInt(1 << random.nextInt(1, 10))];
             random.nextBytes(body);
             // Occasionally jump far enough ahead that undelivered packets fall outside the replay window.
-            numbers[sender] += random.nextInt(10) == 0 ? DifferentialReceivers.REPLAY_WINDOW : random.nextInt(1, 3);
+            numbers[sender] += random.nextInt(10) == 0 ? ProtocolParameters.REPLAY_WINDOW : random.nextInt(1, 3);
             return TestProtection.seal(
                 senders.get(sender), PacketFlyweight.PUSH_MESSAGE, 1 + sender, numbers[sender], nowUs, body);
         }

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import io.hearsay.GapCause;
 
 /**
- * Checks that gaps are rare. A gap may occur only if no peer can supply the messages within <code>gapTimeout</code>, or
+ * Checks that gaps are rare. A gap may occur only if no peer can supply the messages within the gap timeout, or
  * under the stall rule. Each gap needs a fault that affects its node and stream at that time, and each message that it
  * covers must have been unavailable from every node.
  */

@@ -43,12 +43,13 @@ final class CapacityScripts
         awaitCounters(cluster, "delivery-back-pressured");
     }
 
+    /** Reordering keeps the few ACK windows of a small log open. */
     static void windows(final Cluster cluster)
     {
-        start(cluster, Capacity.ACK_WINDOWS, Capacity.REPLAY_WINDOW);
+        start(cluster, Capacity.LOG);
         cluster.network().link(SimulatedLink.LAN.withReordering(0.05, 50_000_000));
         cluster.node(0).publish(20_000, 10);
-        awaitCounters(cluster, "pushes-delayed", "rejected-too-old");
+        awaitCounters(cluster, "pushes-without-majority");
     }
 
     /** Creates many missing sequence ranges. Node 1 loses datagrams and cannot request them again. */
@@ -71,23 +72,23 @@ final class CapacityScripts
 
     static void originTable(final Cluster cluster)
     {
-        start(cluster, Capacity.ORIGINS, Capacity.ORIGIN_TOMBSTONES);
+        start(cluster, Capacity.ORIGINS);
         churn(cluster);
-        awaitCounters(cluster, "origins-evicted", "tombstones-evicted");
+        awaitCounters(cluster, "origins-evicted");
     }
 
     static void peerTable(final Cluster cluster)
     {
         start(cluster, Capacity.PEERS);
         churn(cluster);
-        assertEquals(0, cluster.counter("rejected-peers-full"), "Former members must leave space for new members");
+        assertEquals(0, cluster.counter("rejected-over-limit"), "Former members must leave space for new members");
     }
 
     static void senderTable(final Cluster cluster)
     {
         start(cluster, Capacity.SENDERS);
         churn(cluster);
-        awaitCounters(cluster, "rejected-senders-full");
+        awaitCounters(cluster, "rejected-over-limit");
     }
 
     static void statusRows(final Cluster cluster)

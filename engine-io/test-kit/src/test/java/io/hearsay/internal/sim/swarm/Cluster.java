@@ -563,7 +563,7 @@ final class Cluster implements AutoCloseable
         return process;
     }
 
-    private long valueOf(final EngineOption option)
+    long valueOf(final EngineOption option)
     {
         return sizes.getOrDefault(option.key(), option.defaultValue());
     }

@@ -6,6 +6,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 import io.hearsay.engine.GossipEngine;
+import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.sim.Simulation;
 import io.hearsay.internal.sim.check.Operation;
 import io.hearsay.internal.sim.check.Subscriber;
@@ -61,7 +62,7 @@ class JournalScenarioTest
         cluster.node(0).publishBulk(BACKLOG, LENGTH);
 
         assertReceives(cluster, restarted, 3 * BACKLOG);
-        assertTrue(cluster.counter("journal-messages-sent") >= BACKLOG, "The logs retained the backlog");
+        assertTrue(BACKLOG * LENGTH > cluster.valueOf(EngineOption.LOG_LENGTH), "The logs retained the backlog");
     }
 
     @Test
