@@ -2,6 +2,7 @@ package io.hearsay.internal.sim.check;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -79,18 +80,19 @@ final class StreamView
     /** Returns the required messages that were neither delivered nor covered by a gap. */
     List<Operation> silentLosses(final Predicate<Operation> isRequired)
     {
-        final Map<List<Object>, Long> missingCounts = new HashMap<>();
+        final Map<List<Object>, Map<Subscriber.GapNotice, Long>> coveredCountsByHole = new HashMap<>();
         final List<Operation> losses = new ArrayList<>();
         missing().filter(isRequired).filter(this::isDetectable).forEach(message ->
         {
             // The messages between the same two deliveries have to be covered together.
             final List<Object> hole = List.of(message.key(), message.nodeId(), previousIndex(message));
-            final long missingCount = missingCounts.merge(hole, 1L, Long::sum);
-            if (gapsOf(message).stream().mapToLong(gap -> gap.count() == 0 ? missingCount : gap.count()).sum() <
-                missingCount)
-            {
-                losses.add(message);
-            }
+            final Map<Subscriber.GapNotice, Long> coveredCounts =
+                coveredCountsByHole.computeIfAbsent(hole, ignore -> new IdentityHashMap<>());
+            // Each message takes the earliest gap that has a count left, because later messages need the later gaps.
+            gapsOf(message).stream()
+                .filter(gap -> gap.count() == 0 || coveredCounts.getOrDefault(gap, 0L) < gap.count())
+                .findFirst()
+                .ifPresentOrElse(gap -> coveredCounts.merge(gap, 1L, Long::sum), () -> losses.add(message));
         });
         return losses;
     }
