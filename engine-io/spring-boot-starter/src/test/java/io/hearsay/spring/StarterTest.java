@@ -248,8 +248,7 @@ class StarterTest
     private static Status status(final boolean isSynced, final Map<Long, Member.State> others)
     {
         final List<Member> members = new ArrayList<>();
-        others.forEach((id, state) ->
-            members.add(new MemberSnapshot(id, "node-" + id, "", "", "", "", "", Map.of(), 0, state, 0)));
+        others.forEach((id, state) -> members.add(MemberSnapshot.unknown(id, state)));
         return NodeHealth.of(isSynced ? Hearsay.State.RUNNING : Hearsay.State.SYNCING, members, List.of()).isUp() ?
             Status.UP : Status.DOWN;
     }

@@ -110,7 +110,8 @@ public final class JournalInspector
             {
                 damage.onUnusable(file.getValue(), ex);
                 summaries.add(new SegmentSummary(
-                    file.getValue(), file.getKey(), file.getKey(), 0, 0, 0, 0, 0, SegmentSummary.State.UNREADABLE, 1));
+                    file.getValue(), file.getKey(), file.getKey(), 0, SegmentSummary.Contents.EMPTY,
+                    SegmentSummary.State.UNREADABLE, 1));
             }
         }
 
@@ -167,10 +168,8 @@ public final class JournalInspector
             segment.firstPosition,
             segment.endPosition(),
             fileLength,
-            segment.recordCount(),
-            segment.originCount(),
-            segment.firstMs(),
-            segment.lastMs(),
+            new SegmentSummary.Contents(
+                segment.recordCount(), segment.originCount(), segment.firstMs(), segment.lastMs()),
             isOpen ? SegmentSummary.State.OPEN : SegmentSummary.State.COMPLETE,
             damageCount);
     }

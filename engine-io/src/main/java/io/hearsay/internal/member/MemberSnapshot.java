@@ -14,19 +14,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Implements {@link Member}. Times are in milliseconds since the epoch, and 0 means that a time is unknown. */
+/**
+ * Implements {@link Member}. The name and the tags are derived from the entry once, because they are read often.
+ *
+ * @param lastSeenMs the time of the member's last packet in milliseconds since the epoch, or 0 if it is unknown.
+ */
 public record MemberSnapshot(
-    long nodeId,
-    String name,
-    String identity,
-    String address,
-    String zone,
-    String version,
-    String metadata,
-    Map<String, String> tags,
-    long startedMs,
-    State state,
-    long lastSeenMs) implements Member
+    long nodeId, String name, Map<String, String> tags, MemberEntry entry, State state, long lastSeenMs)
+    implements Member
 {
     /** Orders the members that share a name. The last member in this order holds the name. */
     public static final Comparator<Member> NAME_PRECEDENCE =
@@ -45,18 +40,8 @@ public record MemberSnapshot(
 
     public static Member of(final long nodeId, final MemberEntry entry, final State state, final long lastSeenMs)
     {
-        return new MemberSnapshot(
-            nodeId,
-            entry.name().isEmpty() ? Amounts.nodeId(nodeId) : entry.name(),
-            entry.get(MemberEntry.IDENTITY),
-            entry.get(MemberEntry.ADDRESS),
-            entry.get(MemberEntry.ZONE),
-            entry.get(MemberEntry.VERSION),
-            entry.text(),
-            entry.tags(),
-            entry.startedMs(),
-            state,
-            lastSeenMs);
+        final String name = entry.name().isEmpty() ? Amounts.nodeId(nodeId) : entry.name();
+        return new MemberSnapshot(nodeId, name, entry.tags(), entry, state, lastSeenMs);
     }
 
     public static Member of(final MemberStatus status)
@@ -79,20 +64,13 @@ public record MemberSnapshot(
     /** Returns a member whose attributes are unavailable. */
     public static Member unknown(final long nodeId, final State state)
     {
-        return new MemberSnapshot(nodeId, Amounts.nodeId(nodeId), "", "", "", "", "", Map.of(), 0, state, 0);
+        return of(nodeId, MemberEntry.UNKNOWN, state, 0);
     }
 
     public static Member withState(final Member member, final State state)
     {
-        return new MemberSnapshot(
-            member.nodeId(),
-            member.name(),
-            member.identity(),
-            member.address(), member.zone(), member.version(),
-            member.metadata(), member.tags(),
-            member.startedAt().toEpochMilli(),
-            state,
-            member.lastSeenAt().map(Instant::toEpochMilli).orElse(0L));
+        final MemberSnapshot snapshot = (MemberSnapshot)member;
+        return of(snapshot.nodeId, snapshot.entry, state, snapshot.lastSeenMs);
     }
 
     /** Returns true if the name, address, tags or metadata differ between two snapshots. */
@@ -123,9 +101,39 @@ public record MemberSnapshot(
     }
 
     @Override
+    public String identity()
+    {
+        return entry.get(MemberEntry.IDENTITY);
+    }
+
+    @Override
+    public String address()
+    {
+        return entry.get(MemberEntry.ADDRESS);
+    }
+
+    @Override
+    public String zone()
+    {
+        return entry.get(MemberEntry.ZONE);
+    }
+
+    @Override
+    public String version()
+    {
+        return entry.get(MemberEntry.VERSION);
+    }
+
+    @Override
+    public String metadata()
+    {
+        return entry.text();
+    }
+
+    @Override
     public Instant startedAt()
     {
-        return Instant.ofEpochMilli(startedMs);
+        return Instant.ofEpochMilli(entry.startedMs());
     }
 
     @Override
@@ -149,6 +157,6 @@ public record MemberSnapshot(
     @Override
     public String toString()
     {
-        return name + " (" + Amounts.nodeId(nodeId) + (address.isEmpty() ? "" : " at " + address) + ")";
+        return name + " (" + Amounts.nodeId(nodeId) + (address().isEmpty() ? "" : " at " + address()) + ")";
     }
 }

@@ -1,9 +1,9 @@
 package io.hearsay.internal.member;
 
 import java.util.List;
-import java.util.Map;
 
 import io.hearsay.Member;
+import io.hearsay.internal.core.table.MemberEntry;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -20,7 +20,7 @@ class MemberTest
 
     private static Member member(final long id, final String name, final String address, final Member.State state)
     {
-        return new MemberSnapshot(id, name, "", address, "", "", "", Map.of(), 1, state, 1);
+        return MemberSnapshot.of(id, entry(name, address, 1), state, 1);
     }
 
     @Test
@@ -55,8 +55,13 @@ class MemberTest
 
     private static Member twin(final long id, final long startedMs, final Member.State state)
     {
-        return new MemberSnapshot(
-            id, "twin", "", "10.0.0." + id + ":7400", "", "", "", Map.of(), startedMs, state, 1);
+        return MemberSnapshot.of(id, entry("twin", "10.0.0." + id + ":7400", startedMs), state, 1);
+    }
+
+    private static MemberEntry entry(final String name, final String address, final long startedMs)
+    {
+        return MemberEntry.UNKNOWN.with(MemberEntry.NAME, name).with(MemberEntry.ADDRESS, address)
+            .with(MemberEntry.STARTED, Long.toString(startedMs));
     }
 
     private static String failure(final String text, final List<Member> members)

@@ -157,9 +157,9 @@ final class JournalCommand implements Runnable
         return new ReportTable<SegmentSummary>()
             .text("file", segment -> segment.path().getFileName())
             .number("position", SegmentSummary::firstPosition)
-            .number("records", SegmentSummary::recordCount)
-            .text("oldest", segment -> segment.recordCount() == 0 ?
-                "-" : Instant.ofEpochMilli(segment.firstMs()).truncatedTo(ChronoUnit.SECONDS))
+            .number("records", segment -> segment.contents().recordCount())
+            .text("oldest", segment -> segment.contents().recordCount() == 0 ?
+                "-" : Instant.ofEpochMilli(segment.contents().firstMs()).truncatedTo(ChronoUnit.SECONDS))
             .text("state", segment -> segment.damageCount() == 0 || segment.state() == SegmentSummary.State.UNREADABLE ?
                 state(segment) : segment.damageCount() + " damaged");
     }
@@ -171,10 +171,10 @@ final class JournalCommand implements Runnable
             "position", segment.firstPosition(),
             "end", segment.endPosition(),
             "length", segment.length(),
-            "records", segment.recordCount(),
-            "origins", segment.originCount(),
-            "firstMs", segment.firstMs(),
-            "lastMs", segment.lastMs(),
+            "records", segment.contents().recordCount(),
+            "origins", segment.contents().originCount(),
+            "firstMs", segment.contents().firstMs(),
+            "lastMs", segment.contents().lastMs(),
             "state", state(segment),
             "damaged", segment.damageCount());
     }
@@ -183,7 +183,7 @@ final class JournalCommand implements Runnable
     {
         return switch (segment.state())
         {
-            case OPEN -> segment.recordCount() == 0 ? "empty" : "open";
+            case OPEN -> segment.contents().recordCount() == 0 ? "empty" : "open";
             case COMPLETE -> "complete";
             case UNREADABLE -> "unreadable";
         };

@@ -10,7 +10,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 import io.hearsay.GapCause;
@@ -20,6 +19,7 @@ import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.member.MemberSnapshot;
 import org.agrona.concurrent.AgentInvoker;
@@ -393,8 +393,9 @@ class ClientConsoleTest
     void shouldReportMembershipChanges()
     {
         final MessagePrinter printer = new MessagePrinter(new PrintStream(out), err, false, false);
-        final Member member =
-            new MemberSnapshot(0xAB, "b\u001b", "", "10.0.0.6:7400", "", "", "", Map.of(), 0, Member.State.ALIVE, 0);
+        final MemberEntry entry =
+            MemberEntry.UNKNOWN.with(MemberEntry.NAME, "b\u001b").with(MemberEntry.ADDRESS, "10.0.0.6:7400");
+        final Member member = MemberSnapshot.of(0xAB, entry, Member.State.ALIVE, 0);
         for (final Member.Event event : Member.Event.values())
         {
             printer.onMember(event, member);
