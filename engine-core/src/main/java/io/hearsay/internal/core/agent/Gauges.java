@@ -7,6 +7,8 @@ import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.LogBudget;
+import io.hearsay.internal.core.node.Timer;
+import io.hearsay.internal.core.node.TimerId;
 import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.MessageJournal;
@@ -21,6 +23,7 @@ final class Gauges
     private static final long INTERVAL_NS = CycleClock.MS_NS;
 
     private final CycleClock clock;
+    private final Timer timer;
     private final MessageLog log;
     private final LogBudget budget;
     private final OriginTable origins;
@@ -37,8 +40,6 @@ final class Gauges
     private final StatusTables tables;
     private final TableHealth tableHealth;
     private final TopicSampler topics;
-    private long updatedNs;
-    private boolean isCurrent;
 
     Gauges(
         final NodeComponents node,
@@ -47,6 +48,7 @@ final class Gauges
         final StatusTables tables)
     {
         clock = node.clock;
+        timer = node.env.timer(TimerId.STATUS).handler(this::onCycle).poller(this::pollTables);
         log = node.store.log();
         budget = node.store.budget();
         origins = node.store.origins();
@@ -60,39 +62,33 @@ final class Gauges
         topics = new TopicSampler(log, counters.topics(), clock.nowNs());
     }
 
-    int onCycle()
+    private int onCycle()
     {
-        isCurrent = false;
-        if (clock.nowNs() - updatedNs >= INTERVAL_NS)
-        {
-            updatedNs = clock.nowNs();
-            // Update the status tables before the gauges, so that a monitoring tool that reads the new peer count also
-            // finds a status row for each peer.
-            tables.onCycle();
-            topics.onCycle(clock.nowNs(), clock.nowMs());
-            update();
-        }
+        timer.armDeferrable(INTERVAL_NS);
+        // Update the status tables before the gauges, so that a monitoring tool that reads the new peer count also
+        // finds a status row for each peer.
+        tables.onCycle();
+        topics.onCycle(clock.nowNs(), clock.nowMs());
+        update();
         return 0;
     }
 
     /** Publishes the latest values before the agent sleeps, unless the status tables have to be updated first. */
     void onIdle()
     {
-        if (!isCurrent && tables.deadlineNs() > clock.nowNs())
+        if (tables.nextUpdateNs() > clock.nowNs())
         {
             update();
         }
     }
 
-    /** Returns the time at which the status tables need a cycle. */
-    long deadlineNs()
+    private void pollTables()
     {
-        return Math.max(tables.deadlineNs(), updatedNs + INTERVAL_NS);
+        timer.arm(Math.max(tables.nextUpdateNs(), timer.dueNs()));
     }
 
     private void update()
     {
-        isCurrent = true;
         clients.updateStatus();
         tableHealth.updateGauges();
         counters.set(CounterDescriptor.PEERS_LIVE, peers.livePeerCount());

@@ -1,42 +1,32 @@
 package io.hearsay.internal.core.agent;
 
-import java.util.Objects;
-import java.util.function.LongSupplier;
-import java.util.stream.Stream;
-
 import io.hearsay.internal.core.clients.ClientSessions;
 import io.hearsay.internal.core.clients.JournalCursor;
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.handshake.SecurityPolicy;
 import io.hearsay.internal.core.membership.AddressBook;
 import io.hearsay.internal.core.membership.Departure;
 import io.hearsay.internal.core.membership.Members;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.GossipContext;
-import io.hearsay.internal.core.origin.Origin;
-import io.hearsay.internal.core.probe.MulticastProber;
-import io.hearsay.internal.core.probe.PathMtuProber;
-import io.hearsay.internal.core.probe.Prober;
+import io.hearsay.internal.core.node.TimerId;
+import io.hearsay.internal.core.node.TimerTable;
 import io.hearsay.internal.core.pull.PeriodicSync;
 import io.hearsay.internal.core.push.Publisher;
 import io.hearsay.internal.core.receive.IdRenewal;
-import io.hearsay.internal.core.receive.OriginGate;
 import io.hearsay.internal.core.receive.PacketReceiver;
-import io.hearsay.internal.core.receive.Releaser;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.table.MemberEntry;
-import io.hearsay.internal.core.table.TableMaintenance;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.EpochMicroClock;
 
 /**
  * The agent that runs the gossip protocol for one node. Each call to {@link #doWork()} is one duty cycle. A cycle
- * publishes, sends, receives and relays messages. It also runs timers and anti-entropy, writes the journal, delivers
- * messages to clients, and sends ACKs. Every component reports its next deadline, so an idle agent can
- * {@linkplain #prepareSleep() sleep}.
+ * publishes, sends, receives and relays messages. It polls the clients and the transport for input, and runs any other
+ * component only if that component's timer in the {@link TimerTable} is due. An idle agent can
+ * {@linkplain #prepareSleep() sleep} until the earliest deadline.
  * <p>
  * Every step does a bounded amount of work and never blocks. No step allocates in steady state. Input from the network
  * or from clients never causes an exception.
@@ -54,20 +44,14 @@ public final class GossipAgent implements Agent
     private final PacketProtection protection;
 
     private final NodeComponents node;
+    private final TimerTable timers;
     private final AddressBook addressBook;
     private final Members members;
-    private final Releaser releaser;
     private final PacketReceiver packetReceiver;
     private final IdRenewal idRenewal;
     private final PullWiring pull;
     private final PushWiring push;
-    private final SecurityPolicy security;
-    /** Is null unless broadcasts are signed. */
-    private final OriginGate originGate;
 
-    private final Prober prober;
-    private final PathMtuProber pathMtuProber;
-    private final MulticastProber multicastProber;
     private final ClientSessions clients;
     private final Departure departure;
     /**
@@ -76,15 +60,11 @@ public final class GossipAgent implements Agent
      */
     private final JournalCursor journalCursor;
     private final Gauges gauges;
-    private final TableMaintenance tableMaintenance;
     private final DutyStep[] steps;
-
-    /** The time until which each component can be left alone, provided that no datagram arrives. */
-    private final LongSupplier[] deadlines;
 
     private boolean isClosed;
     private boolean isRespondingFirst;
-    private long peerChangeCount;
+    private boolean areGaugesCurrent;
 
     /**
      * Creates and connects the protocol components, and restores state from the journal if journaling is enabled.
@@ -98,15 +78,11 @@ public final class GossipAgent implements Agent
         transport = context.transport();
         protection = context.protection();
         node = new NodeComponents(context);
+        timers = node.env.timers();
 
         // Some constructors draw random numbers or register message log cursors. Reordering those constructors changes
         // the results of seeded simulations.
         final ProbeWiring probes = new ProbeWiring(node, transport);
-        security = probes.security;
-        prober = probes.prober;
-        pathMtuProber = probes.pathMtuProber;
-        multicastProber = probes.multicastProber;
-
         pull = new PullWiring(node, transport);
         push = new PushWiring(node, pull);
 
@@ -120,8 +96,6 @@ public final class GossipAgent implements Agent
         final ReceiveWiring inbound =
             new ReceiveWiring(node, transport, protection, probes, pull, push, membership, clockOffsetUs);
         idRenewal = inbound.idRenewal;
-        originGate = inbound.originGate;
-        releaser = inbound.releaser;
         packetReceiver = inbound.packetReceiver;
 
         final PeriodicSync periodicSync = new PeriodicSync(
@@ -133,9 +107,14 @@ public final class GossipAgent implements Agent
         departure = new Departure(node.env, node.peers, node.sender, clients, push.streams, pull.ackSender);
 
         gauges = newGauges();
-        tableMaintenance = membership.tableMaintenance;
-        steps = dutyCycle(membership, periodicSync);
-        deadlines = deadlines(membership, periodicSync);
+        steps = dutyCycle();
+        node.peers.changeListener(() ->
+        {
+            members.checkAll();
+            membership.tableMaintenance.onLivenessChanged();
+            periodicSync.onPeersChanged();
+            timers.wakeAll();
+        });
         restoreFromJournal();
     }
 
@@ -146,84 +125,36 @@ public final class GossipAgent implements Agent
         return new Gauges(node, clients, journalCursor, statusTables);
     }
 
-    /** Returns the steps of the duty cycle in execution order. */
-    private DutyStep[] dutyCycle(final MembershipWiring membership, final PeriodicSync periodicSync)
+    /** Returns the steps of the duty cycle in execution order. {@link TimerId} lists the timers in each range. */
+    private DutyStep[] dutyCycle()
     {
-        return Stream.of(
-            // Add newly discovered addresses before publishing, so that even the first messages are retained for them.
-            (DutyStep)addressBook::onCycle,
+        return new DutyStep[]{
+            () -> timers.run(TimerId.FIRST_CONTACT, TimerId.ANNOUNCEMENT),
             this::publish, // Publish before receiving, so that a message is not delayed by polling the socket.
             this::send,
             this::flush,
             this::receive,
-            originGate == null ? null : (DutyStep)originGate::onCycle,
-            periodicSync::onCycle, // A new peer must get its start position before any push.
-            push.streams::onCycle,
+            () -> timers.run(TimerId.SIGNATURE_VERIFICATION, TimerId.WATERMARK),
             this::send,
-            this::onTimers,
-            // A node that is leaving no longer requests missing messages.
-            () -> departure.hasStarted() ? 0 : pull.requester.onCycle(),
-            releaser::onCycle,
-            membership.memberSync::onCycle,
-            () -> departure.hasStarted() ? 0 : membership.tableSync.onCycle(),
-            this::maintainTable,
-            pull.advertiser::onCycle,
-            // Append messages to the journal before delivering them.
-            journalCursor == null ? null : (DutyStep)journalCursor::onCycle,
+            () -> timers.run(TimerId.ACK_WINDOW, TimerId.JOURNAL),
             clients::deliver,
-            // Send ACKs after delivering to clients, so that the send system call does not delay delivery.
-            pull.ackSender::onCycle,
+            () -> timers.run(TimerId.ACK, TimerId.ACK),
             this::flush,
-            gauges::onCycle).filter(Objects::nonNull).toArray(DutyStep[]::new);
+            () -> timers.run(TimerId.STATUS, TimerId.STATUS)};
     }
 
-    private LongSupplier[] deadlines(final MembershipWiring membership, final PeriodicSync periodicSync)
+    /** Publishes the clients' messages, which must follow this node's join event. */
+    private int publish()
     {
-        return Stream.<LongSupplier>of(
-            addressBook::deadlineNs,
-            members::deadlineNs,
-            releaser::deadlineNs,
-            clients::deadlineNs,
-            push.pusher::deadlineNs,
-            push.streams::deadlineNs,
-            push.ackWindows::deadlineNs,
-            push.probeTimer::deadlineNs,
-            pull.responder::deadlineNs,
-            pull.lifecycle::deadlineNs,
-            pull.advertiser::deadlineNs,
-            pull.ackSender::deadlineNs,
-            () -> departure.hasStarted() ? departure.deadlineNs() :
-                Math.min(pull.requester.deadlineNs(), membership.tableSync.deadlineNs()),
-            periodicSync::deadlineNs,
-            membership.memberSync::deadlineNs,
-            () -> node.clock.nowNs() + tableMaintenance.idleNs(),
-            () -> protection.hasPendingWork() ? node.clock.retryNs() : CycleClock.NEVER,
-            prober::deadlineNs,
-            pull.suspicions::deadlineNs,
-            pathMtuProber::deadlineNs,
-            multicastProber::deadlineNs,
-            security::deadlineNs,
-            originGate == null ? null : originGate::deadlineNs,
-            journalCursor == null ? null : journalCursor::deadlineNs,
-            gauges::deadlineNs).filter(Objects::nonNull).toArray(LongSupplier[]::new);
-    }
-
-    private int maintainTable()
-    {
-        if (peerChangeCount != node.peers.changeCount())
-        {
-            peerChangeCount = node.peers.changeCount();
-            tableMaintenance.onLivenessChanged();
-        }
-        return tableMaintenance.onCycle();
+        return node.localNode.origin().isPublisherListed() ? clients.drain() : 0;
     }
 
     /** Sends pushes and pull responses. They share each path's window, so the one that sent last goes second. */
     private int send()
     {
-        final int responses = isRespondingFirst ? pull.responder.onCycle() : 0;
-        final int pushes = push.pusher.onCycle();
-        final int work = pushes + (isRespondingFirst ? responses : pull.responder.onCycle());
+        final int responses = isRespondingFirst ? timers.run(TimerId.RESPONSE, TimerId.RESPONSE) : 0;
+        final int pushes = timers.run(TimerId.PUSH, TimerId.PUSH);
+        final int work = pushes + (isRespondingFirst ? responses : timers.run(TimerId.RESPONSE, TimerId.RESPONSE));
         isRespondingFirst = isRespondingFirst ? responses == 0 : pushes > 0;
         return work;
     }
@@ -307,6 +238,9 @@ public final class GossipAgent implements Agent
     {
         members.onLeaving();
         departure.begin();
+        // A node that is leaving no longer requests missing messages or table entries.
+        timers.get(TimerId.REPAIR).stop();
+        timers.get(TimerId.TABLE_SYNC).stop();
     }
 
     /**
@@ -344,14 +278,16 @@ public final class GossipAgent implements Agent
             return CycleClock.HOUSEKEEPING_NS;
         }
 
-        long deadlineNs = CycleClock.NEVER;
-        for (final LongSupplier deadline : deadlines)
-        {
-            deadlineNs = Math.min(deadlineNs, deadline.getAsLong());
-        }
+        long deadlineNs = Math.min(
+            Math.min(timers.pollDeadlineNs(), protection.hasPendingWork() ? node.clock.retryNs() : CycleClock.NEVER),
+            Math.min(clients.deadlineNs(), push.probeTimer.deadlineNs()));
         // Overdue packets have to wait for space in the socket buffer.
         deadlineNs = node.sender.isBlocked() ? node.clock.retryNs() : Math.max(deadlineNs, node.clock.nowNs());
-        gauges.onIdle();
+        if (!areGaugesCurrent)
+        {
+            areGaugesCurrent = true;
+            gauges.onIdle();
+        }
         node.clock.onSleep(deadlineNs);
         return Math.max(0, deadlineNs - node.clock.readNs());
     }
@@ -361,6 +297,8 @@ public final class GossipAgent implements Agent
         node.onCycle(node.clock.readNs(), epochClock.microTime());
         protection.onCycle(node.clock.nowNs(), node.clock.nowUs());
         idRenewal.onCycle();
+        node.sender.isReady(node.clock.nowNs()); // Retries a packet for which the socket had no space.
+        areGaugesCurrent = false;
 
         int work = 0;
         for (final DutyStep step : steps)
@@ -369,15 +307,6 @@ public final class GossipAgent implements Agent
         }
 
         return work;
-    }
-
-    /** Publishes this node's member record, and then the clients' messages. */
-    private int publish()
-    {
-        members.announce();
-        final Origin local = node.localNode.origin();
-        return local.isPublisherListed() || members.list().introduce(local, Origin.NONE) ?
-            members.flush() + clients.drain() : 0;
     }
 
     private int flush()
@@ -469,22 +398,5 @@ public final class GossipAgent implements Agent
     public Members members()
     {
         return members;
-    }
-
-    private int onTimers()
-    {
-        int work = push.ackWindows.onCycle(node.clock.nowNs());
-        work += push.probeTimer.onCycle();
-        push.monitor.onCycle();
-        work += pull.lifecycle.onCycle();
-        work += security.poll();
-        work += prober.onCycle();
-        work += security.onCycle();
-        work += pull.suspicions.onCycle();
-        members.onCycle();
-        work += departure.onCycle();
-        work += pathMtuProber.onCycle();
-        work += multicastProber.onCycle();
-        return work;
     }
 }

@@ -4,6 +4,8 @@ import io.hearsay.internal.core.membership.AddressBook;
 import io.hearsay.internal.core.membership.CertificatePolicy;
 import io.hearsay.internal.core.membership.MemberSync;
 import io.hearsay.internal.core.membership.Members;
+import io.hearsay.internal.core.node.Timer;
+import io.hearsay.internal.core.node.TimerId;
 import io.hearsay.internal.core.replication.TableSync;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.table.MemberEntry;
@@ -30,6 +32,13 @@ final class MembershipWiring
         tableSync = new TableSync(
             node.env, node.topology, node.peers, node.sender, node.table, node.tableHealth, push.publisher);
         tableMaintenance = new TableMaintenance(node.table, node.localNode::id, push.streams::isLive);
+        // The table has its own clock, so the timer is armed on its behalf.
+        final Timer timer = node.env.timer(TimerId.TABLE_MAINTENANCE);
+        timer.poller(() -> timer.arm(node.clock.nowNs() + tableMaintenance.idleNs())).handler(() ->
+        {
+            timer.armDeferrable(TableMaintenance.TICK_US * 1_000);
+            return tableMaintenance.onCycle();
+        });
         members = new Members(
             node.env, node.localNode, node.peers, probes.security, transport,
             push.publisher.newBroadcastOutbox(BatchFlyweight.MEMBER_TOPIC), node.store, self);
@@ -38,7 +47,7 @@ final class MembershipWiring
         addressBook = new AddressBook(node.env, node.localNode, node.peers, transport, members);
         if (probes.security instanceof CertificatePolicy certificates)
         {
-            certificates.bind(node.clock, node.peers, probes, members);
+            certificates.bind(node.env, node.peers, probes, members);
         }
         else
         {

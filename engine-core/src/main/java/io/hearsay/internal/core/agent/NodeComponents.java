@@ -12,6 +12,7 @@ import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.node.RttStats;
+import io.hearsay.internal.core.node.TimerTable;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.replication.EntryReceiver;
@@ -59,7 +60,7 @@ public final class NodeComponents
         authenticator = context.authenticator();
         credentials = context.protection() instanceof PairwiseProtection pairwise ? pairwise.credentials() : null;
         clock = new CycleClock(context.nanoClock());
-        env = new Env(clock, settings, counters, errorHandler, random);
+        env = new Env(clock, new TimerTable(clock), settings, counters, errorHandler, random);
 
         final long nodeId = credentials == null ? context.nodeId() : credentials.nodeId();
         store = new MessageStore(env, context.journal(), context.logMemory());
@@ -84,6 +85,7 @@ public final class NodeComponents
         final int maxDatagramLength = configured > 0 ? configured : context.transport().maxDatagramLength();
         sender = new PacketSender(
             nodeId, context.transport(), context.protection(), peers, counters, maxDatagramLength);
+        sender.notReadyListener(env.timers()::retryRunning);
     }
 
     /** Starts a duty cycle at the given monotonic and wall-clock times. */

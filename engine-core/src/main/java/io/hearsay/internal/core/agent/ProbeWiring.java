@@ -36,7 +36,7 @@ final class ProbeWiring implements KeyExchange.Probes
         final KeyExchange keyExchange = new KeyExchange(
             node.env, node.localNode, node.peers, node.sender, node.credentials, transport);
         final CredentialExchange exchange = new CredentialExchange(node.env, node.peers, node.sender, node.credentials);
-        final RecordVerifier verifier = new RecordVerifier(node.clock, node.peers, node.credentials, exchange);
+        final RecordVerifier verifier = new RecordVerifier(node.env, node.peers, node.credentials, exchange);
         return new CertificatePolicy(node.credentials, keyExchange, exchange, verifier, node.counters);
     }
 

@@ -35,20 +35,16 @@ final class PushWiring
         node.store.liveness(streams::isLive);
         monitor = streams.monitor();
         signer = node.authenticator == null ?
-            new NoSigner() : new BurstSigner(node.clock, node.store, node.authenticator);
+            new NoSigner() : new BurstSigner(node.env, node.store, node.authenticator);
         publisher = new Publisher(
             node.env, node.localNode, node.store, node.sender, new TableWriter(node.table, node.tableHealth), signer,
             streams, pull.lifecycle);
-        ackWindows = new AckWindows(
-            node.settings.ackWindowCount(),
-            pull.advertiser::advertise,
-            node.counters);
+        ackWindows = new AckWindows(node.settings.ackWindowCount(), pull.advertiser::advertise, node.env);
         final PushWriter writer = new PushWriter(node.env, node.store.log(), node.peers, node.sender, ackWindows);
         relay = new Relay(node.env, node.store.origins(), node.peers, node.sender, ackWindows);
         final RelayControl relayControl = new RelayControl(
             node.env, node.topology, node.peers, node.sender, streams.broadcast(), relay, monitor);
-        pusher = new Pusher(
-            node.clock, node.store, streams, writer, pull.advertiser, monitor, relayControl, signer);
+        pusher = new Pusher(node.env, node.store, streams, writer, pull.advertiser, monitor, relayControl, signer);
         probeTimer = new ProbeTimer(
             node.env, node.topology, node.peers, node.sender, streams, pull.syncWriter, relayControl);
     }

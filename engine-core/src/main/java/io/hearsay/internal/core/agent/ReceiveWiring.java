@@ -29,8 +29,6 @@ final class ReceiveWiring
 {
     final IdRenewal idRenewal;
     final PacketReceiver packetReceiver;
-    final OriginGate originGate;
-    final Releaser releaser;
 
     ReceiveWiring(
         final NodeComponents node,
@@ -47,19 +45,17 @@ final class ReceiveWiring
             pull.lifecycle.onRenewal();
             push.streams.onRenewal();
             pull.advertiser.advertise(previous.index());
+            node.env.timers().wakeAll();
         };
         idRenewal = new IdRenewal(
             node.env, node.localNode, node.store.origins(), node.peers, node.sender, onRenewal, probes.security,
             clockOffsetUs);
-        releaser = new Releaser(
+        final Releaser releaser = new Releaser(
             node.env, node.store, membership.members.list(), node.entryReceiver, membership.tableSync,
             membership.memberSync, pull.responder, pull.ackSender);
         final Acceptor acceptor = new Acceptor(
             node.env, node.localNode, node.store, releaser, pull.lifecycle, pull.startPositions, pull.requester,
             pull.ackSender);
-        originGate = node.authenticator == null ? null : new OriginGate(
-            node.env, node.localNode, node.store.origins(), node.peers, node.authenticator, acceptor,
-            probes.security::requestCredential);
         final Rejections rejections = new Rejections(node.env, node.peers, transport, protection);
         packetReceiver = new PacketReceiver(
             node.env, node.localNode, node.peers, protection, rejections,
@@ -74,6 +70,9 @@ final class ReceiveWiring
         final MembershipWiring membership,
         final Acceptor acceptor)
     {
+        final OriginGate originGate = node.authenticator == null ? null : new OriginGate(
+            node.env, node.localNode, node.store.origins(), node.peers, node.authenticator, acceptor,
+            probes.security::requestCredential);
         final MessageReceiver messageReceiver = new MessageReceiver(
             node.localNode, node.peers, push.relay, pull.ackSender, acceptor, originGate);
         final ProbeReceiver probeReceiver = new ProbeReceiver(

@@ -104,7 +104,7 @@ final class StatusTables
     }
 
     /** Returns the time at which the current pass continues, or at which the next pass must start. */
-    long deadlineNs()
+    long nextUpdateNs()
     {
         final boolean isDue = rowsLeft > 0 || peers.livePeerCount() != livePeerCount || origins.count() != originCount;
         return isDue ? clock.nowNs() : passStartNs + Math.max(CycleClock.HOUSEKEEPING_NS, minIntervalNs);

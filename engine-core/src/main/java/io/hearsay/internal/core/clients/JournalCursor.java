@@ -9,6 +9,8 @@ import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.MessageStore;
+import io.hearsay.internal.core.node.Timer;
+import io.hearsay.internal.core.node.TimerId;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.wire.BatchFlyweight;
@@ -34,6 +36,7 @@ public final class JournalCursor
     private static final long MAX_DELIVERY_DELAY_NS = 1_000 * CycleClock.MS_NS;
 
     private final CycleClock clock;
+    private final Timer timer;
     private final MessageStore store;
     private final MessageLog log;
     private final MessageJournal journal;
@@ -49,6 +52,7 @@ public final class JournalCursor
     public JournalCursor(final Env env, final MessageStore store)
     {
         clock = env.clock();
+        timer = env.timer(TimerId.JOURNAL).handler(this::onCycle).poller(this::pollLog);
         this.store = store;
         this.log = store.log();
         this.journal = store.journal();
@@ -105,11 +109,12 @@ public final class JournalCursor
         return work;
     }
 
-    /** Returns the time at which records that the journal has not accepted are tried again. */
-    public long deadlineNs()
+    private void pollLog()
     {
-        return lag() > 0 || isSuspended && !journal.isFailed() ?
-            clock.retryNs() : CycleClock.NEVER;
+        if (lag() > 0 || isSuspended && !journal.isFailed())
+        {
+            timer.retry();
+        }
     }
 
     /** Returns the number of log bytes that are waiting to be journaled. */

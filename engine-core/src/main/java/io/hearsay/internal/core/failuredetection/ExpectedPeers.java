@@ -14,7 +14,7 @@ public final class ExpectedPeers
 
     private final Long2LongHashMap deadlineById = new Long2LongHashMap(NOT_EXPECTED);
     private LongConsumer expiryHandler = (id) -> {};
-    private long changeCount;
+    private Runnable changeListener = () -> {};
 
     /** Sets the handler that is called with the ID of each node whose deadline passes. */
     public void expiryHandler(final LongConsumer handler)
@@ -24,12 +24,16 @@ public final class ExpectedPeers
 
     public void add(final long id, final long deadlineNs)
     {
-        changeCount += deadlineById.put(id, deadlineNs) == NOT_EXPECTED ? 1 : 0;
+        deadlineById.put(id, deadlineNs);
+        changeListener.run();
     }
 
     public void remove(final long id)
     {
-        changeCount += deadlineById.remove(id) == NOT_EXPECTED ? 0 : 1;
+        if (deadlineById.remove(id) != NOT_EXPECTED)
+        {
+            changeListener.run();
+        }
     }
 
     public boolean contains(final long id)
@@ -42,10 +46,10 @@ public final class ExpectedPeers
         return deadlineById.isEmpty();
     }
 
-    /** Returns the number of times that a node has been added or removed. */
-    public long changeCount()
+    /** Sets the listener that is called when a node is added or removed. */
+    public void changeListener(final Runnable listener)
     {
-        return changeCount;
+        changeListener = listener;
     }
 
     void expire(final long nowNs)
@@ -56,7 +60,7 @@ public final class ExpectedPeers
             if (deadlineById.get(id) <= nowNs)
             {
                 ids.remove();
-                changeCount++;
+                changeListener.run();
                 expiryHandler.accept(id);
             }
         }

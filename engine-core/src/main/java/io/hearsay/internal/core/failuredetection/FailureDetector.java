@@ -65,6 +65,7 @@ public final class FailureDetector<P extends Liveness<P>>
     private final long distantIntervalNs;
     private final Predicate<P> isNeighbor;
     private final Consumer<P> reportHandler;
+    private Runnable probeListener = () -> {};
     private long failedProbeDueNs;
     private long unresponsiveSinceNs;
     private int unresponsiveCount;
@@ -103,6 +104,12 @@ public final class FailureDetector<P extends Liveness<P>>
         return expected;
     }
 
+    /** Sets the listener that is called when a suspicion or another node's report brings a probe forward. */
+    public void probeListener(final Runnable listener)
+    {
+        probeListener = listener;
+    }
+
     public boolean isLive(final P peer)
     {
         return healthy.contains(peer) || idle.contains(peer) || suspect.contains(peer) || distantSuspect.contains(peer);
@@ -113,7 +120,7 @@ public final class FailureDetector<P extends Liveness<P>>
         return failed.contains(peer) || recentlyFailed.contains(peer);
     }
 
-    /** Must be called in every duty cycle in which this node can send probes, so that local pauses are noticed. */
+    /** Must be called by {@link #deadlineNs()} if this node can send probes, so that local pauses are noticed. */
     public void onCycle(final long nowNs)
     {
         localHealth.onCycle(nowNs);
@@ -154,6 +161,7 @@ public final class FailureDetector<P extends Liveness<P>>
         {
             peer.restartProbeTimer(nowNs);
             (isNeighbor.test(peer) ? suspect : distantSuspect).addLast(peer);
+            probeListener.run();
         }
     }
 
@@ -180,6 +188,7 @@ public final class FailureDetector<P extends Liveness<P>>
         if (failed.contains(peer))
         {
             recentlyFailed.addLast(peer);
+            probeListener.run();
         }
     }
 

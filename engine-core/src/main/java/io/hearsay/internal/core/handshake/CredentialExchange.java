@@ -9,6 +9,8 @@ import io.hearsay.internal.core.ids.SecretHash;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.PacketSender;
+import io.hearsay.internal.core.node.Timer;
+import io.hearsay.internal.core.node.TimerId;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.Credentials;
@@ -34,6 +36,7 @@ public final class CredentialExchange
     private static final int MAX_RECENT = 4_096;
 
     private final CycleClock clock;
+    private final Timer timer;
     private final PeerTable peers;
     private final Credentials credentials;
     private final RandomGenerator random;
@@ -54,6 +57,7 @@ public final class CredentialExchange
         final Env env, final PeerTable peers, final PacketSender packetSender, final Credentials credentials)
     {
         clock = env.clock();
+        timer = env.timer(TimerId.CRL_GOSSIP).handler(this::onCycle);
         this.peers = peers;
         this.credentials = credentials;
         random = env.random();
@@ -94,6 +98,7 @@ public final class CredentialExchange
     {
         fastRounds = FAST_ROUNDS;
         gossipNs = clock.nowNs();
+        timer.wake();
         recent.clear();
         for (int i = 0; isFromFile && i < peers.candidateCount(); i++)
         {
@@ -101,9 +106,9 @@ public final class CredentialExchange
         }
     }
 
-    public int onCycle()
+    private int onCycle()
     {
-        if (clock.nowNs() < deadlineNs())
+        if (!timer.await(nextGossipNs()))
         {
             return 0;
         }
@@ -115,12 +120,13 @@ public final class CredentialExchange
         fastRounds = Math.max(0, fastRounds - 1);
         gossipNs = clock.nowNs() + (fastRounds > 0 ? FAST_GOSSIP_NS : SLOW_GOSSIP_NS);
         livePeerCount = peers.livePeerCount();
+        timer.arm(nextGossipNs());
 
         return 1;
     }
 
     /** Gossip is periodic while this node has a CRL or has just joined, and is brought forward by a new peer. */
-    public long deadlineNs()
+    private long nextGossipNs()
     {
         if (peers.livePeerCount() == 0 || fastRounds == 0 && credentials.crlStatus().length == 0)
         {

@@ -11,6 +11,8 @@ import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.PacketSender;
+import io.hearsay.internal.core.node.Timer;
+import io.hearsay.internal.core.node.TimerId;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.Credentials;
@@ -39,6 +41,7 @@ public final class KeyExchange
     private static final long REKEY_INTERVAL_NS = 3_600_000 * CycleClock.MS_NS;
 
     private final CycleClock clock;
+    private final Timer timer;
     private final LocalNode localNode;
     private final PeerTable peers;
     private final Credentials credentials;
@@ -54,8 +57,7 @@ public final class KeyExchange
 
     private Probes probes;
     private String cloneAddress;
-    private long dueNs = CycleClock.NEVER;
-    private long rekeyedNs = CycleClock.START_NS;
+    private long rekeyNs = CycleClock.START_NS + REKEY_INTERVAL_NS;
 
     /** The probes that a key exchange depends on. */
     public interface Probes
@@ -94,6 +96,7 @@ public final class KeyExchange
         final PacketTransport transport)
     {
         clock = env.clock();
+        timer = env.timer(TimerId.HANDSHAKE).handler(this::onCycle);
         this.localNode = localNode;
         this.peers = peers;
         this.credentials = credentials;
@@ -197,39 +200,26 @@ public final class KeyExchange
         }
     }
 
-    public int onCycle()
+    private int onCycle()
     {
-        if (clock.nowNs() - rekeyedNs >= REKEY_INTERVAL_NS)
+        if (clock.nowNs() >= rekeyNs)
         {
-            rekeyedNs = clock.nowNs();
+            rekeyNs = clock.nowNs() + REKEY_INTERVAL_NS;
             rotateSenderKey();
             reconnectAll();
         }
-        if (clock.nowNs() < dueNs)
-        {
-            return 0;
-        }
+        timer.arm(rekeyNs);
 
-        dueNs = CycleClock.NEVER;
+        int work = 0;
         for (final Attempt attempt : List.copyOf(attemptByAddress.values()))
         {
-            if (clock.nowNs() >= attempt.dueNs)
+            if (timer.await(attempt.dueNs))
             {
                 onDue(attempt);
-            }
-            else
-            {
-                dueNs = Math.min(dueNs, attempt.dueNs);
+                work++;
             }
         }
-
-        return 1;
-    }
-
-    public long deadlineNs()
-    {
-        return credentials.hasResults() || cloneAddress != null ? clock.nowNs() :
-            Math.min(credentials.pendingCount() > 0 ? clock.retryNs() : rekeyedNs + REKEY_INTERVAL_NS, dueNs);
+        return work;
     }
 
     private void restart(final int address)
@@ -243,7 +233,7 @@ public final class KeyExchange
     private void schedule(final Attempt attempt, final long timeNs)
     {
         attempt.dueNs = timeNs;
-        dueNs = Math.min(dueNs, timeNs);
+        timer.arm(timeNs);
     }
 
     private void onDue(final Attempt attempt)

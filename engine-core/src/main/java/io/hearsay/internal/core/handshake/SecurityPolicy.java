@@ -48,13 +48,4 @@ public interface SecurityPolicy
 
     /** Passes true to the callback, now or later, if a member record that a source has sent is authentic. */
     void verify(long source, long id, long version, byte[] description, Consumer<Boolean> callback);
-
-    /** Applies the results of background work and changes of certificates. Runs before probes are sent. */
-    int poll();
-
-    /** Continues the handshakes and verifications, and returns the work count. */
-    int onCycle();
-
-    /** Returns the time at which the policy has work to do. */
-    long deadlineNs();
 }

@@ -13,6 +13,8 @@ import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.node.Timer;
+import io.hearsay.internal.core.node.TimerId;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.PacketTransport;
@@ -47,6 +49,8 @@ public final class AddressBook
     private static final long BATCH_NS_PER_MEMBER = 100_000;
 
     private final CycleClock clock;
+    private final Timer firstContactTimer;
+    private final Timer timer;
     private final LocalNode localNode;
     private final PeerTable peers;
     private final EngineCounters counters;
@@ -57,12 +61,11 @@ public final class AddressBook
     private final AtomicReference<String[]> discovered = new AtomicReference<>();
     /** The latest address list from discovery, or null if discovery has not returned a list yet. */
     private String[] discoveryResult;
-    private long rotatedNs;
+    private long rotationNs;
     private long batchEndNs;
     private final Object2IntHashMap<String> handleByMemberAddress =
         new Object2IntHashMap<>(PacketTransport.NULL_ADDRESS);
     private Set<String> reported = Set.of();
-    private boolean isStarting = true;
     /** The number of addresses in the latest list for which the peer table had no space. */
     private int rejectedCount;
     private volatile String[] latestSubmitted;
@@ -76,6 +79,8 @@ public final class AddressBook
         final Members members)
     {
         clock = env.clock();
+        timer = env.timer(TimerId.ADDRESSES).handler(this::onCycle).poller(this::pollInput);
+        firstContactTimer = env.timer(TimerId.FIRST_CONTACT).handler(this::checkFirstContact);
         this.localNode = localNode;
         this.peers = peers;
         counters = env.counters();
@@ -106,28 +111,35 @@ public final class AddressBook
         return handleByMemberAddress.getValue(members.entryOf(memberId).get(MemberEntry.ADDRESS));
     }
 
-    public int onCycle()
+    private void pollInput()
     {
-        if (isStarting && clock.nowNs() - CycleClock.START_NS >= FIRST_PEER_NS)
+        if (discovered.get() != null)
         {
-            isStarting = false;
-            reportIfIsolated();
+            timer.wake();
         }
+        else if (members.addresses().isChanged())
+        {
+            timer.arm(batchEndNs);
+        }
+    }
 
-        final String[] update = discovered.get() == null ? null : discovered.getAndSet(null);
+    private int onCycle()
+    {
+        final String[] update = discovered.getAndSet(null);
         discoveryResult = update == null ? discoveryResult : update;
-        final boolean isRotationDue = clock.nowNs() - rotatedNs >= rotationIntervalNs;
+        final boolean isRotationDue = clock.nowNs() >= rotationNs;
         if (isRotationDue)
         {
-            rotatedNs = clock.nowNs();
+            rotationNs = clock.nowNs() + rotationIntervalNs;
             members.addresses().rotate();
         }
-        final boolean isChangeDue = members.addresses().isChanged() && clock.nowNs() >= batchEndNs;
+        timer.arm(rotationNs);
+
+        final boolean isChangeDue = members.addresses().isChanged() && timer.await(batchEndNs);
         if (update == null && !isChangeDue && !(isRotationDue && rejectedCount > 0))
         {
             return 0;
         }
-
         batchEndNs = clock.nowNs() +
             Math.max(0, members.registry().currentCount() - Topology.MAX_DIRECT_MEMBERS) * BATCH_NS_PER_MEMBER;
         final String[] seeds = discoveryResult == null ? new String[0] : discoveryResult;
@@ -144,18 +156,6 @@ public final class AddressBook
             counters.add(CounterDescriptor.REJECTED_OVER_LIMIT, rejectedCount);
         }
         return changes;
-    }
-
-    /** Returns the time of the next rotation, or the current time if the addresses have changed. */
-    public long deadlineNs()
-    {
-        if (discovered.get() != null)
-        {
-            return clock.nowNs();
-        }
-        return Math.min(
-            Math.min(rotatedNs + rotationIntervalNs, members.addresses().isChanged() ? batchEndNs : CycleClock.NEVER),
-            isStarting ? CycleClock.START_NS + FIRST_PEER_NS : CycleClock.NEVER);
     }
 
     /**
@@ -221,8 +221,14 @@ public final class AddressBook
         }
     }
 
-    private void reportIfIsolated()
+    private int checkFirstContact()
     {
+        if (!firstContactTimer.await(CycleClock.START_NS + FIRST_PEER_NS))
+        {
+            return 0;
+        }
+
+        firstContactTimer.stop();
         if (peers.isAwaitingFirstPeer())
         {
             errorHandler.onError(new IllegalStateException(
@@ -230,6 +236,7 @@ public final class AddressBook
                 "hearsay.discovery lists their addresses, and that UDP is allowed in both directions. Nodes also " +
                 "ignore each other if their keys or cluster names differ, or if only one uses certificates."));
         }
+        return 0;
     }
 
     private void report(final String raw)

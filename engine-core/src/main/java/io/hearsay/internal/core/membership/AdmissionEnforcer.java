@@ -3,6 +3,9 @@ package io.hearsay.internal.core.membership;
 import io.hearsay.internal.core.handshake.CredentialExchange;
 import io.hearsay.internal.core.handshake.KeyExchange;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
+import io.hearsay.internal.core.node.Timer;
+import io.hearsay.internal.core.node.TimerId;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.Credentials;
 
@@ -10,6 +13,7 @@ import io.hearsay.internal.core.spi.Credentials;
 public final class AdmissionEnforcer implements Credentials.Listener
 {
     private final CycleClock clock;
+    private final Timer timer;
     private final PeerTable peers;
     private final Credentials credentials;
     private final KeyExchange keyExchange;
@@ -17,14 +21,15 @@ public final class AdmissionEnforcer implements Credentials.Listener
     private final Members members;
 
     public AdmissionEnforcer(
-        final CycleClock clock,
+        final Env env,
         final PeerTable peers,
         final Credentials credentials,
         final KeyExchange keyExchange,
         final CredentialExchange credentialExchange,
         final Members members)
     {
-        this.clock = clock;
+        clock = env.clock();
+        timer = env.timer(TimerId.ADMISSION);
         this.peers = peers;
         this.credentials = credentials;
         this.keyExchange = keyExchange;
@@ -32,8 +37,26 @@ public final class AdmissionEnforcer implements Credentials.Listener
         this.members = members;
     }
 
-    public int onCycle()
+    void start()
     {
+        timer.handler(this::onCycle).poller(this::pollResults);
+    }
+
+    private void pollResults()
+    {
+        if (credentials.hasResults())
+        {
+            timer.wake();
+        }
+        else if (credentials.pendingCount() > 0)
+        {
+            timer.retry();
+        }
+    }
+
+    private int onCycle()
+    {
+        timer.armDeferrable(CycleClock.MS_NS); // Certificates expire without notice.
         return credentials.poll(this, clock.nowMs());
     }
 

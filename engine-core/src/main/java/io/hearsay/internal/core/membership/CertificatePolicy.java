@@ -8,7 +8,7 @@ import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.handshake.CredentialExchange;
 import io.hearsay.internal.core.handshake.KeyExchange;
 import io.hearsay.internal.core.handshake.SecurityPolicy;
-import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.Credentials;
@@ -24,7 +24,6 @@ public final class CertificatePolicy implements SecurityPolicy
     private final RecordVerifier verifier;
     private final EngineCounters counters;
 
-    private AdmissionEnforcer enforcer;
     /** A new ID is generated in the background. It is 0 until it is ready. */
     private long generatedId;
     private boolean isGeneratingId;
@@ -44,11 +43,10 @@ public final class CertificatePolicy implements SecurityPolicy
     }
 
     /** Completes the policy with the components that depend on it. Must be called before the first duty cycle. */
-    public void bind(
-        final CycleClock clock, final PeerTable peers, final KeyExchange.Probes probes, final Members members)
+    public void bind(final Env env, final PeerTable peers, final KeyExchange.Probes probes, final Members members)
     {
         keyExchange.probes(probes);
-        enforcer = new AdmissionEnforcer(clock, peers, credentials, keyExchange, credentialExchange, members);
+        new AdmissionEnforcer(env, peers, credentials, keyExchange, credentialExchange, members).start();
     }
 
     @Override
@@ -143,23 +141,5 @@ public final class CertificatePolicy implements SecurityPolicy
         final Consumer<Boolean> callback)
     {
         verifier.verify(source, id, version, description, callback);
-    }
-
-    @Override
-    public int poll()
-    {
-        return enforcer.onCycle() + credentialExchange.onCycle();
-    }
-
-    @Override
-    public int onCycle()
-    {
-        return keyExchange.onCycle() + verifier.onCycle();
-    }
-
-    @Override
-    public long deadlineNs()
-    {
-        return Math.min(Math.min(keyExchange.deadlineNs(), credentialExchange.deadlineNs()), verifier.deadlineNs());
     }
 }

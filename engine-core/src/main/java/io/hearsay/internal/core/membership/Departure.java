@@ -5,6 +5,8 @@ import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.PacketSender;
+import io.hearsay.internal.core.node.Timer;
+import io.hearsay.internal.core.node.TimerId;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.reliability.AckSender;
@@ -37,6 +39,7 @@ public final class Departure
     private static final long MIN_ROUND_NS = 5 * CycleClock.MS_NS;
 
     private final CycleClock clock;
+    private final Timer timer;
     private final PeerTable peers;
     private final PacketSender sender;
     private final ClientSessions clients;
@@ -58,6 +61,7 @@ public final class Departure
         final AckSender ackSender)
     {
         clock = env.clock();
+        timer = env.timer(TimerId.DEPARTURE).handler(this::onCycle);
         this.peers = peers;
         this.sender = sender;
         this.clients = clients;
@@ -69,6 +73,7 @@ public final class Departure
     public void begin()
     {
         phase = Math.max(phase, BEGINNING);
+        timer.wake();
     }
 
     public boolean hasStarted()
@@ -81,8 +86,13 @@ public final class Departure
         return phase == LEFT && (isExpired() || clients.isDelivered());
     }
 
-    public int onCycle()
+    private int onCycle()
     {
+        if (hasStarted())
+        {
+            timer.retry();
+        }
+
         switch (phase)
         {
             case BEGINNING:
@@ -100,12 +110,6 @@ public final class Departure
             default:
                 return 0;
         }
-    }
-
-    /** Returns the time at which the shutdown continues. */
-    public long deadlineNs()
-    {
-        return phase == RUNNING ? CycleClock.NEVER : phase == BEGINNING ? clock.nowNs() : clock.retryNs();
     }
 
     private int drain()

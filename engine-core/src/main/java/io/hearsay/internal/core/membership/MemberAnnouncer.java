@@ -2,7 +2,10 @@ package io.hearsay.internal.core.membership;
 
 import io.hearsay.internal.core.handshake.SecurityPolicy;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.node.Timer;
+import io.hearsay.internal.core.node.TimerId;
 import io.hearsay.internal.core.push.Outbox;
 import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.core.wire.MemberRecordFlyweight;
@@ -15,6 +18,7 @@ final class MemberAnnouncer
     private static final int MAX_QUEUED_LENGTH = 256 * 1024;
 
     private final CycleClock clock;
+    private final Timer timer;
     private final LocalNode localNode;
     private final Outbox outbox;
     private final SecurityPolicy security;
@@ -30,13 +34,14 @@ final class MemberAnnouncer
     private long announcedNs;
 
     MemberAnnouncer(
-        final CycleClock clock,
+        final Env env,
         final LocalNode localNode,
         final Outbox outbox,
         final SecurityPolicy security,
         final MemberEntry entry)
     {
-        this.clock = clock;
+        clock = env.clock();
+        timer = env.timer(TimerId.ANNOUNCEMENT);
         this.localNode = localNode;
         this.outbox = outbox;
         this.security = security;
@@ -63,6 +68,7 @@ final class MemberAnnouncer
     {
         entry = newEntry;
         isDue = true;
+        timer.wake();
     }
 
     /**
@@ -73,6 +79,7 @@ final class MemberAnnouncer
     {
         version = Math.max(version, forgedVersion);
         isDue = true;
+        timer.wake();
     }
 
     /** Stops announcing changes. */
@@ -88,7 +95,8 @@ final class MemberAnnouncer
         {
             outbox.open(0); // The record must be the first message of the new stream.
         }
-        else if (clock.nowNs() < announcementNs())
+        else if (!isDue || isLeaving || outbox.usedLength() >= MAX_QUEUED_LENGTH ||
+            !timer.await(announcedNs + MIN_INTERVAL_NS))
         {
             return false;
         }
@@ -105,19 +113,10 @@ final class MemberAnnouncer
     /** Appends the queued records to the broadcast stream, and returns the work count. */
     int flush()
     {
+        if (!outbox.isEmpty())
+        {
+            timer.retry();
+        }
         return outbox.flush();
-    }
-
-    /** Returns the time at which the next record is queued or published. */
-    long deadlineNs()
-    {
-        return outbox.isBroken() ? clock.nowNs() :
-            Math.min(announcementNs(), outbox.isEmpty() ? CycleClock.NEVER : clock.retryNs());
-    }
-
-    private long announcementNs()
-    {
-        return isDue && !isLeaving && outbox.usedLength() < MAX_QUEUED_LENGTH ?
-            announcedNs + MIN_INTERVAL_NS : CycleClock.NEVER;
     }
 }

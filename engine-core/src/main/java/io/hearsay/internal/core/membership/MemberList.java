@@ -18,6 +18,8 @@ import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.MessageStore;
+import io.hearsay.internal.core.node.Timer;
+import io.hearsay.internal.core.node.TimerId;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
@@ -45,6 +47,7 @@ public final class MemberList implements MemberSource
         MessageLog.MAX_RECORD_LENGTH - RecordDescriptor.BODY_OFFSET - DeliveryDescriptor.MEMBER_ENTRY_OFFSET;
 
     private final CycleClock clock;
+    private final Timer timer;
     private final LocalNode localNode;
     private final MessageStore store;
     private final PeerTable peers;
@@ -55,7 +58,7 @@ public final class MemberList implements MemberSource
     private final ArrayDeque<Listed> absent = new ArrayDeque<>();
     private final ArrayDeque<MemberChange> backlog = new ArrayDeque<>();
     private ObjLongConsumer<Peer> recordRequester = (peer, id) -> {};
-    private long checkedNs;
+    private long checkNs;
     private boolean isLeaving;
 
     MemberList(
@@ -66,6 +69,7 @@ public final class MemberList implements MemberSource
         final Members members)
     {
         clock = env.clock();
+        timer = env.timer(TimerId.MEMBER_EVENTS).handler(this::onCycle);
         this.localNode = localNode;
         this.store = store;
         this.peers = peers;
@@ -175,7 +179,7 @@ public final class MemberList implements MemberSource
         member.entryDeadlineNs = awaitsEntry ? firstMessageNs + ACK_TIMEOUT_NS : 0;
         member.source = source;
         presumed.add(member);
-        checkedNs = 0;
+        checkNs = 0;
     }
 
     @Override
@@ -215,11 +219,12 @@ public final class MemberList implements MemberSource
     }
 
     /** Checks the members that {@link Members} does not report on, and appends the queued events. */
-    void onCycle()
+    int onCycle()
     {
-        if (clock.nowNs() >= checkDeadlineNs())
+        if (!presumed.isEmpty() && timer.await(checkNs))
         {
-            checkedNs = clock.nowNs();
+            checkNs = clock.nowNs() + CHECK_INTERVAL_NS;
+            timer.arm(checkNs);
             for (int i = presumed.size() - 1; i >= 0; i--)
             {
                 if (!checkPresumed(presumed.get(i)))
@@ -229,17 +234,11 @@ public final class MemberList implements MemberSource
             }
         }
         expireNext();
-        flush();
-    }
-
-    private long checkDeadlineNs()
-    {
-        return presumed.isEmpty() ? CycleClock.NEVER : checkedNs + CHECK_INTERVAL_NS;
-    }
-
-    long deadlineNs()
-    {
-        return backlog.isEmpty() ? checkDeadlineNs() : clock.retryNs();
+        if (!flush())
+        {
+            timer.retry();
+        }
+        return 0;
     }
 
     /** Returns true if a member is still only presumed live. */
@@ -279,6 +278,8 @@ public final class MemberList implements MemberSource
         {
             return;
         }
+
+        timer.armDeferrable(CycleClock.MS_NS);
         if (member.latest.isPresent())
         {
             member.isQueuedAsAbsent = false;
@@ -297,6 +298,7 @@ public final class MemberList implements MemberSource
 
     private void enqueue(final MemberChange change)
     {
+        timer.wake();
         backlog.add(change);
         if (backlog.size() > MAX_BACKLOG + listedById.size())
         {

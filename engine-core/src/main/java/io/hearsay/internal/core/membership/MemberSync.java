@@ -12,6 +12,8 @@ import io.hearsay.internal.core.handshake.SecurityPolicy;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.PacketSender;
+import io.hearsay.internal.core.node.Timer;
+import io.hearsay.internal.core.node.TimerId;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.peer.Peer;
@@ -52,6 +54,7 @@ public final class MemberSync
     private static final int RANGES_OFFSET = PacketFlyweight.BODY_OFFSET + RangeFlyweight.TO_LENGTH;
 
     private final CycleClock clock;
+    private final Timer timer;
     private final Topology topology;
     private final PacketSender sender;
     private final EngineCounters counters;
@@ -91,6 +94,7 @@ public final class MemberSync
         final SecurityPolicy security)
     {
         clock = env.clock();
+        timer = env.timer(TimerId.MEMBER_SYNC).handler(this::onCycle);
         this.topology = topology;
         this.sender = sender;
         counters = env.counters();
@@ -218,6 +222,7 @@ public final class MemberSync
         if (queued != null || !selected.isEmpty())
         {
             transfers.add(new Transfer(queued == null ? openOutbox(peer) : queued.outbox, includesHistory, selected));
+            timer.wake();
         }
     }
 
@@ -251,8 +256,13 @@ public final class MemberSync
     }
 
     /** Sends the next requested records. Peers are served round-robin. */
-    public int onCycle()
+    private int onCycle()
     {
+        if (!transfers.isEmpty())
+        {
+            timer.retry();
+        }
+
         final Transfer transfer = transfers.poll();
         if (transfer == null || !canSend(transfer.outbox))
         {
@@ -276,12 +286,6 @@ public final class MemberSync
         }
 
         return count;
-    }
-
-    /** Returns the time at which a transfer continues. */
-    public long deadlineNs()
-    {
-        return transfers.isEmpty() ? CycleClock.NEVER : clock.retryNs();
     }
 
     private boolean canSend(final Outbox outbox)

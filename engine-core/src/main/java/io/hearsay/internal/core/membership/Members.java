@@ -16,6 +16,9 @@ import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.MessageStore;
+import io.hearsay.internal.core.node.Timer;
+import io.hearsay.internal.core.node.TimerId;
+import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.peer.MemberRing;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
@@ -55,6 +58,8 @@ public final class Members
     private static final int MAX_UNREACHABLE_LENGTH = 400;
 
     private final CycleClock clock;
+    private final Timer announcementTimer;
+    private final Timer timer;
     private final LocalNode localNode;
     private final PeerTable peers;
     private final SecurityPolicy security;
@@ -80,7 +85,6 @@ public final class Members
     private int presentCount;
     private long recoveryCount;
     private boolean isReachabilityChanged;
-    private long peerChangeCount;
 
     /** The number of checks until every member has been checked since the latest change. */
     private int uncheckedCount;
@@ -96,6 +100,8 @@ public final class Members
         final MemberEntry self)
     {
         clock = env.clock();
+        timer = env.timer(TimerId.MEMBER_CHECK).handler(this::checkMembers);
+        announcementTimer = env.timer(TimerId.ANNOUNCEMENT).handler(this::announce).poller(this::pollDescription);
         this.localNode = localNode;
         this.peers = peers;
         this.security = security;
@@ -107,7 +113,7 @@ public final class Members
         rows = new MemberRows(env, registry, peerTimeoutNs);
         addresses = new MemberAddresses(
             localNode, peers, transport, registry, this::hasLeft, env.settings().getInt(EngineOption.MAX_PEERS));
-        announcer = new MemberAnnouncer(env.clock(), localNode, outbox, security, sharedOptions.addTo(self));
+        announcer = new MemberAnnouncer(env, localNode, outbox, security, sharedOptions.addTo(self));
         peers.failureListener(this::onFailed);
     }
 
@@ -166,10 +172,18 @@ public final class Members
         return name.isEmpty() || name.equals(address) ? address : name + " at " + address;
     }
 
-    /** Queues this node's record for broadcast if the description or the node ID has changed. */
-    public void announce()
+    private void pollDescription()
     {
-        final MemberEntry entry = described.get() == null ? null : described.getAndSet(null);
+        if (described.get() != null)
+        {
+            announcementTimer.wake();
+        }
+    }
+
+    /** Publishes this node's record if the description or the node ID has changed. */
+    private int announce()
+    {
+        final MemberEntry entry = described.getAndSet(null);
         if (entry != null)
         {
             announcer.replace(sharedOptions.addTo(entry));
@@ -179,11 +193,11 @@ public final class Members
         {
             merge(localNode.id(), announcer.version(), announcer.description(), 0, false);
         }
-    }
-
-    /** Publishes the records that {@link #announce()} has queued, and returns the work count. */
-    public int flush()
-    {
+        if (!localNode.origin().isPublisherListed() && !list.introduce(localNode.origin(), Origin.NONE))
+        {
+            announcementTimer.retry();
+            return 0;
+        }
         return announcer.flush();
     }
 
@@ -268,6 +282,7 @@ public final class Members
             markLeft(member);
         }
         classify(member);
+        timer.wake();
     }
 
     private void onAddressChanged(final KnownMember member, final String previousAddress)
@@ -287,13 +302,7 @@ public final class Members
         }
     }
 
-    public void onCycle()
-    {
-        checkMembers();
-        list.onCycle();
-    }
-
-    private void checkMembers()
+    private int checkMembers()
     {
         for (int i = urgent.size(); i > 0; i--)
         {
@@ -307,11 +316,18 @@ public final class Members
         {
             remove(registry.leastValuable());
         }
-        if (clock.nowNs() - checkNs < CHECK_INTERVAL_NS)
+        if (clock.nowNs() - checkNs >= CHECK_INTERVAL_NS)
         {
-            return;
+            scan();
         }
 
+        timer.armDeferrable(checkNs + CHECK_INTERVAL_NS - clock.nowNs());
+        timer.arm(checkNs + scanIntervalNs());
+        return 0;
+    }
+
+    private void scan()
+    {
         final long elapsedIntervals = Math.min(MAX_INTERVALS, (clock.nowNs() - checkNs) / CHECK_INTERVAL_NS);
         checkNs = clock.nowNs();
         if (isReachabilityDue())
@@ -321,11 +337,6 @@ public final class Members
             updateUnreachable();
         }
         final List<KnownMember> members = registry.all();
-        if (peerChangeCount != peers.changeCount())
-        {
-            peerChangeCount = peers.changeCount();
-            checkAll();
-        }
         for (long i = Math.min(elapsedIntervals * MEMBERS_PER_CHECK, members.size()); i > 0 && !members.isEmpty(); i--)
         {
             uncheckedCount = Math.max(0, uncheckedCount - 1);
@@ -335,25 +346,19 @@ public final class Members
     }
 
     /** Checks all members soon, after an event that may have changed the state of any of them. */
-    void checkAll()
+    public void checkAll()
     {
         uncheckedCount = registry.all().size();
+        timer.arm(clock.nowNs() + CHECK_INTERVAL_NS);
     }
 
-    /** Returns the time of the next check. Without a change, members need only housekeeping for their timeouts. */
-    public long deadlineNs()
+    /** Returns the longest time between two scans. Without a change, members need only housekeeping. */
+    private long scanIntervalNs()
     {
-        if (!urgent.isEmpty() || described.get() != null)
-        {
-            return clock.nowNs();
-        }
-
-        final boolean isChanged = isReachabilityDue() || uncheckedCount > 0 || peerChangeCount != peers.changeCount();
         final int batches = 1 + registry.all().size() / (MAX_INTERVALS * MEMBERS_PER_CHECK);
         final long idleIntervalNs = isReachabilityChanged ? UNREACHABLE_TURN_NS / 2 : CycleClock.HOUSEKEEPING_NS;
-        final long intervalNs = isChanged ? CHECK_INTERVAL_NS * Math.min(MAX_INTERVALS, batches) :
+        return isReachabilityDue() || uncheckedCount > 0 ? CHECK_INTERVAL_NS * Math.min(MAX_INTERVALS, batches) :
             Math.max(MIN_IDLE_INTERVAL_NS, idleIntervalNs / batches);
-        return Math.min(Math.min(announcer.deadlineNs(), list.deadlineNs()), checkNs + intervalNs);
     }
 
     /**

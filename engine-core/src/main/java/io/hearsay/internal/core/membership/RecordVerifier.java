@@ -1,17 +1,20 @@
 package io.hearsay.internal.core.membership;
 
-import io.hearsay.internal.core.handshake.CredentialExchange;
-import io.hearsay.internal.core.node.CycleClock;
-import io.hearsay.internal.core.peer.Peer;
-import io.hearsay.internal.core.peer.PeerTable;
-import io.hearsay.internal.core.spi.Credentials;
-import io.hearsay.internal.core.spi.OriginAuthenticator;
-
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
+
+import io.hearsay.internal.core.handshake.CredentialExchange;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
+import io.hearsay.internal.core.node.Timer;
+import io.hearsay.internal.core.node.TimerId;
+import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.spi.Credentials;
+import io.hearsay.internal.core.spi.OriginAuthenticator;
 
 /**
  * Verifies the member records that one node passes on for another. A record waits until the member's credential has
@@ -26,6 +29,7 @@ public final class RecordVerifier
     private static final long CREDENTIAL_TIMEOUT_NS = 2_000 * CycleClock.MS_NS;
 
     private final CycleClock clock;
+    private final Timer timer;
     private final PeerTable peers;
     private final Credentials credentials;
     private final CredentialExchange exchange;
@@ -65,9 +69,10 @@ public final class RecordVerifier
     }
 
     public RecordVerifier(
-        final CycleClock clock, final PeerTable peers, final Credentials credentials, final CredentialExchange exchange)
+        final Env env, final PeerTable peers, final Credentials credentials, final CredentialExchange exchange)
     {
-        this.clock = clock;
+        clock = env.clock();
+        timer = env.timer(TimerId.RECORD_VERIFICATION).handler(this::onCycle);
         this.peers = peers;
         this.credentials = credentials;
         this.exchange = exchange;
@@ -95,25 +100,22 @@ public final class RecordVerifier
         pending.callback = callback;
         queuedLength += pending.length();
         queueBySource.computeIfAbsent(source, key -> new ArrayDeque<>()).add(pending);
+        timer.wake();
     }
 
-    int onCycle()
+    private int onCycle()
     {
         if (queueBySource.isEmpty())
         {
             return 0;
         }
 
+        timer.retry();
         final int lengthBefore = queuedLength;
         queueBySource.forEach(this::advance);
         queueBySource.values().removeIf(ArrayDeque::isEmpty);
 
         return queuedLength < lengthBefore ? 1 : 0;
-    }
-
-    long deadlineNs()
-    {
-        return queueBySource.isEmpty() ? CycleClock.NEVER : clock.retryNs();
     }
 
     private void advance(final long source, final ArrayDeque<Pending> queue)

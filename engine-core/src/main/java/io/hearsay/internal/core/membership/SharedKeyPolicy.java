@@ -4,7 +4,6 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 import io.hearsay.internal.core.handshake.SecurityPolicy;
-import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.table.MemberEntry;
 import org.agrona.DirectBuffer;
@@ -88,23 +87,5 @@ public final class SharedKeyPolicy implements SecurityPolicy
         final Consumer<Boolean> callback)
     {
         callback.accept(SignedDescription.identityIn(description).isEmpty()); // Only a certificate proves an identity.
-    }
-
-    @Override
-    public int poll()
-    {
-        return 0;
-    }
-
-    @Override
-    public int onCycle()
-    {
-        return 0;
-    }
-
-    @Override
-    public long deadlineNs()
-    {
-        return CycleClock.NEVER;
     }
 }

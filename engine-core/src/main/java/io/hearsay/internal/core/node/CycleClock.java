@@ -32,6 +32,7 @@ public final class CycleClock
     private final NanoClock source;
     private final long offsetNs;
     private long nowNs;
+    private long elapsedNs;
     private long nowUs;
     private long nowMs;
     private long receivedNs;
@@ -67,6 +68,7 @@ public final class CycleClock
             lengthSincePause = 0;
         }
         sleepEndNs = 0;
+        elapsedNs = monotonicNs - nowNs;
         nowNs = monotonicNs;
         nowUs = epochUs;
         nowMs = epochUs / 1_000;
@@ -133,6 +135,12 @@ public final class CycleClock
     public long nowNs()
     {
         return nowNs;
+    }
+
+    /** Returns the time since the previous duty cycle, in nanoseconds. */
+    public long elapsedNs()
+    {
+        return elapsedNs;
     }
 
     /** Returns the wall-clock time of the current duty cycle, in microseconds since the epoch. */

@@ -11,6 +11,15 @@ import org.agrona.ErrorHandler;
  * parameters still show which components depend on each other. A component copies the parts that it uses into fields.
  */
 public record Env(
-    CycleClock clock, Settings settings, EngineCounters counters, ErrorHandler errorHandler, RandomGenerator random)
+    CycleClock clock,
+    TimerTable timers,
+    Settings settings,
+    EngineCounters counters,
+    ErrorHandler errorHandler,
+    RandomGenerator random)
 {
+    public Timer timer(final TimerId id)
+    {
+        return timers.get(id);
+    }
 }

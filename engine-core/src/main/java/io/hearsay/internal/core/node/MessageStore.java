@@ -40,6 +40,7 @@ public final class MessageStore implements EvictionHandler
     private static final int GAP_RECORD_LENGTH = RecordDescriptor.BODY_OFFSET + DeliveryDescriptor.GAP_LENGTH;
 
     private final CycleClock clock;
+    private final Timer releaseTimer;
     private final OriginTable origins;
     private final MessageJournal journal;
     private final EngineCounters counters;
@@ -60,6 +61,7 @@ public final class MessageStore implements EvictionHandler
     public MessageStore(final Env env, final MessageJournal journal, final UnsafeBuffer logMemory)
     {
         clock = env.clock();
+        releaseTimer = env.timer(TimerId.RELEASE);
         this.journal = journal;
         counters = env.counters();
         final int logLength = env.settings().getInt(EngineOption.LOG_LENGTH);
@@ -305,6 +307,7 @@ public final class MessageStore implements EvictionHandler
         if (origin.window.released() < origin.window.contiguous())
         {
             releasable.add(origin.index());
+            releaseTimer.wake();
         }
     }
 

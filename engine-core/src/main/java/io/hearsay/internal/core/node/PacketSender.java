@@ -56,6 +56,7 @@ public final class PacketSender
     private boolean isHalted;
     private boolean isNew = true;
     private int routeLength;
+    private Runnable notReadyListener = () -> {};
 
     public PacketSender(
         final long nodeId,
@@ -93,6 +94,12 @@ public final class PacketSender
     public void reserveRoute(final boolean isReserved)
     {
         routeLength = isReserved ? RouteFlyweight.LENGTH : 0;
+    }
+
+    /** Sets the listener that is called whenever {@link #isReady} returns false. */
+    public void notReadyListener(final Runnable listener)
+    {
+        notReadyListener = listener;
     }
 
     /** Returns the packet buffer. The caller writes the packet body at {@link PacketFlyweight#BODY_OFFSET}. */
@@ -269,15 +276,16 @@ public final class PacketSender
      */
     public boolean isReady(final long nowNs)
     {
-        if (isHalted || isExhausted())
+        final boolean isReady = !isHalted && !isExhausted() && (waitingCount == 0 || sendWaiting(nowNs));
+        if (!isReady)
         {
-            return false;
+            notReadyListener.run();
         }
-        if (waitingCount == 0)
-        {
-            return true;
-        }
+        return isReady;
+    }
 
+    private boolean sendWaiting(final long nowNs)
+    {
         final int count = waitingCount;
         waitingCount = 0;
         for (int i = 0; i < count; i++)

@@ -1,5 +1,7 @@
 package io.hearsay.internal.core.peer;
 
+import io.hearsay.internal.core.config.ProtocolParameters;
+import io.hearsay.internal.core.congestion.RelayWindow;
 import io.hearsay.internal.core.node.CycleClock;
 
 /**
@@ -10,6 +12,12 @@ public enum MemberState
 {
     /** The member receives every push, so the stream waits for its windows. */
     REPLICATING,
+
+    /**
+     * The member has sent nothing since a packet whose ACK is overdue. The stream still waits for its windows, but
+     * other members are preferred as relays and as sources of missing messages.
+     */
+    OVERDUE,
 
     /**
      * The member is too far behind to store all pushes, and pulls the others. The stream may leave it out while the
@@ -27,6 +35,9 @@ public enum MemberState
 
     private static final long CATCH_UP_AFTER_NS = 100 * CycleClock.MS_NS;
 
+    /** The time after which an overdue member is tried again, in case only one packet was lost. */
+    private static final long MAX_OVERDUE_NS = 1_000 * CycleClock.MS_NS;
+
     public static MemberState of(final Peer member, final long nowNs)
     {
         if (!member.path().isResponsive() || member.hasDeparted() || member.isRemoved())
@@ -42,7 +53,46 @@ public enum MemberState
             return PROBING;
         }
 
-        return member.path().isReorderLimited(CATCH_UP_AFTER_NS, nowNs) ? CATCHING_UP : REPLICATING;
+        if (member.path().isReorderLimited(CATCH_UP_AFTER_NS, nowNs))
+        {
+            return CATCHING_UP;
+        }
+
+        final long sentNs = member.path().oldestSentNs();
+        final long dueNs = nowNs - 2 * member.path().rtt().timeoutNs();
+        return sentNs > member.lastSeenNs() && sentNs < dueNs && sentNs > dueNs - MAX_OVERDUE_NS ?
+            OVERDUE : REPLICATING;
+    }
+
+    /**
+     * Returns the state of a member while broadcasts are relayed. The path to the member then carries few pushes, so
+     * its progress in the stream also counts.
+     *
+     * @param window the relayed pushes that are in flight.
+     */
+    public static MemberState ofRelayed(final Peer member, final RelayWindow window, final long nowNs)
+    {
+        final MemberState state = of(member, nowNs);
+        if (!state.isAwaited())
+        {
+            return state;
+        }
+
+        final PeerProgress progress = member.broadcastProgress();
+        final boolean isBehind = state == CATCHING_UP || progress.received() < window.delivered();
+        final long stalledNs = nowNs - Math.max(progress.stalledSinceNs(), isBehind ? 0 : window.oldestSentNs(nowNs));
+        final long timeoutNs = ProtocolParameters.ACK_TIMEOUT_NS + 4 * member.path().rtt().smoothedNs();
+        if (member.path().isOpen() && stalledNs >= timeoutNs)
+        {
+            return PROBING;
+        }
+        return isBehind ? CATCHING_UP : state;
+    }
+
+    /** Returns true if a packet to the member is unlikely to get a response. */
+    public boolean isSilent()
+    {
+        return this == OVERDUE || this == SUSPENDED;
     }
 
     /** Returns true if the member may be sent pushes. */
@@ -54,6 +104,6 @@ public enum MemberState
     /** Returns true if a stream may have to wait for the member's windows. */
     public boolean isAwaited()
     {
-        return this == REPLICATING || this == CATCHING_UP;
+        return this == REPLICATING || this == OVERDUE || this == CATCHING_UP;
     }
 }

@@ -19,9 +19,6 @@ public final class Peer extends Liveness<Peer>
     private static final int MAX_CONSECUTIVE_LOSSES = 2;
     private static final int MAX_TIMEOUT_DOUBLINGS = 16;
 
-    /** The time after which an overdue peer is tried again, in case only one packet was lost. */
-    private static final long MAX_OVERDUE_NS = 1_000_000_000L;
-
     private final long id;
     private final NetworkPath path;
     private final AckState acks = new AckState();
@@ -156,17 +153,6 @@ public final class Peer extends Liveness<Peer>
     public void resetAckTimeout()
     {
         timeoutCount = 0;
-    }
-
-    /**
-     * Returns true if the peer has sent nothing since a packet whose ACK is overdue. Other peers are then preferred.
-     */
-    public boolean isOverdue(final long nowNs)
-    {
-        final long sentNs = path.oldestSentNs();
-        final long dueNs = nowNs - 2 * path.rtt().timeoutNs();
-
-        return sentNs > lastSeenNs() && sentNs < dueNs && sentNs > dueNs - MAX_OVERDUE_NS;
     }
 
     /** Records whether the packets that an ACK covers have all been lost. If that repeats, multicast is suspended. */

@@ -55,8 +55,8 @@ public final class PeerTable
     private PeerHandler handler;
     private LongConsumer failureListener = (id) -> {};
     private LongConsumer suspicionListener = (id) -> {};
+    private Runnable changeListener = () -> {};
     private long firstContactNs = Long.MAX_VALUE;
-    private long changeCount;
 
     public PeerTable(
         final PacketTransport transport,
@@ -113,11 +113,20 @@ public final class PeerTable
     }
 
     /**
-     * Returns a number that changes whenever a peer becomes live, fails, departs, or starts or stops being expected.
+     * Sets the listener that is called whenever a peer becomes live, fails, departs, or starts or stops being expected.
+     * The change may be in progress, so the listener must only schedule work.
      */
-    public long changeCount()
+    public void changeListener(final Runnable listener)
     {
-        return changeCount + detector.expected().changeCount();
+        changeListener = listener;
+        detector.expected().changeListener(listener);
+    }
+
+    /** Sets the listener that is called when {@link #probeDeadlineNs} may have become earlier for another reason. */
+    public void probeListener(final Runnable listener)
+    {
+        detector.probeListener(listener);
+        probes.probeListener(listener);
     }
 
     /** Returns the time at which this node first received a packet from a peer, or {@link Long#MAX_VALUE}. */
@@ -348,8 +357,8 @@ public final class PeerTable
         }
 
         peer.markDeparted();
-        changeCount++;
         detector.onDeparted(peer, nowNs);
+        changeListener.run();
         return true;
     }
 
@@ -523,7 +532,7 @@ public final class PeerTable
         for (int i = 0; i < zone.size(); i++)
         {
             final Peer peer = zone.get((start + i) % zone.size());
-            if (peer != excluded && !peer.isOverdue(nowNs))
+            if (peer != excluded && !MemberState.of(peer, nowNs).isSilent())
             {
                 return peer;
             }
@@ -569,7 +578,7 @@ public final class PeerTable
 
     private void onLive(final Peer peer)
     {
-        changeCount++;
+        changeListener.run();
         detector.expected().remove(peer.id());
         ring.add(peer);
         if (handler != null)
@@ -580,7 +589,7 @@ public final class PeerTable
 
     private void onNotLive(final Peer peer)
     {
-        changeCount++;
+        changeListener.run();
         ring.remove(peer);
         if (handler != null)
         {

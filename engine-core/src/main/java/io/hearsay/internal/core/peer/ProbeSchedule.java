@@ -55,6 +55,7 @@ final class ProbeSchedule
     private final BitSet round = new BitSet();
     private final long probeIntervalNs;
     private final double probesPerPeerAndSecond;
+    private Runnable probeListener = () -> {};
     private int nextQueue;
     /** The position at which the round-robin scan for the next address to probe resumes. */
     private int cursor;
@@ -79,12 +80,18 @@ final class ProbeSchedule
         probesPerPeerAndSecond = (double)PROBES_PER_PEER * SECOND_NS / settings.get(EngineOption.PEER_TIMEOUT);
     }
 
+    void probeListener(final Runnable listener)
+    {
+        probeListener = listener;
+    }
+
     /**
      * Schedules periodic probes for an address at which no peer is known. The first probe is due immediately if
      * <code>isDueNow</code> is true, and otherwise in the next periodic round of probes.
      */
     void add(final int address, final boolean isDueNow)
     {
+        probeListener.run();
         addresses.unackedProbes(address, 0);
         if (isDueNow && !unseen.get(address))
         {

@@ -4,6 +4,8 @@ import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.PacketSender;
+import io.hearsay.internal.core.node.Timer;
+import io.hearsay.internal.core.node.TimerId;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
@@ -21,11 +23,11 @@ public final class MulticastProber
     private static final long NONE = -1;
 
     private final CycleClock clock;
+    private final Timer timer;
     private final Topology topology;
     private final PeerTable peers;
     private final PacketSender sender;
     private final Prober prober;
-    private final boolean hasMulticast;
     private final long minIntervalNs;
     private long intervalNs;
     private long nextNs;
@@ -41,33 +43,34 @@ public final class MulticastProber
         final boolean hasMulticast)
     {
         clock = env.clock();
+        timer = env.timer(TimerId.MULTICAST_PROBE).handler(this::onCycle);
         this.topology = topology;
         this.peers = peers;
         this.sender = sender;
         this.prober = prober;
-        this.hasMulticast = hasMulticast;
         minIntervalNs = Math.min(MAX_INTERVAL_NS, env.settings().get(EngineOption.PROBE_INTERVAL));
-        nextNs = env.clock().nowNs();
-    }
-
-    public int onCycle()
-    {
+        intervalNs = minIntervalNs;
         if (!hasMulticast)
         {
-            return 0;
+            timer.stop();
         }
+    }
+
+    private int onCycle()
+    {
         if (peers.peerCount() != peerCount)
         {
             peerCount = peers.peerCount();
             intervalNs = minIntervalNs;
             nextNs = Math.min(nextNs, clock.nowNs() + minIntervalNs);
         }
-        if (clock.nowNs() - nextNs < 0 || topology.exceedsDirectLimit() || !sender.isReady(clock.nowNs()))
+        if (topology.exceedsDirectLimit() || !timer.await(nextNs) || !sender.isReady(clock.nowNs()))
         {
             return 0;
         }
 
         nextNs = clock.nowNs() + intervalNs;
+        timer.arm(nextNs);
         if (!hasUnreachablePeer())
         {
             return 0;
@@ -75,12 +78,6 @@ public final class MulticastProber
         intervalNs = Math.min(MAX_INTERVAL_NS, 2 * intervalNs);
         packetNumber = prober.send(PacketTransport.MULTICAST, 0, sender.multicastProbePadding());
         return 1;
-    }
-
-    /** Returns the time of the next probe. */
-    public long deadlineNs()
-    {
-        return hasMulticast && peerCount > 0 && !topology.exceedsDirectLimit() ? nextNs : CycleClock.NEVER;
     }
 
     /** Sends to every peer by unicast until it has acknowledged another multicast probe. */
@@ -93,6 +90,7 @@ public final class MulticastProber
         packetNumber = NONE;
         intervalNs = minIntervalNs;
         nextNs = clock.nowNs();
+        timer.wake();
     }
 
     /**

@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.PacketSender;
+import io.hearsay.internal.core.node.Timer;
+import io.hearsay.internal.core.node.TimerId;
 import io.hearsay.internal.core.peer.PathMtu;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
@@ -31,6 +33,7 @@ public final class PathMtuProber
     private static final long RAISE_INTERVAL_NS = 10_000_000_000L;
 
     private final CycleClock clock;
+    private final Timer timer;
     private final PeerTable peers;
     private final PacketSender sender;
     private final ErrorHandler errorHandler;
@@ -41,7 +44,6 @@ public final class PathMtuProber
     private final ArrayList<Peer> watched = new ArrayList<>();
 
     private int next;
-    private long checkedNs;
     private int lapShared;
     private int lapShortest;
 
@@ -53,6 +55,7 @@ public final class PathMtuProber
         final Prober prober)
     {
         clock = env.clock();
+        timer = env.timer(TimerId.PATH_MTU).handler(this::onCycle);
         this.peers = peers;
         this.sender = sender;
         errorHandler = env.errorHandler();
@@ -70,6 +73,7 @@ public final class PathMtuProber
             {
                 peer.startPathMtuDiscovery(sender.interfaceLength(), clock.nowNs());
                 watched.add(peer);
+                timer.wake();
             }
         }
         else if (!peer.pathMtu().isSearching() && peer.pathMtu().ageNs(clock.nowNs()) >= MIN_SEARCH_INTERVAL_NS)
@@ -79,17 +83,12 @@ public final class PathMtuProber
                 watched.add(peer);
             }
             peer.pathMtu().begin(clock.nowNs());
+            timer.wake();
         }
     }
 
-    public int onCycle()
+    private int onCycle()
     {
-        if (watched.isEmpty() || clock.nowNs() - checkedNs < CycleClock.MS_NS)
-        {
-            return 0;
-        }
-
-        checkedNs = clock.nowNs();
         int work = 0;
         for (int i = Math.min(PEERS_PER_CHECK, watched.size()); i > 0 && !watched.isEmpty(); i--)
         {
@@ -101,11 +100,16 @@ public final class PathMtuProber
             }
         }
 
+        if (!watched.isEmpty())
+        {
+            // A path whose search has ended needs only housekeeping.
+            timer.armDeferrable(CycleClock.MS_NS);
+            timer.arm(isSearching() ? clock.nowNs() + CycleClock.MS_NS : CycleClock.NEVER);
+        }
         return work;
     }
 
-    /** Returns the time of the next check. A path whose search has ended needs only housekeeping. */
-    public long deadlineNs()
+    private boolean isSearching()
     {
         boolean isSearching = next > 0;
         for (int i = 0; i < watched.size() && !isSearching; i++)
@@ -113,7 +117,7 @@ public final class PathMtuProber
             final Peer peer = watched.get(i);
             isSearching = peer.pathMtu().isSearching() ? peers.isLive(peer) : !peer.pathMtu().isReduced();
         }
-        return isSearching && !watched.isEmpty() ? checkedNs + CycleClock.MS_NS : CycleClock.NEVER;
+        return isSearching;
     }
 
     private void beginLap()

@@ -4,6 +4,8 @@ import io.hearsay.internal.core.handshake.SecurityPolicy;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.PacketSender;
+import io.hearsay.internal.core.node.Timer;
+import io.hearsay.internal.core.node.TimerId;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.PacketTransport;
@@ -14,6 +16,7 @@ import io.hearsay.internal.core.spi.PacketTransport;
 public final class Prober
 {
     private final CycleClock clock;
+    private final Timer timer;
     private final PeerTable peers;
     private final PacketSender sender;
     private final SecurityPolicy security;
@@ -21,12 +24,14 @@ public final class Prober
     public Prober(final Env env, final PeerTable peers, final PacketSender sender, final SecurityPolicy security)
     {
         clock = env.clock();
+        timer = env.timer(TimerId.FAILURE_DETECTION).handler(this::onCycle);
         this.peers = peers;
         this.sender = sender;
         this.security = security;
+        peers.probeListener(timer::wake);
     }
 
-    public int onCycle()
+    private int onCycle()
     {
         int probes = 0;
         while (sender.isReady(clock.nowNs()))
@@ -34,6 +39,7 @@ public final class Prober
             final int address = peers.nextProbe(clock.nowNs());
             if (address == PacketTransport.NULL_ADDRESS)
             {
+                timer.arm(peers.probeDeadlineNs(clock.nowNs()));
                 break;
             }
             probeOrConnect(address);
@@ -41,12 +47,6 @@ public final class Prober
         }
 
         return probes;
-    }
-
-    /** Returns the time of the next probe. */
-    public long deadlineNs()
-    {
-        return peers.probeDeadlineNs(clock.nowNs());
     }
 
     /** A node that does not respond may have restarted, in which case only a handshake can reach it. */

@@ -8,6 +8,8 @@ import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.node.RttStats;
+import io.hearsay.internal.core.node.Timer;
+import io.hearsay.internal.core.node.TimerId;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.peer.PeerTable;
@@ -24,6 +26,7 @@ import static io.hearsay.internal.core.config.ProtocolParameters.FANOUT;
 public final class Advertiser
 {
     private final CycleClock clock;
+    private final Timer timer;
     private final RttStats rtt;
     private final OriginTable origins;
     private final PeerTable peers;
@@ -46,6 +49,7 @@ public final class Advertiser
         final SyncWriter writer)
     {
         clock = env.clock();
+        timer = env.timer(TimerId.ADVERTISEMENT).handler(this::onCycle);
         this.rtt = rtt;
         this.origins = origins;
         this.peers = peers;
@@ -59,6 +63,7 @@ public final class Advertiser
     public void advertise(final int originIndex)
     {
         pending.set(originIndex);
+        timer.arm(dueNs);
     }
 
     /**
@@ -74,9 +79,9 @@ public final class Advertiser
         }
     }
 
-    public int onCycle()
+    private int onCycle()
     {
-        if (clock.nowNs() < deadlineNs() || !sender.isReady(clock.nowNs()))
+        if (pending.isEmpty() || peers.livePeerCount() == 0 || !timer.await(dueNs) || !sender.isReady(clock.nowNs()))
         {
             return 0;
         }
@@ -99,6 +104,7 @@ public final class Advertiser
         }
 
         dueNs = clock.nowNs() + Math.max(CycleClock.MS_NS, rtt.syncIntervalNs());
+        timer.arm(pending.isEmpty() ? CycleClock.NEVER : dueNs);
         final int count =
             peers.select(targets, targets.length, PacketTransport.NULL_ADDRESS, PacketTransport.NULL_ADDRESS);
         writer.seal();
@@ -108,11 +114,5 @@ public final class Advertiser
         }
 
         return count;
-    }
-
-    /** Returns the time of the next sync. */
-    public long deadlineNs()
-    {
-        return pending.isEmpty() || peers.livePeerCount() == 0 ? CycleClock.NEVER : dueNs;
     }
 }

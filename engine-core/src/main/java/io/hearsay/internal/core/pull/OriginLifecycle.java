@@ -6,6 +6,8 @@ import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.MessageStore;
+import io.hearsay.internal.core.node.Timer;
+import io.hearsay.internal.core.node.TimerId;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.OriginTable;
 
@@ -24,16 +26,17 @@ public final class OriginLifecycle
     private static final int LAPS_PER_LINGER = 16;
 
     private final CycleClock clock;
+    private final Timer timer;
     private final LocalNode localNode;
     private final MessageStore store;
     private final OriginTable origins;
     private final ArrayList<OriginHandler> handlers = new ArrayList<>();
     private int next;
-    private long scannedNs;
 
     public OriginLifecycle(final Env env, final LocalNode localNode, final MessageStore store)
     {
         clock = env.clock();
+        timer = env.timer(TimerId.STREAM_EVICTION).handler(this::onCycle);
         this.localNode = localNode;
         this.store = store;
         origins = store.origins();
@@ -83,16 +86,12 @@ public final class OriginLifecycle
         {
             handlers.get(i).onReset(origin.index());
         }
+        scheduleScan();
         return origin;
     }
 
-    public int onCycle()
+    private int onCycle()
     {
-        if (clock.nowNs() - scannedNs < SCAN_INTERVAL_NS)
-        {
-            return 0;
-        }
-        scannedNs = clock.nowNs();
         int work = 0;
         for (int i = Math.min(origins.indexLimit(), ORIGINS_PER_SCAN); i > 0; i--)
         {
@@ -105,13 +104,16 @@ public final class OriginLifecycle
                 work++;
             }
         }
+        scheduleScan();
         return work;
     }
 
-    /** Returns the time of the next scan, which is needed only while there are point-to-point streams. */
-    public long deadlineNs()
+    private void scheduleScan()
     {
-        return origins.pointToPointCount() == 0 ? CycleClock.NEVER : scannedNs + Math.max(
-            SCAN_INTERVAL_NS, LINGER_NS / LAPS_PER_LINGER / (1 + origins.indexLimit() / ORIGINS_PER_SCAN));
+        if (origins.pointToPointCount() > 0)
+        {
+            timer.arm(clock.nowNs() + Math.max(
+                SCAN_INTERVAL_NS, LINGER_NS / LAPS_PER_LINGER / (1 + origins.indexLimit() / ORIGINS_PER_SCAN)));
+        }
     }
 }

@@ -9,6 +9,8 @@ import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.node.PacketSender;
+import io.hearsay.internal.core.node.Timer;
+import io.hearsay.internal.core.node.TimerId;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.peer.Peer;
@@ -44,6 +46,7 @@ public final class PeriodicSync
     private static final long TABLE_INTERVAL_NS = 1_000_000_000L;
 
     private final CycleClock clock;
+    private final Timer timer;
     private final OriginTable origins;
     private final MessageLog log;
     private final PeerTable peers;
@@ -63,6 +66,7 @@ public final class PeriodicSync
     private int other;
     private long tableNs;
     private long fingerprint;
+    private long peerChangeCount;
     private int quietCount;
 
     public PeriodicSync(
@@ -75,6 +79,7 @@ public final class PeriodicSync
         final long startNs)
     {
         clock = env.clock();
+        timer = env.timer(TimerId.SYNC).handler(this::onCycle).poller(this::pollInput);
         origins = store.origins();
         log = store.log();
         this.peers = peers;
@@ -87,7 +92,7 @@ public final class PeriodicSync
         dueNs = startNs + 1 + (long)(env.random().nextDouble() * SYNC_INTERVAL_NS);
     }
 
-    public int onCycle()
+    private int onCycle()
     {
         if (quietCount > 0 && fingerprint != fingerprint())
         {
@@ -110,13 +115,9 @@ public final class PeriodicSync
             earlySyncs = EARLY_SYNCS;
             dueNs = Math.min(dueNs, clock.nowNs() + (SYNC_INTERVAL_NS >> earlySyncs));
         }
-        if (newcomers > 0 || !sender.isReady(clock.nowNs()))
+        if (newcomers > 0 || !sender.isReady(clock.nowNs()) || !timer.await(dueNs))
         {
             return newcomers;
-        }
-        if (dueNs - clock.nowNs() > 0)
-        {
-            return 0;
         }
 
         earlySyncs = table.isComplete() ? 0 : Math.max(0, earlySyncs - 1);
@@ -143,10 +144,16 @@ public final class PeriodicSync
         return 1;
     }
 
-    /** Returns the time of the next sync. */
-    public long deadlineNs()
+    private void pollInput()
     {
-        return peers.hasNewcomer() || quietCount == QUIET_SYNCS && fingerprint != fingerprint() ? clock.nowNs() : dueNs;
+        final boolean hasInput = peers.hasNewcomer() || quietCount == QUIET_SYNCS && fingerprint != fingerprint();
+        timer.arm(hasInput ? clock.nowNs() : dueNs);
+    }
+
+    /** Resets the interval, because the set of live peers has changed. */
+    public void onPeersChanged()
+    {
+        peerChangeCount++;
     }
 
     private void scheduleNext(final boolean isQuiet)
@@ -161,7 +168,7 @@ public final class PeriodicSync
     /** Returns a number that changes with the messages, the table and the live peers. */
     private long fingerprint()
     {
-        return log.head() + table.digest() + peers.changeCount();
+        return log.head() + table.digest() + peerChangeCount;
     }
 
     /** Sends a peer that has just become live its start position, the digests and the status of other streams. */

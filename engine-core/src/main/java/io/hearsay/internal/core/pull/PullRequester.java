@@ -7,6 +7,8 @@ import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.node.PacketSender;
+import io.hearsay.internal.core.node.Timer;
+import io.hearsay.internal.core.node.TimerId;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.OriginTable;
@@ -23,6 +25,7 @@ public final class PullRequester implements OriginHandler
     private static final int MAX_STREAMS_PER_CYCLE = 64;
 
     private final CycleClock clock;
+    private final Timer timer;
     private final OriginTable origins;
     private final PeerTable peers;
     private final Advertiser advertiser;
@@ -44,6 +47,7 @@ public final class PullRequester implements OriginHandler
         final Advertiser advertiser)
     {
         clock = env.clock();
+        timer = env.timer(TimerId.REPAIR).handler(this::onCycle);
         origins = store.origins();
         this.peers = peers;
         this.advertiser = advertiser;
@@ -123,6 +127,7 @@ public final class PullRequester implements OriginHandler
             origin.sync.isRepairing(true);
             repair.begin();
             active.addInt(origin.index());
+            timer.wake();
         }
     }
 
@@ -141,23 +146,14 @@ public final class PullRequester implements OriginHandler
             {
                 active.addInt(index); // Requeue the stream first, so that an exception cannot end its repair.
                 work += repairs[index].onCycle(origin);
+                timer.arm(repairs[index].nextRipeNs(origin));
             }
         }
-        return work;
-    }
-
-    /** Returns the time at which the next repair continues. */
-    public long deadlineNs()
-    {
-        long deadlineNs = active.isEmpty() ? CycleClock.NEVER : clock.retryNs();
-        for (int i = active.size(); i > 0; i--)
+        if (!active.isEmpty())
         {
-            // Agrona's queue has no indexed access, and a full rotation leaves it unchanged.
-            final int index = active.pollInt();
-            active.addInt(index);
-            deadlineNs = Math.min(deadlineNs, repairs[index].deadlineNs(origins.at(index)));
+            timer.retry();
         }
-        return deadlineNs;
+        return work;
     }
 
     private StreamRepair repairAt(final int index)

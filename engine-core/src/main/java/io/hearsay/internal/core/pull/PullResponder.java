@@ -9,6 +9,8 @@ import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.node.PacketSender;
+import io.hearsay.internal.core.node.Timer;
+import io.hearsay.internal.core.node.TimerId;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.origin.RetainedIndex;
@@ -39,6 +41,7 @@ public final class PullResponder
     private static final int MAX_STORED_PACKETS_PER_CYCLE = 8;
 
     private final CycleClock clock;
+    private final Timer timer;
     private final LocalNode localNode;
     private final MessageLog log;
     private final RetainedIndex retainedIndex;
@@ -64,6 +67,7 @@ public final class PullResponder
         final SyncWriter writer)
     {
         clock = env.clock();
+        timer = env.timer(TimerId.RESPONSE).handler(this::onCycle);
         this.localNode = localNode;
         this.log = store.log();
         this.retainedIndex = store.index();
@@ -90,6 +94,7 @@ public final class PullResponder
             return;
         }
 
+        timer.wake();
         response.hasExceededMtu = false;
         boolean isComplete = true;
         final int end = offset + Math.min(length, PendingResponse.MAX_RANGES * RangeFlyweight.LENGTH);
@@ -105,6 +110,7 @@ public final class PullResponder
     public boolean readJournal(
         final MessageJournal.ReadHandler handler, final long origin, final long first, final long last)
     {
+        timer.wake();
         return journalResponder.startLocalRead(handler, origin, first, last);
     }
 
@@ -124,18 +130,20 @@ public final class PullResponder
             work += hasWorked ? 1 : 0;
             idleCount = hasWorked ? 0 : idleCount + 1;
         }
+        scheduleRetry();
         return work;
     }
 
-    /** Returns the time at which open responses are tried again, unless an ACK arrives first. */
-    public long deadlineNs()
+    private void scheduleRetry()
     {
-        long deadlineNs = openCount > 0 || journalResponder.isReading() ? clock.retryNs() : CycleClock.NEVER;
+        if (openCount > 0 || journalResponder.isReading())
+        {
+            timer.retry();
+        }
         for (int i = 0; i < openCount; i++)
         {
-            deadlineNs = responses[i].peer.path().pacedUntilNs(deadlineNs, clock.nowNs());
+            timer.arm(responses[i].peer.path().pacedUntilNs(CycleClock.NEVER, clock.nowNs()));
         }
-        return deadlineNs;
     }
 
     /** Gives a response one turn, and returns true if it made progress. */

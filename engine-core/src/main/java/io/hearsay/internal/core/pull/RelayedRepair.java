@@ -4,6 +4,7 @@ import java.util.ArrayList;
 
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.peer.MemberRing;
+import io.hearsay.internal.core.peer.MemberState;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 
@@ -131,7 +132,7 @@ final class RelayedRepair implements RepairPolicy
     {
         // An overdue publisher may be unable to reach the whole zone, so the messages have to come from another zone.
         final Peer selected = selectInZone(peers, publisher, attempts, elapsedNs, nowNs);
-        return selected != publisher || !publisher.isOverdue(nowNs) ? selected : null;
+        return selected != publisher || !MemberState.of(publisher, nowNs).isSilent() ? selected : null;
     }
 
     /**
@@ -158,7 +159,7 @@ final class RelayedRepair implements RepairPolicy
             }
 
             final Peer parent = zone.get((start + (rank - 1 >> DEGREE_BITS)) % zone.size());
-            if (!parent.isOverdue(nowNs))
+            if (!MemberState.of(parent, nowNs).isSilent())
             {
                 return parent;
             }

@@ -251,7 +251,7 @@ final class StreamRepair
     }
 
     /** Returns the time at which more holes can be requested. The timeouts need no more precision than a retry. */
-    long deadlineNs(final Origin origin)
+    long nextRipeNs(final Origin origin)
     {
         final boolean isRipening = ripeUpTo < ripeningUpTo || ripeningUpTo < origin.window.highest();
         return isRipening && lastContiguous >= 0 ? ripeNs : CycleClock.NEVER;

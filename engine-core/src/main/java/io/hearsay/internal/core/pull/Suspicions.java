@@ -3,7 +3,10 @@ package io.hearsay.internal.core.pull;
 import java.util.ArrayList;
 
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.PacketSender;
+import io.hearsay.internal.core.node.Timer;
+import io.hearsay.internal.core.node.TimerId;
 import io.hearsay.internal.core.peer.MemberRing;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
@@ -16,14 +19,16 @@ import org.agrona.collections.LongArrayQueue;
 public final class Suspicions
 {
     private final CycleClock clock;
+    private final Timer timer;
     private final PeerTable peers;
     private final PacketSender sender;
     private final SyncWriter writer;
     private final LongArrayQueue pending = new LongArrayQueue();
 
-    public Suspicions(final CycleClock clock, final PeerTable peers, final PacketSender sender, final SyncWriter writer)
+    public Suspicions(final Env env, final PeerTable peers, final PacketSender sender, final SyncWriter writer)
     {
-        this.clock = clock;
+        clock = env.clock();
+        timer = env.timer(TimerId.SUSPICION).handler(this::onCycle);
         this.peers = peers;
         this.sender = sender;
         this.writer = writer;
@@ -36,6 +41,7 @@ public final class Suspicions
         if (peers.livePeerCount() > MemberRing.NEIGHBOR_COUNT && id != pending.nullValue())
         {
             pending.addLong(id);
+            timer.wake();
         }
     }
 
@@ -49,13 +55,14 @@ public final class Suspicions
         }
     }
 
-    public int onCycle()
+    private int onCycle()
     {
         if (pending.isEmpty() || !sender.isReady(clock.nowNs()))
         {
             return 0;
         }
 
+        timer.wake(); // One packet may not have space for all reports.
         writer.begin();
         for (int i = 0; i < MemberRing.NEIGHBOR_COUNT && !pending.isEmpty() && writer.hasCapacity(); i++)
         {
@@ -69,11 +76,5 @@ public final class Suspicions
         }
 
         return 1;
-    }
-
-    /** Returns the time of the next report. */
-    public long deadlineNs()
-    {
-        return pending.isEmpty() ? CycleClock.NEVER : clock.nowNs();
     }
 }

@@ -7,6 +7,8 @@ import io.hearsay.internal.core.congestion.RttEstimator;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.PacketSender;
+import io.hearsay.internal.core.node.Timer;
+import io.hearsay.internal.core.node.TimerId;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.peer.MemberState;
 import io.hearsay.internal.core.peer.Peer;
@@ -30,13 +32,13 @@ public final class ProbeTimer
     private static final long NOT_WAITING = Long.MAX_VALUE;
 
     private final CycleClock clock;
+    private final Timer timer;
     private final Topology topology;
     private final PeerTable peers;
     private final PacketSender sender;
     private final OutboundStreams streams;
     private final SyncWriter writer;
     private final RelayControl relayControl;
-    private long scannedNs;
     private int next;
 
     public ProbeTimer(
@@ -49,6 +51,7 @@ public final class ProbeTimer
         final RelayControl relayControl)
     {
         clock = env.clock();
+        timer = env.timer(TimerId.PROBE_TIMEOUT).handler(this::onCycle);
         this.topology = topology;
         this.peers = peers;
         this.sender = sender;
@@ -57,13 +60,10 @@ public final class ProbeTimer
         this.relayControl = relayControl;
     }
 
-    public int onCycle()
+    private int onCycle()
     {
-        if (clock.nowNs() - scannedNs < RttEstimator.GRANULARITY_NS)
-        {
-            return 0;
-        }
-        scannedNs = clock.nowNs();
+        timer.armDeferrable(RttEstimator.GRANULARITY_NS);
+
         int sent = 0;
         final ArrayList<Peer> members = streams.broadcast().members();
         for (int i = Math.min(MEMBERS_PER_SCAN, members.size()); i > 0; i--)
@@ -83,7 +83,10 @@ public final class ProbeTimer
         return sent;
     }
 
-    /** Returns the earliest time at which an ACK is overdue or a path times out. */
+    /**
+     * Returns the earliest time at which an ACK is overdue or a path times out. That time changes with every packet,
+     * so the agent computes it only before a sleep. A busy agent checks the members once per millisecond instead.
+     */
     public long deadlineNs()
     {
         long deadlineNs = CycleClock.NEVER;
@@ -99,7 +102,7 @@ public final class ProbeTimer
             final OutboundStream stream = streams.get(i);
             deadlineNs = Math.min(deadlineNs, ackDeadlineNs(stream.slowest(), pointToPointWaitingSinceNs(stream)));
         }
-        return Math.max(deadlineNs, scannedNs + RttEstimator.GRANULARITY_NS);
+        return Math.max(deadlineNs, timer.dueNs());
     }
 
     /** An unresponsive path and a closed window are probed even if nothing is in flight. */

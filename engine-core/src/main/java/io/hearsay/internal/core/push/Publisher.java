@@ -287,9 +287,9 @@ public final class Publisher
                 CounterDescriptor.MESSAGES_POINT_TO_POINT : CounterDescriptor.MESSAGES_PUBLISHED, count);
         }
         batch.publish();
-        if (count > 0 && outbound != null && !batch.isBestEffort())
+        if (count > 0 && outbound != null)
         {
-            outbound.onReliablePublished();
+            streams.onPublished(outbound, batch.isBestEffort());
         }
     }
 

@@ -2,7 +2,10 @@ package io.hearsay.internal.core.push;
 
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.MessageStore;
+import io.hearsay.internal.core.node.Timer;
+import io.hearsay.internal.core.node.TimerId;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.SendWindow;
 import io.hearsay.internal.core.peer.MemberState;
@@ -25,6 +28,7 @@ public final class Pusher
     private static final int MAX_PACKETS_PER_CYCLE = 32;
 
     private final CycleClock clock;
+    private final Timer timer;
     private final MessageStore store;
     private final OutboundStreams streams;
     private final PushWriter writer;
@@ -36,7 +40,7 @@ public final class Pusher
     private int first;
 
     public Pusher(
-        final CycleClock clock,
+        final Env env,
         final MessageStore store,
         final OutboundStreams streams,
         final PushWriter writer,
@@ -45,7 +49,8 @@ public final class Pusher
         final RelayControl relayControl,
         final BroadcastSigner signer)
     {
-        this.clock = clock;
+        clock = env.clock();
+        timer = env.timer(TimerId.PUSH).handler(this::onCycle);
         this.store = store;
         this.streams = streams;
         this.writer = writer;
@@ -55,7 +60,7 @@ public final class Pusher
         this.signer = signer;
     }
 
-    public int onCycle()
+    private int onCycle()
     {
         relayControl.update();
         final int bursts = signer.onCycle(relayControl.isRelaying());
@@ -71,31 +76,20 @@ public final class Pusher
                 push(stream.origin());
                 packets++;
             }
+            if (stream.origin().sendWindow().unsentLength() > 0)
+            {
+                timer.retry();
+            }
         }
         if (packets > 0)
         {
             streams.onSent();
         }
-        return packets + bursts;
-    }
-
-    /** Returns the time at which unsent messages are tried again, unless an ACK arrives first. */
-    public long deadlineNs()
-    {
-        long deadlineNs = signer.deadlineNs(relayControl.isRelaying());
-        for (int i = 0; i < streams.size(); i++)
+        if (relayControl.awaitsAcks())
         {
-            final OutboundStream stream = streams.get(i);
-            if (stream.origin().sendWindow().unsentLength() > 0)
-            {
-                deadlineNs = relayControl.pacedUntilNs(Math.min(deadlineNs, clock.retryNs()));
-                for (int j = 0; j < stream.members().size(); j++)
-                {
-                    deadlineNs = stream.members().get(j).path().pacedUntilNs(deadlineNs, clock.nowNs());
-                }
-            }
+            timer.armDeferrable(0);
         }
-        return deadlineNs;
+        return packets + bursts;
     }
 
     /** Selects the recipients of the next packet, which may be none. Returns false if the stream has to wait. */
@@ -103,7 +97,9 @@ public final class Pusher
     {
         if (isRelayed(stream.origin()))
         {
-            return relayControl.canSend();
+            final boolean canSend = relayControl.canSend();
+            timer.arm(canSend ? CycleClock.NEVER : relayControl.pacedUntilNs(CycleClock.NEVER));
+            return canSend;
         }
 
         final long sent = stream.origin().sendWindow().sent();
@@ -116,9 +112,10 @@ public final class Pusher
             {
                 writer.addTarget(member);
             }
-            else if (state == MemberState.REPLICATING ||
-                state == MemberState.CATCHING_UP && !stream.progressOf(member).isGaining(sent))
+            else if (state.isAwaited() &&
+                (state != MemberState.CATCHING_UP || !stream.progressOf(member).isGaining(sent)))
             {
+                timer.arm(member.path().pacedUntilNs(CycleClock.NEVER, clock.nowNs()));
                 monitor.onLimited(member, member.path().pushWindow() == 0);
                 if (!stream.origin().isPointToPoint())
                 {

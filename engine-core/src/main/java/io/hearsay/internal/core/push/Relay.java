@@ -249,7 +249,7 @@ public final class Relay
     {
         final NetworkPath path = peer.path();
         final boolean isUnrelayed = reserve == 0 && unrelayed.members().contains(peer); // Only for local broadcasts.
-        final boolean mayLosePacket = peer.isOverdue(clock.nowNs()) || isUnrelayed ||
+        final boolean mayLosePacket = MemberState.of(peer, clock.nowNs()).isSilent() || isUnrelayed ||
             RouteFlyweight.LENGTH + length > sender.bodyLength(sender.pathMtu(peer));
 
         return path.recentQueueingNs(clock.nowNs()) + (mayLosePacket ? LOSS_PENALTY_NS : 0) +

@@ -15,7 +15,6 @@ import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.reliability.BroadcastStream;
 import io.hearsay.internal.core.reliability.SlowMemberMonitor;
 
-import static io.hearsay.internal.core.config.ProtocolParameters.ACK_TIMEOUT_NS;
 import static io.hearsay.internal.core.config.ProtocolParameters.FANOUT;
 
 /**
@@ -103,6 +102,12 @@ public final class RelayControl
     boolean isRelaying()
     {
         return isRelaying;
+    }
+
+    /** Returns true while {@link #update()} has to follow the members' ACKs to measure the delay of the relays. */
+    boolean awaitsAcks()
+    {
+        return !window.isEmpty();
     }
 
     long deliveryNs()
@@ -199,14 +204,10 @@ public final class RelayControl
         {
             final Peer member = stream.members().get(i);
             final PeerProgress progress = member.broadcastProgress();
-            final MemberState state = MemberState.of(member, nowNs);
-            final boolean isBehind = state == MemberState.CATCHING_UP || progress.received() < window.delivered();
-            final long stalledNs =
-                nowNs - Math.max(progress.stalledSinceNs(), isBehind ? 0 : window.oldestSentNs(nowNs));
-            final boolean isAwaited = state.isAwaited() &&
-                (!member.path().isOpen() || stalledNs < ACK_TIMEOUT_NS + 4 * member.path().rtt().smoothedNs());
-            progress.onPush(isAwaited && isBehind, sent);
-            if (!isAwaited || isBehind && (!hasBacklog() || progress.isGaining(sent)))
+            final MemberState state = MemberState.ofRelayed(member, window, nowNs);
+            final boolean isBehind = state == MemberState.CATCHING_UP;
+            progress.onPush(isBehind, sent);
+            if (!state.isAwaited() || isBehind && (!hasBacklog() || progress.isGaining(sent)))
             {
                 continue;
             }

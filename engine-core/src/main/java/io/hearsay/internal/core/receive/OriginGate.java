@@ -7,6 +7,8 @@ import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.node.Timer;
+import io.hearsay.internal.core.node.TimerId;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.peer.Peer;
@@ -30,6 +32,7 @@ public final class OriginGate
     private static final int QUEUE_CAPACITY = 4 * 1024 * 1024;
 
     private final CycleClock clock;
+    private final Timer timer;
     private final LocalNode localNode;
     private final OriginTable origins;
     private final PeerTable peers;
@@ -59,6 +62,7 @@ public final class OriginGate
         final ObjLongConsumer<Peer> credentialRequester)
     {
         clock = env.clock();
+        timer = env.timer(TimerId.SIGNATURE_VERIFICATION).handler(this::onCycle).poller(this::pollVerifier);
         this.localNode = localNode;
         this.origins = origins;
         this.peers = peers;
@@ -87,14 +91,17 @@ public final class OriginGate
     }
 
     /** Passes on the queued packets whose signatures have been verified. */
-    public int onCycle()
+    private int onCycle()
     {
         return queue.isEmpty() || verifier.isBusy(token) || queue.consume(onQueued, 256) == 0 ? 0 : 1;
     }
 
-    public long deadlineNs()
+    private void pollVerifier()
     {
-        return queue.isEmpty() ? CycleClock.NEVER : verifier.isBusy(token) ? clock.retryNs() : clock.nowNs();
+        if (!queue.isEmpty())
+        {
+            timer.arm(verifier.isBusy(token) ? clock.retryNs() : clock.nowNs());
+        }
     }
 
     /** Returns true if overtaking the queue could make the queued messages of a stream appear to be lost. */

@@ -4,9 +4,10 @@ import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.membership.MemberList;
 import io.hearsay.internal.core.membership.MemberSync;
-import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.MessageStore;
+import io.hearsay.internal.core.node.Timer;
+import io.hearsay.internal.core.node.TimerId;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.pull.PullResponder;
 import io.hearsay.internal.core.reliability.AckSender;
@@ -26,7 +27,7 @@ public final class Releaser
 {
     private static final int RECORDS_PER_STREAM = 256;
 
-    private final CycleClock clock;
+    private final Timer timer;
     private final MessageStore store;
     private final MemberList members;
     private final EntryReceiver entryReceiver;
@@ -47,7 +48,7 @@ public final class Releaser
         final PullResponder responder,
         final AckSender ackSender)
     {
-        clock = env.clock();
+        timer = env.timer(TimerId.RELEASE).handler(this::onCycle);
         this.store = store;
         this.members = members;
         this.entryReceiver = entryReceiver;
@@ -131,7 +132,7 @@ public final class Releaser
     }
 
     /** Releases the batches that follow a gap, or that had to wait. */
-    public int onCycle()
+    private int onCycle()
     {
         if (store.releasable().isEmpty())
         {
@@ -149,12 +150,10 @@ public final class Releaser
         {
             work += release(store.origins().at(indexes.getInt(i)));
         }
+        if (!store.releasable().isEmpty())
+        {
+            timer.retry();
+        }
         return work;
-    }
-
-    /** Returns the time at which waiting batches are tried again. */
-    public long deadlineNs()
-    {
-        return store.releasable().isEmpty() ? CycleClock.NEVER : clock.retryNs();
     }
 }

@@ -11,6 +11,8 @@ import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.node.PacketSender;
+import io.hearsay.internal.core.node.Timer;
+import io.hearsay.internal.core.node.TimerId;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.OriginTable;
@@ -33,6 +35,7 @@ public final class AckSender
     private static final int QUICK_ACK_COUNT = 16;
 
     private final CycleClock clock;
+    private final Timer timer;
     private final LocalNode localNode;
     private final Topology topology;
     private final MessageStore store;
@@ -63,6 +66,7 @@ public final class AckSender
         final IntSupplier socketBufferLength)
     {
         clock = env.clock();
+        timer = env.timer(TimerId.ACK).handler(this::onCycle);
         this.localNode = localNode;
         this.topology = topology;
         this.store = store;
@@ -112,6 +116,7 @@ public final class AckSender
         if (publisher == null)
         {
             unknownPublishers.add(origin.publisher(), clock.nowNs());
+            timer.arm(unknownPublishers.dueNs());
         }
         else if (!publisher.hasDeparted())
         {
@@ -126,6 +131,7 @@ public final class AckSender
         {
             peer.acks().isQueued(true);
             queue.add(peer);
+            timer.wake();
         }
     }
 
@@ -153,7 +159,7 @@ public final class AckSender
     {
         shares.advance(clock.nowNs());
         int sent = 0;
-        while (unknownPublishers.isDue(clock.nowNs()) && sender.isReady(clock.nowNs()))
+        while (timer.await(unknownPublishers.dueNs()) && sender.isReady(clock.nowNs()))
         {
             sent += ackUnknown(unknownPublishers.poll());
         }
@@ -173,20 +179,14 @@ public final class AckSender
                 acks.isQueued(false);
                 ArrayListUtil.fastUnorderedRemove(queue, i);
             }
+            else
+            {
+                // A closed window is polled, because clients open it without notice.
+                timer.retry();
+                timer.arm(acks.dueNs(intervalNs(acks)));
+            }
         }
         return sent;
-    }
-
-    /** Returns the time of the next ACK. A closed window is polled, because clients open it without notice. */
-    public long deadlineNs()
-    {
-        long deadlineNs = unknownPublishers.deadlineNs();
-        for (int i = 0; i < queue.size(); i++)
-        {
-            final AckState acks = queue.get(i).acks();
-            deadlineNs = Math.min(deadlineNs, Math.min(acks.dueNs(intervalNs(acks)), clock.retryNs()));
-        }
-        return deadlineNs;
     }
 
     private void sendAck(final Peer peer)

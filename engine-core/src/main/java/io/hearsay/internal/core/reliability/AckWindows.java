@@ -4,6 +4,9 @@ import java.util.function.IntConsumer;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.node.Env;
+import io.hearsay.internal.core.node.Timer;
+import io.hearsay.internal.core.node.TimerId;
 import org.agrona.BitUtil;
 import org.agrona.collections.Long2LongHashMap;
 
@@ -20,6 +23,7 @@ public final class AckWindows
     private static final long NO_PACKET = -1;
 
     private final IntConsumer noMajorityHandler;
+    private final Timer timer;
     private final EngineCounters counters;
     private final Long2LongHashMap missingAcksByPacket;
     private final long[] packetNumbers;
@@ -38,10 +42,11 @@ public final class AckWindows
      *
      * @param noMajorityHandler receives the origin index of each push whose window times out.
      */
-    public AckWindows(final int capacity, final IntConsumer noMajorityHandler, final EngineCounters counters)
+    public AckWindows(final int capacity, final IntConsumer noMajorityHandler, final Env env)
     {
+        timer = env.timer(TimerId.ACK_WINDOW).handler(() -> onCycle(env.clock().nowNs()));
         this.noMajorityHandler = noMajorityHandler;
-        this.counters = counters;
+        counters = env.counters();
         final int slots = BitUtil.findNextPositivePowerOfTwo(capacity);
         mask = slots - 1;
         missingAcksByPacket = new Long2LongHashMap(2 * slots, 0.65f, CLOSED);
@@ -72,6 +77,7 @@ public final class AckWindows
         originIndexes[slot] = originIndex;
         packetCounts[slot] = 1;
         missingAcksByPacket.put(packetNumber, recipientCount / 2 + 1);
+        timer.arm(deadlineNs);
     }
 
     /** Opens the window of a push whose recipients were each sent one of the packets with consecutive numbers. */
@@ -97,11 +103,12 @@ public final class AckWindows
         else if (missing == 1)
         {
             missingAcksByPacket.remove(packetNumber);
+            timer.wake();
         }
     }
 
     /** Times out windows in the order in which they were opened, and returns their number. */
-    public int onCycle(final long nowNs)
+    int onCycle(final long nowNs)
     {
         int expired = 0;
         for (; tail < head; tail++)
@@ -111,6 +118,7 @@ public final class AckWindows
             {
                 if (deadlinesNs[slot] > nowNs)
                 {
+                    timer.arm(deadlinesNs[slot]);
                     break;
                 }
                 missingAcksByPacket.remove(packetNumbers[slot]);
@@ -124,11 +132,5 @@ public final class AckWindows
             }
         }
         return expired;
-    }
-
-    /** Returns the time at which the oldest window expires. */
-    public long deadlineNs()
-    {
-        return tail < head ? deadlinesNs[(int)tail & mask] : Long.MAX_VALUE;
     }
 }

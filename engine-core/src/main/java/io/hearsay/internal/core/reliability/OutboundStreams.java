@@ -9,6 +9,8 @@ import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.node.PacketSender;
+import io.hearsay.internal.core.node.Timer;
+import io.hearsay.internal.core.node.TimerId;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerHandler;
@@ -29,6 +31,8 @@ public final class OutboundStreams implements PeerHandler
 
     private final Env env;
     private final CycleClock clock;
+    private final Timer pushTimer;
+    private final Timer timer;
     private final LocalNode localNode;
     private final MessageStore store;
     private final PeerTable peers;
@@ -40,8 +44,6 @@ public final class OutboundStreams implements PeerHandler
     /** The broadcast stream, followed by the active point-to-point streams. */
     private final ArrayList<OutboundStream> streams = new ArrayList<>();
     private final ArrayList<PointToPointStream> unused = new ArrayList<>();
-    private boolean isChanged;
-    private long updatedNs;
 
     public OutboundStreams(
         final Env env,
@@ -52,12 +54,14 @@ public final class OutboundStreams implements PeerHandler
     {
         this.env = env;
         clock = env.clock();
+        timer = env.timer(TimerId.WATERMARK).handler(this::onCycle);
+        pushTimer = env.timer(TimerId.PUSH);
         this.localNode = localNode;
         this.store = store;
         this.peers = peers;
         this.sender = sender;
         counters = env.counters();
-        monitor = new SlowMemberMonitor(env.clock(), env.errorHandler());
+        monitor = new SlowMemberMonitor(env);
         broadcast = new BroadcastStream(env, store, peers);
         broadcast.begin(localNode.origin());
         streams.add(broadcast);
@@ -99,6 +103,7 @@ public final class OutboundStreams implements PeerHandler
             unused.remove(unused.size() - 1);
         stream.begin(origin);
         streams.add(stream);
+        timer.retry();
         final Peer destination = peers.find(origin.wireId());
         if (destination != null && origin.publisher() == localNode.id())
         {
@@ -122,7 +127,7 @@ public final class OutboundStreams implements PeerHandler
         peer.broadcastProgress().onLive(broadcast.startPosition(), clock.nowNs());
         broadcast.members().add(peer);
         broadcast.origin().onBegun(clock.nowNs());
-        isChanged = true;
+        timer.wake();
 
         // Messages may have been waiting for the peer's first contact.
         final Origin waiting = store.origins().findPointToPoint(localNode.id(), peer.id());
@@ -137,7 +142,7 @@ public final class OutboundStreams implements PeerHandler
     {
         peer.path().onOutage(clock.nowNs());
         broadcast.members().remove(peer);
-        isChanged = true;
+        timer.wake();
     }
 
     /** Applies the cumulative ACKs in the body of a PushAck. Returns true if either of them has advanced. */
@@ -164,7 +169,7 @@ public final class OutboundStreams implements PeerHandler
             peer.broadcastProgress().restartTimer(clock.nowNs());
             peer.pointToPointProgress().restartTimer(clock.nowNs());
         }
-        isChanged |= hasAdvanced;
+        timer.arm(hasAdvanced ? clock.nowNs() : CycleClock.NEVER);
         return hasAdvanced;
     }
 
@@ -186,23 +191,31 @@ public final class OutboundStreams implements PeerHandler
         return peer != null && peers.isLive(peer);
     }
 
+    /** Schedules the push of a batch that has been appended to a stream. */
+    public void onPublished(final OutboundStream stream, final boolean isBestEffort)
+    {
+        if (!isBestEffort)
+        {
+            stream.onReliablePublished();
+        }
+        pushTimer.wake();
+        timer.wake();
+    }
+
     /** Schedules an update of the watermarks because messages were sent. */
     public void onSent()
     {
-        isChanged = true;
+        timer.wake();
     }
 
     public int onCycle()
     {
         // Peers that acknowledge this node's departure stop being members, which must not confirm any message.
-        if (!isChanged && clock.nowNs() - updatedNs < CycleClock.MS_NS || sender.isLeaving())
+        if (sender.isLeaving())
         {
             return 0;
         }
-        final boolean wasChanged = isChanged;
-        isChanged = false;
-        updatedNs = clock.nowNs();
-        int work = wasChanged || !broadcast.isDrained() ? updateBroadcast() : 0;
+        int work = updateBroadcast();
         if (broadcast.settled() > 0)
         {
             broadcast.origin().onBegun(clock.nowNs());
@@ -223,6 +236,13 @@ public final class OutboundStreams implements PeerHandler
                 ArrayListUtil.fastUnorderedRemove(streams, i);
                 unused.add((PointToPointStream)stream);
             }
+        }
+
+        if (streams.size() > 1 || !broadcast.isDrained())
+        {
+            // Without members, any change of the known addresses can settle the messages.
+            timer.armDeferrable(broadcast.members().isEmpty() ? 0 : CycleClock.MS_NS);
+            timer.arm(clock.nowNs() + TIMEOUT_PRECISION_NS);
         }
         return work;
     }
@@ -259,19 +279,6 @@ public final class OutboundStreams implements PeerHandler
             }
         }
         return true;
-    }
-
-    /** Returns the time of the next update. */
-    public long deadlineNs()
-    {
-        if (sender.isLeaving())
-        {
-            return CycleClock.NEVER;
-        }
-        // A cycle that has skipped the update may have changed the set of nodes whose ACKs are expected.
-        final long intervalNs = clock.nowNs() == updatedNs ? TIMEOUT_PRECISION_NS : CycleClock.MS_NS;
-        return isChanged ? clock.nowNs() :
-            streams.size() == 1 && broadcast.isDrained() ? CycleClock.NEVER : updatedNs + intervalNs;
     }
 
     /** Returns true if a reliable message has no outcome yet. */
@@ -323,6 +330,6 @@ public final class OutboundStreams implements PeerHandler
             }
         }
         broadcast.members().forEach((member) -> member.broadcastProgress().onLive(0, clock.nowNs()));
-        isChanged = true;
+        timer.wake();
     }
 }

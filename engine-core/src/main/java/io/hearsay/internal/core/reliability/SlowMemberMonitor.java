@@ -1,10 +1,13 @@
 package io.hearsay.internal.core.reliability;
 
+import java.util.function.Function;
+
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
+import io.hearsay.internal.core.node.Timer;
+import io.hearsay.internal.core.node.TimerId;
 import io.hearsay.internal.core.peer.Peer;
 import org.agrona.ErrorHandler;
-
-import java.util.function.Function;
 
 /**
  * Attributes the time for which publishing has to wait to the member that causes the wait. All such time is added to
@@ -20,11 +23,11 @@ public final class SlowMemberMonitor
     private static final long MAX_CYCLE_NS = 20 * CycleClock.MS_NS;
 
     private final CycleClock clock;
+    private final Timer timer;
     private final ErrorHandler errorHandler;
     private Function<Peer, String> describer = (peer) -> Long.toHexString(peer.id());
     private Peer limiting;
     private boolean isBackPressure;
-    private long cycleNs;
 
     /**
      * The member that has recently caused most of the back pressure, and the time by which it leads all other causes.
@@ -34,10 +37,11 @@ public final class SlowMemberMonitor
     private Peer reported;
     private long reportedNs;
 
-    public SlowMemberMonitor(final CycleClock clock, final ErrorHandler errorHandler)
+    public SlowMemberMonitor(final Env env)
     {
-        this.clock = clock;
-        this.errorHandler = errorHandler;
+        clock = env.clock();
+        timer = env.timer(TimerId.SLOW_MEMBER).handler(this::onCycle);
+        errorHandler = env.errorHandler();
     }
 
     /** Sets the function that provides a member's name and address for the log. */
@@ -54,6 +58,7 @@ public final class SlowMemberMonitor
      */
     public void onLimited(final Peer member, final boolean isMemberFull)
     {
+        timer.armDeferrable(0);
         if (isMemberFull || !isBackPressure)
         {
             limiting = member;
@@ -61,10 +66,9 @@ public final class SlowMemberMonitor
         }
     }
 
-    public void onCycle()
+    int onCycle()
     {
-        final long elapsedNs = Math.min(MAX_CYCLE_NS, clock.nowNs() - cycleNs);
-        cycleNs = clock.nowNs();
+        final long elapsedNs = Math.min(MAX_CYCLE_NS, clock.elapsedNs());
         if (limiting != null)
         {
             limiting.onLimiting(elapsedNs);
@@ -78,6 +82,11 @@ public final class SlowMemberMonitor
         }
         limiting = null;
         isBackPressure = false;
+        if (leadNs > 0)
+        {
+            timer.armDeferrable(0);
+        }
+        return 0;
     }
 
     private void report()

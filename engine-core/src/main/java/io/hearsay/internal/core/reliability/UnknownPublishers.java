@@ -21,18 +21,13 @@ final class UnknownPublishers
         ids.add(id);
     }
 
-    boolean isDue(final long nowNs)
-    {
-        return !ids.isEmpty() && nowNs >= dueNs;
-    }
-
     /** Returns the time at which the ACKs are due. */
-    long deadlineNs()
+    long dueNs()
     {
         return ids.isEmpty() ? CycleClock.NEVER : dueNs;
     }
 
-    /** Removes and returns any publisher. {@link #isDue} must have returned true. */
+    /** Removes and returns any publisher. There must be at least one. */
     long poll()
     {
         final long id = ids.iterator().nextValue();

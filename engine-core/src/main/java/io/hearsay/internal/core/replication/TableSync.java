@@ -9,6 +9,8 @@ import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.PacketSender;
+import io.hearsay.internal.core.node.Timer;
+import io.hearsay.internal.core.node.TimerId;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.peer.Peer;
@@ -50,6 +52,7 @@ public final class TableSync
     private static final long FRUITLESS_EXPIRY_NS = 600_000 * CycleClock.MS_NS;
 
     private final CycleClock clock;
+    private final Timer timer;
     private final PeerTable peers;
     private final PacketSender sender;
     private final TableReplica table;
@@ -88,6 +91,7 @@ public final class TableSync
         final Publisher publisher)
     {
         clock = env.clock();
+        timer = env.timer(TimerId.TABLE_SYNC).handler(this::onCycle).poller(this::pollTable);
         this.peers = peers;
         this.sender = sender;
         this.table = table;
@@ -107,15 +111,15 @@ public final class TableSync
             Math.min(2 * settings.get(EngineOption.PROBE_INTERVAL), settings.get(EngineOption.PEER_TIMEOUT));
     }
 
-    /** Advances the sessions in both directions. Must not be called while the node is leaving. */
-    public int onCycle()
+    /** Advances the sessions in both directions. The timer is stopped when the node starts to leave. */
+    private int onCycle()
     {
         if (table.digest() != lastDigest)
         {
             lastDigest = table.digest();
             changedNs = clock.nowNs();
         }
-        if (clock.nowNs() >= contactDeadlineNs && !peers.expectsOtherNodes())
+        if (timer.await(contactDeadlineNs) && !peers.expectsOtherNodes())
         {
             // A node whose clock is wrong also appears to be alone, so a former cluster member waits longer.
             if (!table.hasSynced() || clock.nowNs() - CycleClock.START_NS >= CLOCK_WAIT_NS)
@@ -143,17 +147,20 @@ public final class TableSync
             Arrays.fill(fruitless, 0);
         }
         table.isCatchingUp(!isIdle || health.isMissingWrite());
+        timer.armDeferrable(CycleClock.HOUSEKEEPING_NS);
+        if (!isIdle || !responder.isIdle())
+        {
+            timer.retry();
+        }
         return work;
     }
 
-    /** Returns the time at which a session continues, or at which the node stops waiting for first contact. */
-    public long deadlineNs()
+    private void pollTable()
     {
-        if (!responder.isIdle() || requester.state() != SyncRequester.State.IDLE)
+        if (table.digest() != lastDigest || !table.isComplete() || health.isMissingWrite())
         {
-            return clock.retryNs();
+            timer.armDeferrable(0);
         }
-        return clock.nowNs() < contactDeadlineNs ? contactDeadlineNs : CycleClock.NEVER;
     }
 
     /** Compares a peer's digest with the local one, and starts a session if one is due. */
@@ -175,6 +182,7 @@ public final class TableSync
             digestAtStart = table.digest();
             isPeerNew = peer.isNew();
             requester.start(peer.id());
+            timer.wake();
         }
     }
 
@@ -270,6 +278,7 @@ public final class TableSync
     public void onMessages(
         final Origin stream, final long first, final int count, final DirectBuffer buffer, final int at)
     {
+        timer.wake();
         sourceId = stream.publisher();
         reader.read(stream.id(), first, count, buffer, at);
     }

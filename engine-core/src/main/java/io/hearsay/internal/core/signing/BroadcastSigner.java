@@ -9,11 +9,8 @@ public interface BroadcastSigner
     /** Queues a batch that has been appended to the log with an empty authenticator. */
     void onBatch(long origin, long firstSequence);
 
-    /** Signs queued batches, and returns the work count. */
+    /** Signs queued batches, and returns the work count. Arms the push timer for the batches that remain. */
     int onCycle(boolean isRelaying);
-
-    /** Returns the time at which signing continues. */
-    long deadlineNs(boolean isRelaying);
 
     /** Signs all remaining batches on the calling thread. */
     void close();

@@ -1,8 +1,14 @@
 package io.hearsay.internal.core.signing;
 
+import java.util.ArrayDeque;
+import java.util.Arrays;
+
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.MessageStore;
+import io.hearsay.internal.core.node.Timer;
+import io.hearsay.internal.core.node.TimerId;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.RetainedIndex;
 import io.hearsay.internal.core.spi.OriginAuthenticator;
@@ -11,9 +17,6 @@ import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.BitUtil;
 import org.agrona.collections.LongArrayQueue;
 import org.agrona.concurrent.UnsafeBuffer;
-
-import java.util.ArrayDeque;
-import java.util.Arrays;
 
 import static io.hearsay.internal.core.wire.AuthenticatorDescriptor.HASH_LENGTH;
 import static io.hearsay.internal.core.wire.AuthenticatorDescriptor.MAX_BATCHES;
@@ -33,6 +36,7 @@ public final class BurstSigner implements BroadcastSigner
     private static final long RELAYED_INTERVAL_NS = CycleClock.MS_NS;
 
     private final CycleClock clock;
+    private final Timer timer;
     private final MessageStore store;
     private final OriginAuthenticator authenticator;
     private final MerkleHash hash = new MerkleHash();
@@ -47,9 +51,10 @@ public final class BurstSigner implements BroadcastSigner
     private final ArrayDeque<Burst> signing = new ArrayDeque<>(MAX_BURSTS);
     private long startedNs;
 
-    public BurstSigner(final CycleClock clock, final MessageStore store, final OriginAuthenticator authenticator)
+    public BurstSigner(final Env env, final MessageStore store, final OriginAuthenticator authenticator)
     {
-        this.clock = clock;
+        clock = env.clock();
+        timer = env.timer(TimerId.PUSH).poller(this::pollSignature);
         this.store = store;
         this.authenticator = authenticator;
         for (int i = 0; i < MAX_BURSTS; i++)
@@ -87,21 +92,19 @@ public final class BurstSigner implements BroadcastSigner
             final Burst burst = signing.poll();
             putSignature(burst, burst.signature);
             free.add(burst);
+            timer.wake(); // The next burst may be due.
             work++;
         }
 
         return work;
     }
 
-    @Override
-    public long deadlineNs(final boolean isRelaying)
+    private void pollSignature()
     {
         if (!signing.isEmpty())
         {
-            return signing.peek().isSigned ? clock.nowNs() : clock.retryNs();
+            timer.arm(signing.peek().isSigned ? clock.nowNs() : clock.retryNs());
         }
-
-        return waitingOrigins.isEmpty() ? CycleClock.NEVER : startedNs + (isRelaying ? RELAYED_INTERVAL_NS : 0);
     }
 
     /** Signs all remaining batches on the calling thread, so that a closing node can journal them. */
@@ -124,7 +127,8 @@ public final class BurstSigner implements BroadcastSigner
 
     private boolean isPartialBurstDue(final boolean isRelaying)
     {
-        return signing.isEmpty() && clock.nowNs() >= deadlineNs(isRelaying);
+        return signing.isEmpty() && !waitingOrigins.isEmpty() &&
+            timer.await(startedNs + (isRelaying ? RELAYED_INTERVAL_NS : 0));
     }
 
     /** Forms a burst from the waiting batches of one origin, and writes each batch's path to the log. */

@@ -1,7 +1,5 @@
 package io.hearsay.internal.core.signing;
 
-import io.hearsay.internal.core.node.CycleClock;
-
 /** Leaves broadcasts unsigned, because every node that has the shared key is trusted. */
 public final class NoSigner implements BroadcastSigner
 {
@@ -20,12 +18,6 @@ public final class NoSigner implements BroadcastSigner
     public int onCycle(final boolean isRelaying)
     {
         return 0;
-    }
-
-    @Override
-    public long deadlineNs(final boolean isRelaying)
-    {
-        return CycleClock.NEVER;
     }
 
     @Override

@@ -15,7 +15,8 @@ import org.agrona.collections.LongHashSet;
  */
 public final class TableMaintenance
 {
-    private static final long TICK_US = 50_000;
+    /** The interval at which entries are expired and liveness is applied, in microseconds. */
+    public static final long TICK_US = 50_000;
     private static final long CHECKPOINT_INTERVAL_US = 1_000_000;
     private static final long PRUNE_INTERVAL_US = 60_000_000;
     private static final long MAX_ABSENCE_US = 3_600_000_000L;

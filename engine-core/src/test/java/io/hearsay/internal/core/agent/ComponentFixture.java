@@ -9,12 +9,14 @@ import io.hearsay.internal.core.log.LogCursor;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.reliability.AckSender;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.wire.BatchFlyweight;
+import org.agrona.ErrorHandler;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 
@@ -40,6 +42,12 @@ public final class ComponentFixture
     public long nowNs()
     {
         return node.clock.nowNs();
+    }
+
+    /** Returns the node's environment with another error handler. */
+    public Env envReportingTo(final ErrorHandler errorHandler)
+    {
+        return new Env(node.clock, node.env.timers(), node.settings, node.counters, errorHandler, node.random);
     }
 
     public void advance(final long ns)

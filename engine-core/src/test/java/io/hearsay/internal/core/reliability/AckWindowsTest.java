@@ -3,9 +3,11 @@ package io.hearsay.internal.core.reliability;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.hearsay.internal.core.agent.ComponentFixture;
+import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
-import io.hearsay.internal.core.testing.TestCounters;
+import io.hearsay.internal.core.node.Env;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -16,9 +18,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class AckWindowsTest
 {
-    private final EngineCounters counters = TestCounters.create();
+    private final Env env = new ComponentFixture(new Settings()).node.env;
+    private final EngineCounters counters = env.counters();
     private final List<Integer> expired = new ArrayList<>();
-    private final AckWindows windows = new AckWindows(4, expired::add, counters);
+    private final AckWindows windows = new AckWindows(4, expired::add, env);
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 63})

@@ -17,7 +17,7 @@ class SlowMemberMonitorTest
 {
     private final ComponentFixture fixture = new ComponentFixture(new Settings());
     private final List<Throwable> errors = new ArrayList<>();
-    private final SlowMemberMonitor monitor = new SlowMemberMonitor(fixture.node.clock, errors::add);
+    private final SlowMemberMonitor monitor = new SlowMemberMonitor(fixture.envReportingTo(errors::add));
     private final Peer slow = fixture.addPeer(3);
     private final Peer other = fixture.addPeer(4);
 
