@@ -15,6 +15,7 @@ import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.spi.TableMemory;
 import io.hearsay.internal.core.testing.TestCounters;
 import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -105,7 +106,7 @@ final class TestReplica implements TableMemory
     UnsafeBuffer write(final UnsafeBuffer entry)
     {
         final UnsafeBuffer message = new UnsafeBuffer(new byte[Short.BYTES + entry.capacity()]);
-        if (entry.capacity() > Short.MAX_VALUE)
+        if (entry.capacity() > PacketFlyweight.MAX_PACKET_LENGTH)
         {
             EntryFlyweight.stamp(entry, 0, Math.max(wallUs(), table.version(entry, 0) + 1), id, table.nextCounter(id));
             return receive(entry).isRejected() ? null : entry;
