@@ -24,7 +24,8 @@ import java.util.function.LongSupplier;
 /**
  * Compares the latency of three exchanges between two nodes: a broadcast in each direction, a request with its
  * response, and a broadcast with its delivery receipt. Both engines use encryption and share one thread with their
- * clients, which excludes scheduling delays. The options and their defaults are:
+ * clients, which excludes scheduling delays. It also measures the time to deliver a burst whose messages alternate
+ * between topics. The options and their defaults are:
  * <ul>
  * <li><code>rounds</code> (5) and <code>warmup</code> (5): the numbers of measured rounds and warm-up rounds;</li>
  * <li><code>count</code> (20000): the number of exchanges of each type per round;</li>
@@ -41,7 +42,9 @@ public final class ExchangeRig implements Rig
     private static final int BLOCK = 500;
     private static final long REQUEST_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
     private static final long STALL_TIMEOUT_NS = TimeUnit.MINUTES.toNanos(1);
-    private static final int POLL_LIMIT = 10;
+    private static final int POLL_LIMIT = BLOCK;
+    private static final List<Integer> TOPIC_COUNTS = List.of(1, 2, 100);
+    private static final int FIRST_TOPIC = 1_000;
     private static final int KEEP_ALIVE_MASK = 1_023;
     private static final double US_NS = 1_000.0;
 
@@ -87,6 +90,11 @@ public final class ExchangeRig implements Rig
                 record(of.apply("broadcast in each direction"), pair::broadcastBothWays);
                 record(of.apply("request and response"), pair::request);
                 record(of.apply("message and receipt"), pair::receipt);
+                for (final int topics : TOPIC_COUNTS)
+                {
+                    pair.burst(topics); // The first burst after other traffic finds the caches cold.
+                    of.apply("burst of " + BLOCK + ", topics: " + topics).recordValue(pair.burst(topics));
+                }
             });
         }
         latencies.forEach((key, histogram) -> add(key.get(0), key.get(1), histogram, results));
@@ -189,6 +197,23 @@ public final class ExchangeRig implements Rig
             final long tookNs = System.nanoTime() - startNs;
             until(() -> received == before + 1);
             return tookNs;
+        }
+
+        /** Broadcasts a block of messages that cycle through topics, and returns the time until all have arrived. */
+        long burst(final int topicCount)
+        {
+            final int before = received;
+            final long startNs = System.nanoTime();
+            for (int i = 0; i < BLOCK; i++)
+            {
+                while (clients[0].offer(message, 0, message.capacity(), FIRST_TOPIC + i % topicCount) < 0)
+                {
+                    final int count = received;
+                    until(() -> received > count);
+                }
+            }
+            until(() -> received == before + BLOCK);
+            return System.nanoTime() - startNs;
         }
 
         private void onMessage()

@@ -17,7 +17,7 @@ class ExchangeRigTest
     @Tag("long")
     void shouldMeasureEachExchangeWithBothKindsOfKey()
     {
-        assertEquals(3 * 2, run("shared,certificates").rows().stream().filter(row -> row.metric("p50 µs") > 0).count());
+        assertEquals(6 * 2, run("shared,certificates").rows().stream().filter(row -> row.metric("p50 µs") > 0).count());
     }
 
     @Test
