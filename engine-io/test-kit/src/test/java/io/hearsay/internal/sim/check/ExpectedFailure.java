@@ -20,7 +20,7 @@ public enum ExpectedFailure
     /** A response waits for space in the shared ring, which blocks the handler that has produced it. */
     FULL_RING_BLOCKS_HANDLERS(69, Set.of(Rule.NEEDLESS_WARNING),
         evidence -> evidence.says("Delivery is impaired") && evidence.hasBacklog(evidence.node()),
-        "SLOW_BULK_LISTENER", "REQUESTS_TO_KILLED_MEMBER"),
+        "REQUESTS_TO_KILLED_MEMBER"),
 
     /** An invalidation that finds the shared ring full is replaced by a clear of all caches. */
     FULL_RING_CLEARS_CACHES(69, Set.of(Rule.NEEDLESS_CACHE_CLEAR), Evidence::followsRejectedInvalidation,
