@@ -30,7 +30,6 @@ class LossRecoveryAllocationTest
     private static final int SLOW_PERIOD = 400;
     private static final long CYCLE_NS = 50_000;
     private static final List<CounterDescriptor> COVERED_COUNTERS = List.of(
-        CounterDescriptor.MESSAGES_BY_PULL,
         CounterDescriptor.PUSHES_WITHOUT_MAJORITY,
         CounterDescriptor.MESSAGES_CONFIRMED,
         CounterDescriptor.TRIGGERED_SYNCS_SENT,
@@ -62,8 +61,13 @@ class LossRecoveryAllocationTest
         run(PAUSE_CYCLES);
 
         exchange();
+        // A node that publishes nothing sends pushes only as a relay.
+        final long relayed = nodes.count(PUBLISHERS, CounterDescriptor.PUSHES_SENT);
+        final long pulled = nodes.sum(CounterDescriptor.MESSAGES_BY_PULL);
         Allocation.assertEndsAtZero(MAX_BATCHES - 1, this::exchange);
 
+        assertTrue(nodes.count(PUBLISHERS, CounterDescriptor.PUSHES_SENT) > relayed, "No push was relayed");
+        assertTrue(nodes.sum(CounterDescriptor.MESSAGES_BY_PULL) > pulled, "No lost message was requested and resent");
         for (final CounterDescriptor counter : COVERED_COUNTERS)
         {
             assertTrue(nodes.sum(counter) > 0, "The test never exercised the code path counted by " + counter);

@@ -1,5 +1,10 @@
 package io.hearsay.internal.scenario.membership;
 
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.scenario.support.QuiescenceCheck;
@@ -16,14 +21,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import java.nio.ByteOrder;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.LongSummaryStatistics;
-
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -87,6 +88,14 @@ class IncarnationScenarioTest
         cluster.run(300 * MS_NS);
         final SimulatedNode listener = cluster.node(0);
         final SimulatedNode old = cluster.node(1);
+        final List<byte[]> acks = new ArrayList<>();
+        cluster.network().observer((nowNs, event, from, to, packet) ->
+        {
+            if (to.equals(listener.address()) && WireTap.type(packet) == PacketFlyweight.PUSH_ACK)
+            {
+                acks.add(packet);
+            }
+        });
         final List<byte[]> delayed = new ArrayList<>();
         cluster.network().filter((from, to, packet) -> isOnTime(from, to, packet, old, delayed));
         final Traffic traffic = new Traffic(cluster).lengths(50, 300).from(old.client(), MESSAGES);
@@ -117,6 +126,8 @@ class IncarnationScenarioTest
         assertEquals(List.of(), listener.client().gaps());
         assertEquals(1, listener.counter(CounterDescriptor.PEERS_LIVE));
         assertEquals(MESSAGES, listener.messages(CounterDescriptor.MESSAGES_CONFIRMED));
+        assertFalse(acks.isEmpty());
+        assertTrue(acks.stream().allMatch((ack) -> isFor(ack, listener.nodeId())), "An ACK was for another node");
         final WireTap tap = WireTap.on(cluster);
         assertTrue(listener.client().offer("to the living"));
         cluster.runUntil(cluster::isComplete, MS_NS);
@@ -157,7 +168,8 @@ class IncarnationScenarioTest
         assertEquals(
             misaddressedByType[PacketFlyweight.PUSH_ACK] + misaddressedByType[PacketFlyweight.PULL_REQUEST] +
             reflectedProbes,
-            restarted.counter(CounterDescriptor.REJECTED_MISDIRECTED));
+            restarted.counter(CounterDescriptor.REJECTED_MISDIRECTED),
+            "No ACK for the new incarnation should be unsolicited");
         assertEquals(MESSAGES, cluster.ledger().receivedCount(cluster.node(0).client(), restarted.nodeId()));
         assertEquals(MESSAGES, restarted.messages(CounterDescriptor.MESSAGES_CONFIRMED));
         assertSuffix(restarted.client(), cluster.node(0));

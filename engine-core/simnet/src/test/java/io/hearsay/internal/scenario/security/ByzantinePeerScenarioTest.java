@@ -15,6 +15,7 @@ import io.hearsay.internal.simnet.cluster.SimulatedClient;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
@@ -36,8 +37,8 @@ class ByzantinePeerScenarioTest
     private static final long FAKE_ORIGIN = 0x6057L;
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5})
-    void shouldCountEachAckOnceAndOnlyFromPushTargets(final long seed)
+    @CsvSource({"1, false", "2, false", "3, false", "4, false", "5, false", "1, true", "2, true"})
+    void shouldCountEachAckOnceAndOnlyFromPushTargets(final long seed, final boolean isSecondAckInTime)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed);
         final SimulatedNode node = cluster.add().attach(new SimulatedClient()).node();
@@ -75,8 +76,14 @@ class ByzantinePeerScenarioTest
         cluster.run(MS_NS);
 
         assertEquals(3, node.since(CounterDescriptor.REJECTED_MISDIRECTED));
-        // One ACK out of three is not a majority.
-        cluster.runUntil(() -> node.since(CounterDescriptor.PUSHES_WITHOUT_MAJORITY) == 1, 200 * MS_NS);
+        if (isSecondAckInTime)
+        {
+            ack(node, targets.get(2), node.nodeId(), number, sequence);
+        }
+        cluster.run(200 * MS_NS);
+        assertEquals(
+            isSecondAckInTime ? 0 : 1, node.since(CounterDescriptor.PUSHES_WITHOUT_MAJORITY),
+            "Two ACKs out of three are a majority, but one is not");
 
         ack(node, targets.get(2), node.nodeId(), number, sequence);
         cluster.run(MS_NS);

@@ -121,6 +121,7 @@ class SpoofingScenarioTest
             final SimulatedNode victim = cluster.node(0);
             final SimulatedNode peer = cluster.node(1);
             final long moved = victim.counter(CounterDescriptor.PEERS_MOVED);
+            final long misdirected = peer.counter(CounterDescriptor.REJECTED_MISDIRECTED);
             for (int i = 0; i < 50; i++)
             {
                 final byte[] intercepted = TestProtection.seal(
@@ -138,6 +139,9 @@ class SpoofingScenarioTest
             assertEquals(50, peer.client().texts().size());
             assertEquals(50, victim.client().texts().size());
             assertTrue(victim.probesSent() < 10, "at most one probe per interval");
+            assertEquals(
+                misdirected + 50, peer.counter(CounterDescriptor.REJECTED_MISDIRECTED),
+                "the peer must reject only the ACK of each resent packet, which names the unknown node");
             assertEquals(
                 0, victim.counter(CounterDescriptor.PUSHES_WITHOUT_MAJORITY),
                 "the peer must keep acknowledging pushes");
