@@ -44,7 +44,7 @@ public final class MemoryRig implements Rig
         final double client = ordered.typical() - retained.typical();
         add(results, "origin, for each ordered " +
             "client", client, Math.max(client, ordered.worstCase() - retained.worstCase()));
-        add(results, "evicted origin (originTombstones)", AgentMemory.ofTombstones());
+        add(results, "tombstone of an evicted origin", AgentMemory.ofTombstones());
         add(results, "preallocated origin slot (maxOrigins)", capacity);
         add(results, "KiB of log, preallocated in the index " +
             "(logLength)", KIB * logByte.typical(), KIB * logByte.worstCase());

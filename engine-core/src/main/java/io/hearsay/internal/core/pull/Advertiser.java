@@ -18,7 +18,7 @@ import io.hearsay.internal.core.spi.PacketTransport;
 import static io.hearsay.internal.core.config.ProtocolParameters.FANOUT;
 
 /**
- * Sends a PullSync to <code>fanout</code> random peers when they may be missing messages that the publisher will not
+ * Sends a PullSync to <code>FANOUT</code> random peers when they may be missing messages that the publisher will not
  * point out to them: a push had no ACK majority, the publisher has left, or this node has pulled messages of a
  * publisher that it cannot reach. The peers pull the messages, and advertise them in turn if they cannot reach the
  * publisher either.

@@ -23,7 +23,7 @@ import static io.hearsay.internal.core.config.ProtocolParameters.FANOUT;
  * <ul>
  * <li>There are more than {@link Topology#MAX_DIRECT_MEMBERS} members.</li>
  * <li>A direct push would cross to another zone more than once.</li>
- * <li>The publisher has a backlog, and a direct push would take more than <code>fanout</code> copies.</li>
+ * <li>The publisher has a backlog, and a direct push would take more than <code>FANOUT</code> copies.</li>
  * </ul>
  */
 public final class RelayControl
