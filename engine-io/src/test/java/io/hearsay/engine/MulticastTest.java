@@ -76,10 +76,12 @@ class MulticastTest
     @CsvSource(delimiter = '|', value = {
         "10.0.0.1:7400 | 127.0.0.1:0 | Expected a multicast address such as",
         "[ff15::1]:7401 | 127.0.0.1:0 | bind address 127.0.0.1",
+        "239.1.2.3:7401 | 0.0.0.0:0 | Unknown network interface nowhere",
     })
     void shouldReportInvalidMulticastConfiguration(final String group, final String bind, final String reason)
     {
-        final GossipEngine.Context context = context(0).bind(bind).option(EngineProperty.MULTICAST.key(), group);
+        final GossipEngine.Context context = context(0).bind(bind)
+            .option(EngineProperty.MULTICAST.key(), group).option(EngineProperty.MULTICAST_INTERFACE.key(), "nowhere");
         final String message =
             assertThrows(IllegalArgumentException.class, () -> GossipEngine.launch(context)).getMessage();
         assertTrue(

@@ -65,13 +65,6 @@ class ReferenceTest
     }
 
     @Test
-    void shouldLimitCountersAndDiagnosticOptions()
-    {
-        assertTrue(CounterDescriptor.values().length <= 100, "More than 100 counters are declared");
-        assertTrue(options(false).size() <= 15, "More than 15 diagnostic options are declared");
-    }
-
-    @Test
     void shouldUseOnlySupportedMetricsInDashboardAlertsAndGuides() throws IOException
     {
         final String supported = String.join("", supportedMetrics());

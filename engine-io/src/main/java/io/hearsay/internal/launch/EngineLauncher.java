@@ -122,7 +122,10 @@ public final class EngineLauncher
         {
             if (!group.isEmpty())
             {
-                transport.join(group);
+                transport.join(
+                    group,
+                    inputs.get(EngineProperty.MULTICAST_INTERFACE),
+                    inputs.settings.getInt(EngineOption.MULTICAST_TTL));
             }
         }
         catch (final IllegalArgumentException ex)

@@ -10,17 +10,19 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * A multicast group address, with the network interface to use for it.
+ * A multicast group address, with the network interface and the TTL to use for it.
  */
-record MulticastGroup(InetSocketAddress address, NetworkInterface networkInterface)
+record MulticastGroup(InetSocketAddress address, NetworkInterface networkInterface, int ttl)
 {
     /**
-     * Parses a multicast address such as <code>239.1.2.3:7401</code> or <code>[ff15::1]:7401</code>. The group uses
-     * the interface of the local address or, for a wildcard address, the machine's only multicast-capable interface.
+     * Parses a multicast address such as <code>239.1.2.3:7401</code> or <code>[ff15::1]:7401</code>.
      *
+     * @param interfaceName the network interface. If empty, selects the interface of the local address or, for a
+     *     wildcard address, the machine's only multicast-capable interface.
      * @throws IllegalArgumentException if the node cannot use this multicast group.
      */
-    static MulticastGroup parse(final String text, final InetSocketAddress local)
+    static MulticastGroup parse(
+        final String text, final String interfaceName, final int ttl, final InetSocketAddress local)
     {
         final InetSocketAddress group = AddressLiteral.parse(text, 1);
         if (group == null || !group.getAddress().isMulticastAddress())
@@ -39,14 +41,14 @@ record MulticastGroup(InetSocketAddress address, NetworkInterface networkInterfa
                 "The multicast port must differ from the node's bind port, but both are " + local.getPort() + ".");
         }
 
-        return new MulticastGroup(group, find(local.getAddress()));
+        return new MulticastGroup(group, find(interfaceName, local.getAddress()), ttl);
     }
 
-    private static NetworkInterface find(final InetAddress local)
+    private static NetworkInterface find(final String name, final InetAddress local)
     {
         try
         {
-            final NetworkInterface found =
+            final NetworkInterface found = !name.isEmpty() ? NetworkInterface.getByName(name) :
                 local.isAnyLocalAddress() ? only(local) : NetworkInterface.getByInetAddress(local);
             if (found != null)
             {
@@ -57,8 +59,9 @@ record MulticastGroup(InetSocketAddress address, NetworkInterface networkInterfa
         {
             // Treat a failed interface lookup like a missing interface, which is reported below.
         }
-        throw new IllegalArgumentException(
-            "Cannot select a multicast interface from the bind address. Set hearsay.bind to a specific address.");
+        throw new IllegalArgumentException(name.isEmpty() ?
+            "Cannot select a multicast interface from the bind address. Set hearsay.multicastInterface." :
+            "Unknown network interface " + name + ". Run 'ip address' to list the interfaces.");
     }
 
     /**

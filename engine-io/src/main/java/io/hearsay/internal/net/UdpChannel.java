@@ -1,5 +1,13 @@
 package io.hearsay.internal.net;
 
+import static io.hearsay.internal.core.spi.PacketTransport.NULL_ADDRESS;
+import static java.net.StandardSocketOptions.IP_MULTICAST_IF;
+import static java.net.StandardSocketOptions.IP_MULTICAST_TTL;
+import static java.net.StandardSocketOptions.SO_RCVBUF;
+import static java.net.StandardSocketOptions.SO_REUSEADDR;
+import static java.net.StandardSocketOptions.SO_REUSEPORT;
+import static java.net.StandardSocketOptions.SO_SNDBUF;
+
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetSocketAddress;
@@ -7,13 +15,6 @@ import java.net.StandardProtocolFamily;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
-
-import static io.hearsay.internal.core.spi.PacketTransport.NULL_ADDRESS;
-import static java.net.StandardSocketOptions.IP_MULTICAST_IF;
-import static java.net.StandardSocketOptions.SO_RCVBUF;
-import static java.net.StandardSocketOptions.SO_REUSEADDR;
-import static java.net.StandardSocketOptions.SO_REUSEPORT;
-import static java.net.StandardSocketOptions.SO_SNDBUF;
 
 /**
  * A UDP socket, which may be unconnected, connected to a peer, or connected to a multicast group. If the socket is
@@ -113,6 +114,7 @@ final class UdpChannel
         return open(local, NULL_ADDRESS, group.address(), bufferLength, (opened) -> opened.channel
             .setOption(SO_REUSEPORT, true)
             .setOption(IP_MULTICAST_IF, group.networkInterface())
+            .setOption(IP_MULTICAST_TTL, group.ttl())
             .bind(local)
             .connect(group.address()));
     }

@@ -36,9 +36,6 @@ public final class UdpTransport implements PacketTransport, ChannelSelector
     /** The maximum number of peers that get a connected channel. */
     public static final int MAX_CONNECTED = 64;
 
-    /** The maximum number of datagrams per system call with UDP segmentation offload. */
-    private static final int MAX_GSO_SEGMENTS = 16;
-
     /**
      * The number of consecutive ICMP "port unreachable" errors after which this node closes the UDP channel that is
      * connected to a peer. On a connected channel, each error makes the JDK allocate an exception. Falling back to the
@@ -55,6 +52,7 @@ public final class UdpTransport implements PacketTransport, ChannelSelector
     private final PeerRanking ranking = new PeerRanking();
     private final UdpReceiver receiver;
     private final UdpSender sender;
+    private final boolean isGroEnabled;
     private boolean isPolling;
     private boolean isClosed;
 
@@ -72,10 +70,15 @@ public final class UdpTransport implements PacketTransport, ChannelSelector
         addresses = new AddressTable(2 * settings.getInt(EngineOption.MAX_PEERS));
 
         maxDatagramLength = MaxDatagramLength.of(local.address.getAddress());
-        channels.unconnected.enableGro();
+        isGroEnabled = settings.getInt(EngineOption.MAX_GSO_SEGMENTS) > 1;
+        if (isGroEnabled)
+        {
+            channels.unconnected.enableGro();
+        }
         final ChannelErrors errors = new Errors();
         receiver = new UdpReceiver(channels, addresses, ranking, errors, counters);
-        sender = new UdpSender(channels.unconnected, errors, counters, maxDatagramLength, MAX_GSO_SEGMENTS);
+        sender = new UdpSender(
+            channels.unconnected, errors, counters, maxDatagramLength, settings.getInt(EngineOption.MAX_GSO_SEGMENTS));
     }
 
     /**
@@ -137,17 +140,19 @@ public final class UdpTransport implements PacketTransport, ChannelSelector
 
     /**
      * Enables sending to a multicast group and receiving the multicast datagrams of connected peers. Must be called
-     * before the agent thread starts. Multicast datagrams stay within the local subnet.
+     * before the agent thread starts.
      *
      * @param group the multicast address, such as <code>239.1.2.3:7401</code>.
+     * @param interfaceName the network interface, or an empty string for the interface of the bind address.
+     * @param ttl the IP time to live of multicast datagrams. A value of 1 keeps them within the local subnet.
      * @throws IllegalArgumentException if this transport cannot use the multicast address or the interface.
      * @throws java.io.UncheckedIOException if the multicast socket cannot be opened.
      */
-    public void join(final String group)
+    public void join(final String group, final String interfaceName, final int ttl)
     {
         try
         {
-            channels.join(MulticastGroup.parse(group, local.address));
+            channels.join(MulticastGroup.parse(group, interfaceName, ttl, local.address));
         }
         catch (final IOException ex)
         {
@@ -397,9 +402,12 @@ public final class UdpTransport implements PacketTransport, ChannelSelector
         try
         {
             channels.connect(best, addresses.get(best));
-            channels.get(best).enableGro();
+            if (isGroEnabled)
+            {
+                channels.get(best).enableGro();
+            }
             final UdpChannel joined = channels.joinPeer(best);
-            if (joined != null)
+            if (joined != null && isGroEnabled)
             {
                 joined.enableGro();
             }

@@ -6,6 +6,7 @@ import java.nio.channels.DatagramChannel;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.spi.PacketHandler;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.CloseHelper;
@@ -172,6 +173,17 @@ class UdpGroTest
             POLL_LIMIT) > 0);
         assertEquals(List.of(100), lengths);
         assertEquals(0, transport.poll(handler, POLL_LIMIT));
+    }
+
+    @Test
+    void shouldDisableGroWhenGsoIsDisabled() throws IOException
+    {
+        net.settings.set(EngineOption.MAX_GSO_SEGMENTS, 1);
+        open();
+        send(100, 100, 100);
+
+        awaitLengths(100, 100, 100);
+        assertEquals(0, net.count(OFFLOADED_DATAGRAMS));
     }
 
     private void open() throws IOException

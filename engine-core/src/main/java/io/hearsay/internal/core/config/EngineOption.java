@@ -49,6 +49,10 @@ public enum EngineOption
     MAX_SENDERS("maxSenders", COUNT, 16_384, 16, 1 << 24,
         "Maximum number of senders whose keys and replay windows are cached. Half are reserved for the addresses " +
         "that discovery lists. The cache is also limited to 1/8 of the heap."),
+    MULTICAST_TTL("multicastTtl", COUNT, 1, 0, 255, "IP time to live (hop limit) of multicast datagrams."),
+    MAX_GSO_SEGMENTS("maxGsoSegments", COUNT, 16, 1, 64,
+        "Maximum number of datagrams per system call when UDP segmentation offload is available. Use 1 to disable " +
+        "GSO and GRO."),
     INJECTED_LOSS_PERCENT("injectedLossPercent", COUNT, 0, 0, 100,
         "Percentage of received datagrams that are dropped deliberately, for testing."),
     SOCKET_BUFFER_LENGTH("socketBufferLength", BYTES, 2 * 1024 * 1024, 16 * 1024, 1 << 30,

@@ -24,6 +24,10 @@ public enum EngineProperty
         "IP multicast group for broadcast messages, such as 239.1.2.3:7401. Peers that multicast does not reach " +
         "receive unicast copies."),
 
+    MULTICAST_INTERFACE("multicastInterface", "",
+        "Network interface for multicast. Defaults to the interface of the bind address, or to the host's only " +
+        "interface."),
+
     DISCOVERY("discovery", "",
         "Comma-separated sources of peer addresses: host:port, file:PATH, dns:NAME:PORT or dns:SERVICE."),
 
