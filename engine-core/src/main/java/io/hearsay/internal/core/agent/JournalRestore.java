@@ -60,6 +60,7 @@ public final class JournalRestore
             {
                 counters.add(CounterDescriptor.ORIGINS_EVICTED, needsOrigin(position) ? 1 : 0);
                 origins.addTombstone(position.origin(), position.delivered(), CycleClock.START_NS);
+                origins.keepRereadPosition(position.origin(), position.incompleteFrom());
             }
         }
         return !valid.isEmpty();
@@ -73,10 +74,9 @@ public final class JournalRestore
             position.skipped() >= 0 && position.skipped() <= delivered;
     }
 
-    /** A tombstone does not record an incomplete message, whose loss must be reported if the stream continues. */
     private boolean needsOrigin(final MessageJournal.StreamPosition position)
     {
-        return journal.storedFrom(position.origin()) != Long.MAX_VALUE || position.incompleteFrom() != 0;
+        return journal.storedFrom(position.origin()) != Long.MAX_VALUE;
     }
 
     private void resume(final MessageJournal.StreamPosition position, final long nowMs)

@@ -38,6 +38,8 @@ public final class OriginTable
     private long tombstoneCount;
     private long[] tombstoneNs = new long[16];
     private long tombstoneEvictedNs = Long.MIN_VALUE;
+    /** The reread positions that belong to tombstones. There is at most one per stream that the journal restored. */
+    private final Long2LongHashMap rereadPositions = new Long2LongHashMap(0);
     /** The highest sequence number of any outbound point-to-point stream that has been evicted. */
     private long highestEvictedOutbound = Origin.MAX_SEQUENCE;
     private Origin[] origins;
@@ -131,11 +133,13 @@ public final class OriginTable
         origins[origin.index()] = origin;
         origin.init(id, nowNs);
         originById.put(SecretHash.mix(id), origin);
+        final long rereadFrom = rereadPositions.remove(SecretHash.mix(id));
         if (tombstoneSequence > 0)
         {
             // The stale entry in tombstoneOrder is eventually overwritten by a newer entry.
             tombstones.remove(SecretHash.mix(id));
             origin.window.start(tombstoneSequence);
+            origin.rereadFrom(rereadFrom);
         }
         return origin;
     }
@@ -187,6 +191,19 @@ public final class OriginTable
         if (highest > 0)
         {
             addTombstone(origin.id(), highest, nowNs);
+            keepRereadPosition(origin.id(), origin.rereadFrom());
+        }
+    }
+
+    /**
+     * Stores a stream's {@linkplain Origin#rereadFrom() reread position} with its tombstone, unless the position is 0.
+     * Readers would otherwise silently discard the rest of the interrupted message when the stream continues.
+     */
+    public void keepRereadPosition(final long id, final long rereadFrom)
+    {
+        if (rereadFrom != 0)
+        {
+            rereadPositions.put(SecretHash.mix(id), rereadFrom);
         }
     }
 

@@ -28,6 +28,7 @@ final class FragmentRereader implements MessageJournal.ReadHandler
 
     /** The stream that is being read, or null. */
     private Origin origin;
+    private long originId;
     private boolean isLogFull;
 
     /** Receives each batch of fragments after it has been appended to the log. */
@@ -60,6 +61,7 @@ final class FragmentRereader implements MessageJournal.ReadHandler
         else if (responder.readJournal(this, stream.id(), stream.rereadFrom(), stream.rereadTo()))
         {
             origin = stream;
+            originId = stream.id();
             isLogFull = false;
         }
         else if (responder.isJournalStalled())
@@ -75,7 +77,7 @@ final class FragmentRereader implements MessageJournal.ReadHandler
         final long first = BatchFlyweight.firstSequence(buffer, batch);
         final long count = Math.min(BatchFlyweight.count(buffer, batch), origin.rereadTo() - first + 1);
         int entry = batch + BatchFlyweight.HEADER_LENGTH;
-        for (int i = 0; i < count && !isLogFull; i++)
+        for (int i = 0; i < count && isReadNeeded(); i++)
         {
             if (first + i == origin.rereadFrom())
             {
@@ -108,15 +110,21 @@ final class FragmentRereader implements MessageJournal.ReadHandler
     @Override
     public void onEnd(final long token)
     {
-        if (origin.rereadFrom() > origin.rereadTo())
+        if (isReadNeeded() && origin.rereadFrom() > origin.rereadTo())
         {
             origin.rereadFrom(0);
         }
-        else if (!isLogFull && origin.rereadFrom() != 0) // The position is 0 if the stream was evicted meanwhile.
+        else if (isReadNeeded() && origin.rereadFrom() != 0)
         {
             reportIncomplete(origin);
         }
         origin = null;
+    }
+
+    /** Returns false if the log was full or the stream has been evicted. A later read then takes over. */
+    private boolean isReadNeeded()
+    {
+        return !isLogFull && store.origins().find(originId) == origin;
     }
 
     /** Abandons a message whose fragments the journal has removed, skipped or failed to read. */

@@ -11,6 +11,7 @@ import io.hearsay.internal.core.agent.GossipAgent;
 import io.hearsay.internal.core.agent.NodeFixture;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.rings.BatchReader;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.testing.AcceptingJournal;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
@@ -41,6 +43,7 @@ class FragmentRereaderTest
 {
     private static final long PEER = 77;
     private static final long OTHER_PEER = 78;
+    private static final int MAX_ORIGINS = 16;
     private static final int FRAGMENT_COUNT = 4;
     private static final int SMALL_LENGTH = 10;
     private static final String SMALL = "message of " + SMALL_LENGTH;
@@ -254,6 +257,33 @@ class FragmentRereaderTest
         assertAck(6, 5);
     }
 
+    @Test
+    void shouldCompleteMessageOfStreamThatWasEvictedBeforeItContinued()
+    {
+        store(PEER);
+        start();
+        final MessageStore store = agent.state().store;
+        assertTrue(store.isEvictable(store.origins().find(PEER)));
+        store.evictOrigin(store.origins().find(PEER));
+
+        continueStream(PEER);
+
+        assertEquals(List.of(LARGE, SMALL), events);
+    }
+
+    @Test
+    void shouldCompleteMessageOfStreamThatWasRestoredAsTombstone()
+    {
+        store(PEER);
+        IntStream.range(0, MAX_ORIGINS / 2).forEach(i -> store(OTHER_PEER + i));
+        start();
+        assertNull(agent.state().store.origins().find(PEER));
+
+        continueStream(PEER);
+
+        assertEquals(List.of(LARGE, SMALL), events);
+    }
+
     private void store(final long origin)
     {
         journal.batches.addAll(List.of(
@@ -266,8 +296,9 @@ class FragmentRereaderTest
 
     private void start()
     {
-        agent = new GossipAgent(
-            node.context(new Settings().set(EngineOption.LOG_LENGTH, 64 * 1024), journal), TestMembers.LOCAL);
+        final Settings settings =
+            new Settings().set(EngineOption.LOG_LENGTH, 64 * 1024).set(EngineOption.MAX_ORIGINS, MAX_ORIGINS);
+        agent = new GossipAgent(node.context(settings, journal), TestMembers.LOCAL);
         assertTrue(agent.attach(client));
         agent.discovered(journal.positions.stream().map(position -> "x:" + position.origin()).toArray(String[]::new));
         run(10);
