@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
  */
 class ModulesTest
 {
-    private static final JavaClasses ALL_CLASSES = ArchitectureRules.mainClasses();
+    private static final JavaClasses ALL_CLASSES = ArchitectureRules.mainClasses("io.hearsay");
 
     /** The scale benchmark puts the test kit on the class path, but the kit is not part of the engine. */
     private static final JavaClasses CLASSES = ALL_CLASSES
@@ -34,13 +34,13 @@ class ModulesTest
     @Test
     void shouldExposeNoInternalTypesInPublicApi()
     {
-        ArchitectureRules.checkApi(CLASSES);
+        ArchitectureRules.checkApi(ALL_CLASSES);
     }
 
     @Test
     void shouldHaveNoImplementationInPublicPackages()
     {
-        ArchitectureRules.checkApiHasNoImplementation(CLASSES);
+        ArchitectureRules.checkApiHasNoImplementation(ALL_CLASSES);
     }
 
     @Test

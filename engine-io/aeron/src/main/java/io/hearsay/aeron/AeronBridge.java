@@ -2,22 +2,23 @@ package io.hearsay.aeron;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 import io.aeron.Aeron;
 import io.hearsay.engine.ClientContext;
-import io.hearsay.engine.GossipClient;
+import io.hearsay.internal.aeron.provider.BridgeFactory;
+import io.hearsay.internal.aeron.provider.BridgeOptions;
+import io.hearsay.internal.aeron.provider.LoopMarker;
+import io.hearsay.internal.aeron.provider.StreamAddress;
+import io.hearsay.internal.aeron.provider.StreamMapping;
 import io.hearsay.internal.host.ErrorLogger;
+import io.hearsay.internal.provider.Providers;
 import org.agrona.ErrorHandler;
-import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.concurrent.Agent;
-import org.agrona.concurrent.SystemNanoClock;
 
 /**
  * Republishes Hearsay messages on Aeron streams, and publishes messages from other Aeron streams to the cluster. The
@@ -31,59 +32,8 @@ import org.agrona.concurrent.SystemNanoClock;
  * The bridge reconnects after the media driver or the engine restarts. Only one thread may call {@link #doWork()}; all
  * other methods are thread-safe.
  */
-public final class AeronBridge implements Agent, AutoCloseable
+public interface AeronBridge extends Agent, AutoCloseable
 {
-    private static final int IDLE = 0;
-    private static final int WORKING = 1;
-    private static final int CLOSING = 2;
-    private static final int CLOSED = 3;
-
-    private final AtomicInteger state = new AtomicInteger(IDLE);
-    private final BridgeCounters counters = new BridgeCounters();
-    private final ErrorHandler errorHandler;
-    private final GossipClient gossip;
-    private final DriverLink driver;
-    private final InboundStream[] inputs;
-    private final Republisher republisher;
-    private final Registrations registrations = new Registrations();
-    private final boolean isManualKeepAlive;
-    private final int limit;
-    private final long intervalNs;
-    private long checkDeadlineNs = SystemNanoClock.INSTANCE.nanoTime();
-    private boolean isGossipClosed;
-
-    private AeronBridge(final Context context)
-    {
-        errorHandler = errors(context);
-        final ClientContext clientContext = context.clientContext();
-        isManualKeepAlive = clientContext.isManualKeepAlive();
-        limit = context.limit;
-        intervalNs = context.retryIntervalNs;
-        driver = new DriverLink(context.aeronContexts, errors(context), counters, intervalNs);
-        gossip = GossipClient.connect(context.engineDirectory, clientContext);
-        final Int2ObjectHashMap<OutboundStream> outputs = new Int2ObjectHashMap<>();
-        final Map<StreamAddress, OutboundStream> streams = new LinkedHashMap<>();
-        for (final Mapping out : context.outputs)
-        {
-            outputs.put(out.topic(), streams.computeIfAbsent(
-                out.address(), (address) -> new OutboundStream(address, errors(context), intervalNs)));
-        }
-        streams.values().forEach((stream) -> registrations.add(stream.registration));
-        inputs = new InboundStream[context.inputs.size()];
-        for (int i = 0; i < inputs.length; i++)
-        {
-            final Mapping in = context.inputs.get(i);
-            inputs[i] = new InboundStream(in.address(), in.topic(), gossip, counters, errors(context), intervalNs);
-            registrations.add(inputs[i].registration);
-        }
-        republisher = new Republisher(outputs, gossip, context.awaitsSubscribers, context.origins, counters);
-    }
-
-    private ErrorHandler errors(final Context context)
-    {
-        return new BridgeErrors(context.errorHandler, counters);
-    }
-
     /**
      * Creates a bridge and attaches it to the engine. The bridge connects to the media driver later, in
      * {@link #doWork()}.
@@ -93,10 +43,10 @@ public final class AeronBridge implements Agent, AutoCloseable
      * @throws IllegalArgumentException if the configuration is invalid.
      * @throws IllegalStateException if no engine is running or the engine rejects the client.
      */
-    public static AeronBridge connect(final Context context)
+    static AeronBridge connect(final Context context)
     {
         context.validate();
-        return new AeronBridge(context);
+        return Providers.<BridgeFactory<AeronBridge>>get(BridgeFactory.class).connect(context.options());
     }
 
     /**
@@ -105,61 +55,11 @@ public final class AeronBridge implements Agent, AutoCloseable
      * @return the amount of work done, or 0 if the bridge is idle or closed.
      */
     @Override
-    public int doWork()
-    {
-        if (!state.compareAndSet(IDLE, WORKING))
-        {
-            return 0;
-        }
-
-        try
-        {
-            return work(SystemNanoClock.INSTANCE.nanoTime());
-        }
-        finally
-        {
-            if (!state.compareAndSet(WORKING, IDLE))
-            {
-                free();
-            }
-        }
-    }
-
-    private int work(final long nowNs)
-    {
-        int workCount = isManualKeepAlive ? gossip.keepAlive() : 0;
-        workCount += driver.doWork(nowNs);
-        workCount += registrations.step(driver.aeron(), nowNs);
-        if (checkDeadlineNs - nowNs <= 0)
-        {
-            checkDeadlineNs = nowNs + intervalNs;
-            checkGossip();
-        }
-
-        for (int i = 0; i < inputs.length && !isGossipClosed; i++)
-        {
-            workCount += inputs[i].poll(limit);
-        }
-
-        return workCount + republisher.poll(limit);
-    }
-
-    private void checkGossip()
-    {
-        if (!isGossipClosed && gossip.isClosed())
-        {
-            isGossipClosed = true;
-            errorHandler.onError(new IllegalStateException("The Aeron bridge lost its engine connection (" +
-                gossip.closeReason().explanation() + "). Close the bridge and connect again."));
-        }
-    }
+    int doWork();
 
     /** Returns the agent name, {@code hearsay-aeron-bridge}. */
     @Override
-    public String roleName()
-    {
-        return "hearsay-aeron-bridge";
-    }
+    String roleName();
 
     /**
      * Checks whether an Aeron message is a republished Hearsay message from the given node.
@@ -168,7 +68,7 @@ public final class AeronBridge implements Agent, AutoCloseable
      * @param nodeId the node ID, of which only the low 48 bits are compared.
      * @return true if the reserved value contains the bridge marker and the node ID.
      */
-    public static boolean isFrom(final long reservedValue, final long nodeId)
+    static boolean isFrom(final long reservedValue, final long nodeId)
     {
         return LoopMarker.isFrom(reservedValue, nodeId);
     }
@@ -179,37 +79,25 @@ public final class AeronBridge implements Agent, AutoCloseable
      * @param counter the counter to read.
      * @return the total since the bridge was created.
      */
-    public long counter(final AeronBridgeCounter counter)
-    {
-        return counters.get(counter);
-    }
+    long counter(AeronBridgeCounter counter);
 
     /**
      * Reads all counters.
      *
      * @return a new map with the total of each counter since the bridge was created.
      */
-    public Map<AeronBridgeCounter, Long> counters()
-    {
-        return counters.snapshot();
-    }
+    Map<AeronBridgeCounter, Long> counters();
 
     /**
      * Checks the connection to the media driver.
      *
      * @return true if the driver has registered all of the bridge's streams, even if no application uses them yet.
      */
-    public boolean isConnected()
-    {
-        return registrations.isConnected();
-    }
+    boolean isConnected();
 
     /** Closes this bridge. Agrona's agent runner calls this method when it stops. */
     @Override
-    public void onClose()
-    {
-        close();
-    }
+    void onClose();
 
     /**
      * Disconnects this bridge from Aeron and from the Hearsay engine. Messages that Aeron or the engine has already
@@ -217,42 +105,17 @@ public final class AeronBridge implements Agent, AutoCloseable
      * that cycle ends. Idempotent.
      */
     @Override
-    public void close()
-    {
-        while (state.get() < CLOSING)
-        {
-            if (state.compareAndSet(IDLE, CLOSED))
-            {
-                free();
-            }
-            else
-            {
-                state.compareAndSet(WORKING, CLOSING);
-            }
-        }
-    }
-
-    private void free()
-    {
-        state.set(CLOSED);
-        registrations.onClosed();
-        driver.close();
-        gossip.close();
-    }
-
-    private record Mapping(StreamAddress address, int topic)
-    {
-    }
+    void close();
 
     /**
      * The configuration of an {@link AeronBridge}. A context is not thread-safe, and may be reused after connecting.
      */
-    public static final class Context
+    final class Context
     {
         private static final int DEFAULT_LIMIT = 64;
 
-        private final List<Mapping> outputs = new ArrayList<>();
-        private final List<Mapping> inputs = new ArrayList<>();
+        private final List<StreamMapping> outputs = new ArrayList<>();
+        private final List<StreamMapping> inputs = new ArrayList<>();
         private Path engineDirectory;
         private ClientContext client;
         private Supplier<Aeron.Context> aeronContexts = Aeron.Context::new;
@@ -340,7 +203,7 @@ public final class AeronBridge implements Agent, AutoCloseable
                     "Topic " + topic + " is already republished. A topic can have only one Aeron stream.");
             }
 
-            outputs.add(new Mapping(new StreamAddress(channel, streamId), topic));
+            outputs.add(new StreamMapping(new StreamAddress(channel, streamId), topic));
             return this;
         }
 
@@ -355,7 +218,7 @@ public final class AeronBridge implements Agent, AutoCloseable
          */
         public Context subscribe(final String channel, final int streamId, final int topic)
         {
-            inputs.add(new Mapping(new StreamAddress(channel, streamId), topic));
+            inputs.add(new StreamMapping(new StreamAddress(channel, streamId), topic));
             return this;
         }
 
@@ -458,7 +321,7 @@ public final class AeronBridge implements Agent, AutoCloseable
                 throw new IllegalArgumentException("The bridge has no streams. Call republish() or subscribe().");
             }
 
-            for (final Mapping out : outputs)
+            for (final StreamMapping out : outputs)
             {
                 if (inputs.stream().anyMatch((in) -> in.address().isSameStream(out.address())))
                 {
@@ -468,13 +331,21 @@ public final class AeronBridge implements Agent, AutoCloseable
             }
         }
 
+        private BridgeOptions options()
+        {
+            final BridgeOptions.Streams streams = new BridgeOptions.Streams(
+                List.copyOf(outputs), List.copyOf(inputs), awaitsSubscribers, origins == Origins.LOCAL);
+            return new BridgeOptions(
+                engineDirectory, clientContext(), aeronContexts, streams, errorHandler, limit, retryIntervalNs);
+        }
+
         private ClientContext clientContext()
         {
             final ClientContext chosen = client != null ? client :
                 new ClientContext().reattach(true).errorHandler(errorHandler);
             return outputs.isEmpty() ? chosen.publishOnly(true) :
                 chosen.deliverLocal(origins != Origins.REMOTE)
-                    .topics(outputs.stream().mapToInt(Mapping::topic).toArray());
+                    .topics(outputs.stream().mapToInt(StreamMapping::topic).toArray());
         }
     }
 }

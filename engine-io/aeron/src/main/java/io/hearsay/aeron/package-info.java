@@ -1,6 +1,6 @@
 /**
  * Forwards messages between Hearsay topics and Aeron streams. {@link AeronBridge} is the entry point. This is the only
- * library package that depends on {@code aeron-client}.
+ * library module that depends on {@code aeron-client}.
  */
 @NullMarked
 package io.hearsay.aeron;

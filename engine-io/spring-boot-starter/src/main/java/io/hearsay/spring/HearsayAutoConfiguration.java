@@ -4,6 +4,13 @@ import io.hearsay.Hearsay;
 import io.hearsay.HearsayBuilder;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.metrics.StatusPage;
+import io.hearsay.internal.spring.Boot3HealthIndicator;
+import io.hearsay.internal.spring.HearsayEndpoint;
+import io.hearsay.internal.spring.HearsayLifecycle;
+import io.hearsay.internal.spring.HearsayListeners;
+import io.hearsay.internal.spring.HearsayOptions;
+import io.hearsay.internal.spring.ListenerAnnotations;
+import io.hearsay.internal.spring.NodeHealth;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.LazyInitializationExcludeFilter;
@@ -38,6 +45,9 @@ import org.springframework.util.function.SingletonSupplier;
 @ConditionalOnProperty(name = HearsayOptions.ENABLED, matchIfMissing = true)
 public final class HearsayAutoConfiguration
 {
+    private static final ListenerAnnotations ANNOTATIONS =
+        new ListenerAnnotations(HearsayListener.class, HearsayGapListener.class);
+
     /** Creates the configuration. Spring Boot calls this constructor. */
     public HearsayAutoConfiguration()
     {
@@ -55,14 +65,14 @@ public final class HearsayAutoConfiguration
     @Bean
     static HearsayListeners hearsayListeners(final ObjectProvider<Hearsay> node, final Environment environment)
     {
-        return new HearsayListeners(node, environment);
+        return new HearsayListeners(node, environment, ANNOTATIONS);
     }
 
     /** Creates the beans that have listeners at startup, even with lazy initialization, so that they miss nothing. */
     @Bean
     static LazyInitializationExcludeFilter hearsayEagerListeners()
     {
-        return (name, definition, type) -> HearsayListeners.hasListeners(type);
+        return (name, definition, type) -> ANNOTATIONS.hasListeners(type);
     }
 
     @Bean

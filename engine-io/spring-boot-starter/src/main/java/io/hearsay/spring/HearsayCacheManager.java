@@ -9,6 +9,8 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.CaffeineSpec;
 import io.hearsay.Hearsay;
 import io.hearsay.cache.NearCache;
+import io.hearsay.internal.spring.CacheTransactions;
+import io.hearsay.internal.spring.HearsayCache;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryAware;
 import org.springframework.beans.factory.ListableBeanFactory;

@@ -1,5 +1,6 @@
 package io.hearsay.spring;
 
+import io.hearsay.internal.spring.HearsayOptions;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;

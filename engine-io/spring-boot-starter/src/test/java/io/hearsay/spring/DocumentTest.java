@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.EngineProperty;
 import io.hearsay.internal.core.config.Unit;
+import io.hearsay.internal.spring.HearsayOptions;
 import io.hearsay.spring.example.Limits;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

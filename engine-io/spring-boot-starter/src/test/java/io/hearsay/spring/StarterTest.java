@@ -22,6 +22,9 @@ import io.hearsay.Message;
 import io.hearsay.Receipt;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.member.MemberSnapshot;
+import io.hearsay.internal.spring.HearsayListeners;
+import io.hearsay.internal.spring.ListenerAnnotations;
+import io.hearsay.internal.spring.NodeHealth;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -231,7 +234,8 @@ class StarterTest
                 throw new AssertionError(numbers);
             }
         };
-        final HearsayListeners listeners = new HearsayListeners(null, new StandardEnvironment());
+        final HearsayListeners listeners = new HearsayListeners(
+            null, new StandardEnvironment(), new ListenerAnnotations(HearsayListener.class, HearsayGapListener.class));
         assertThrows(IllegalStateException.class, () -> listeners.postProcessAfterInitialization(bean, "bean"));
     }
 

@@ -16,6 +16,7 @@ import io.hearsay.cache.NearCache;
 import io.hearsay.internal.core.testing.Seeded;
 import org.junit.jupiter.api.Test;
 
+import static io.hearsay.internal.sim.DefaultScenarioRunner.testSeed;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
@@ -42,7 +43,7 @@ class NearCacheSimulationTest
         for (int seed = first; seed < first + count; seed++)
         {
             random = new SplittableRandom(seed);
-            TestCluster.testSeed(seed, this::run);
+            testSeed(seed, this::run);
         }
     }
 

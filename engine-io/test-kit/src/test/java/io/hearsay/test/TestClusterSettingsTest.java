@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 
 import io.hearsay.Hearsay;
+import io.hearsay.internal.sim.DefaultTestCluster;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
@@ -216,7 +217,7 @@ class TestClusterSettingsTest
         final AssertionError failure = assertThrows(AssertionError.class, () ->
             TestCluster.test(LongStream.of(42, -6, 7), newCluster ->
             {
-                seeds.add(newCluster.network.seed());
+                seeds.add(((DefaultTestCluster)newCluster).network().seed());
                 assertEquals(1, seeds.size());
             }));
 

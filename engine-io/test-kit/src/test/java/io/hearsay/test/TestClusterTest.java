@@ -14,10 +14,12 @@ import java.util.stream.IntStream;
 import io.hearsay.Hearsay;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.GossipEngine;
+import io.hearsay.internal.sim.DefaultTestCluster;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+import static io.hearsay.internal.sim.DefaultScenarioRunner.testSeed;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -64,7 +66,7 @@ class TestClusterTest
     {
         received.clear();
         final List<String> trace = new ArrayList<>();
-        TestCluster.testSeed(seed, cluster ->
+        testSeed(seed, cluster ->
         {
             cluster.loss(0.2);
             final List<Hearsay> nodes = List.of(cluster.join("a"), cluster.join("b"), cluster.join("c"));
@@ -79,7 +81,7 @@ class TestClusterTest
             subscribe(cluster.join("b"), "b again");
             nodes.get(0).topic("x").publish("last").join();
             cluster.run(SECOND);
-            trace.add(Long.toHexString(cluster.network.traceHash()));
+            trace.add(Long.toHexString(((DefaultTestCluster)cluster).network().traceHash()));
         });
         return trace + " " + received;
     }
@@ -96,7 +98,7 @@ class TestClusterTest
     @Test
     void shouldPartitionNodesUntilHealed()
     {
-        TestCluster.testSeed(SEED, cluster ->
+        testSeed(SEED, cluster ->
         {
             final Hearsay a = cluster.join("a");
             final Hearsay b = cluster.join("b");
@@ -123,7 +125,7 @@ class TestClusterTest
     @Test
     void shouldPauseNode()
     {
-        TestCluster.testSeed(SEED, cluster ->
+        testSeed(SEED, cluster ->
         {
             final Hearsay a = cluster.join("a");
             subscribe(cluster.join("b"), "b");
@@ -142,7 +144,7 @@ class TestClusterTest
     @Test
     void shouldKillAndRestartNode()
     {
-        TestCluster.testSeed(SEED, cluster ->
+        testSeed(SEED, cluster ->
         {
             final Hearsay a = cluster.join("a");
             final Hearsay b = cluster.join("b");
@@ -168,7 +170,7 @@ class TestClusterTest
     @Test
     void shouldCloseGracefully()
     {
-        TestCluster.testSeed(SEED, cluster ->
+        testSeed(SEED, cluster ->
         {
             final Hearsay a = cluster.join("a");
             final Hearsay b = cluster.join("b");
@@ -196,7 +198,7 @@ class TestClusterTest
     @Test
     void shouldStartServicesThatJoinByThemselves()
     {
-        TestCluster.testSeed(SEED, cluster ->
+        testSeed(SEED, cluster ->
         {
             final Hearsay a = cluster.start("a", TestClusterTest::production);
             cluster.join("b");
@@ -210,7 +212,7 @@ class TestClusterTest
     @Test
     void shouldSupportPollingClients()
     {
-        TestCluster.testSeed(SEED, cluster ->
+        testSeed(SEED, cluster ->
         {
             final GossipClient a = GossipEngine.of(cluster.join("a")).newClient();
             final GossipClient b = GossipEngine.of(cluster.join("b")).newClient();
@@ -228,7 +230,7 @@ class TestClusterTest
     @Test
     void shouldRunTasksInVirtualTime()
     {
-        TestCluster.testSeed(SEED, cluster ->
+        testSeed(SEED, cluster ->
         {
             final Hearsay a = cluster.join("a");
             final ScheduledExecutorService executor = cluster.executor("a");
@@ -253,7 +255,7 @@ class TestClusterTest
     @Test
     void shouldReportASlowListenerOnAnExecutorAsLagging()
     {
-        TestCluster.testSeed(SEED, cluster ->
+        testSeed(SEED, cluster ->
         {
             final Hearsay a = cluster.join("a");
             final ScheduledExecutorService executor = cluster.executor("a");
@@ -273,7 +275,7 @@ class TestClusterTest
     @Test
     void shouldFailWhenCallbackThrows()
     {
-        final AssertionError failure = assertThrows(AssertionError.class, () -> TestCluster.testSeed(SEED, cluster ->
+        final AssertionError failure = assertThrows(AssertionError.class, () -> testSeed(SEED, cluster ->
         {
             final Hearsay a = cluster.join("a");
             a.topic("x").subscribe(message -> Integer.parseInt(message.value()));
@@ -288,7 +290,7 @@ class TestClusterTest
     @Test
     void shouldReportCallbackThatBlocksForever()
     {
-        final AssertionError failure = assertThrows(AssertionError.class, () -> TestCluster.testSeed(SEED, cluster ->
+        final AssertionError failure = assertThrows(AssertionError.class, () -> testSeed(SEED, cluster ->
         {
             final Hearsay a = cluster.join("a");
             a.topic("x").subscribe(message -> a.topic("y").publish("1").newIncompleteFuture().join());
@@ -302,7 +304,7 @@ class TestClusterTest
     @Test
     void shouldRejectWaitOnAnotherThread()
     {
-        TestCluster.testSeed(SEED, cluster ->
+        testSeed(SEED, cluster ->
         {
             final Hearsay a = cluster.join("a");
             final Thread thread = new Thread(() -> a.awaitMembers(2, SECOND));
@@ -318,7 +320,7 @@ class TestClusterTest
     void shouldCleanUpAfterTest() throws ExecutionException
     {
         final List<Path> directories = new ArrayList<>();
-        TestCluster.testSeed(SEED, cluster -> directories.add(GossipEngine.of(cluster.join("a")).directory()));
+        testSeed(SEED, cluster -> directories.add(GossipEngine.of(cluster.join("a")).directory()));
 
         assertFalse(directories.get(0).getParent().toFile().exists());
         assertThrows(

@@ -27,7 +27,8 @@ public final class ArchitectureRules
     private static final int MAX_CYCLE = 4;
     private static final String PERF = "io.hearsay.perf";
     private static final String AERON_API = "io.hearsay.aeron";
-    private static final Set<String> API = Set.of("io.hearsay", "io.hearsay.engine", "io.hearsay.cache", AERON_API);
+    private static final Set<String> API =
+        Set.of("io.hearsay", "io.hearsay.engine", "io.hearsay.cache", "io.hearsay.test", AERON_API);
     private static final String CORE = "io.hearsay.internal.core..";
     private static final String CRYPTO = "io.hearsay.internal.crypto..";
     private static final String IO = "io.hearsay..";
@@ -43,15 +44,15 @@ public final class ArchitectureRules
     {
     }
 
-    /** Imports the production classes of all modules on the class path. */
-    public static JavaClasses mainClasses()
+    /** Imports the production classes in the given packages and their subpackages from the class path. */
+    public static JavaClasses mainClasses(final String... packages)
     {
         // The rules need only class names, so JDK and library classes are not loaded.
         ArchConfiguration.get().setResolveMissingDependenciesFromClassPath(false);
         return new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .withImportOption((location) -> !location.contains("-tests.jar"))
-            .importPackages("io.hearsay");
+            .importPackages(packages);
     }
 
     /** Checks that each module depends only on its permitted packages. */
@@ -92,7 +93,7 @@ public final class ArchitectureRules
     {
         for (final JavaClass type : classes)
         {
-            if (API.contains(type.getPackageName()) && !type.getPackageName().equals(AERON_API) && !type.isInterface())
+            if (API.contains(type.getPackageName()) && !type.isInterface())
             {
                 final boolean isBuilder = type.getSimpleName().endsWith("Context");
                 final boolean isImmutable =

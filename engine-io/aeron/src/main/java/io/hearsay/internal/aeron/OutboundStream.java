@@ -1,0 +1,59 @@
+package io.hearsay.internal.aeron;
+
+import io.aeron.Aeron;
+import io.aeron.ExclusivePublication;
+import io.aeron.Publication;
+import io.aeron.ReservedValueSupplier;
+import io.hearsay.internal.aeron.provider.StreamAddress;
+import org.agrona.DirectBuffer;
+import org.agrona.ErrorHandler;
+
+/**
+ * An Aeron stream on which Hearsay topics are republished.
+ */
+final class OutboundStream implements Registration.Kind<ExclusivePublication>
+{
+    private final StreamAddress address;
+    final Registration<ExclusivePublication> registration;
+
+    OutboundStream(final StreamAddress address, final ErrorHandler errorHandler, final long intervalNs)
+    {
+        this.address = address;
+        registration = new Registration<>(this, errorHandler, intervalNs);
+    }
+
+    /** Returns true if a message is too long for the Aeron publication, whose limit is 1/8 of its term buffer. */
+    boolean isTooLong(final int length)
+    {
+        final ExclusivePublication publication = registration.resource();
+        return publication != null && length > publication.maxMessageLength();
+    }
+
+    /**
+     * Offers a message to the Aeron publication. The caller must have checked {@link #isTooLong}. Returns the new
+     * stream position or a negative {@link Publication} error code.
+     */
+    long offer(final DirectBuffer buffer, final int offset, final int length, final ReservedValueSupplier mark)
+    {
+        final ExclusivePublication publication = registration.resource();
+        return publication == null ? Publication.NOT_CONNECTED : publication.offer(buffer, offset, length, mark);
+    }
+
+    @Override
+    public long add(final Aeron aeron)
+    {
+        return aeron.asyncAddExclusivePublication(address.channel(), address.streamId());
+    }
+
+    @Override
+    public ExclusivePublication find(final Aeron aeron, final long registrationId)
+    {
+        return aeron.getExclusivePublication(registrationId);
+    }
+
+    @Override
+    public long channelStatus(final ExclusivePublication publication)
+    {
+        return publication.channelStatus();
+    }
+}

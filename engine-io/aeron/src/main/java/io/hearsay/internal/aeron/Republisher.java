@@ -1,0 +1,99 @@
+package io.hearsay.internal.aeron;
+
+import io.aeron.Publication;
+import io.aeron.ReservedValueSupplier;
+import io.hearsay.aeron.AeronBridgeCounter;
+import io.hearsay.engine.ControlledMessageHandler;
+import io.hearsay.engine.GossipClient;
+import io.hearsay.engine.MessageHeader;
+import io.hearsay.internal.aeron.provider.LoopMarker;
+import org.agrona.DirectBuffer;
+import org.agrona.collections.Int2ObjectHashMap;
+
+/**
+ * Republishes each Hearsay message on the Aeron stream for its topic, and marks the message so that no bridge forwards
+ * it back. If Aeron applies back pressure, the message stays queued in the Hearsay client and is retried.
+ */
+final class Republisher implements ControlledMessageHandler, ReservedValueSupplier
+{
+    private final Int2ObjectHashMap<OutboundStream> streams;
+    private final GossipClient gossip;
+    private final boolean awaitsSubscribers;
+    private final boolean isLocalOnly;
+    private final BridgeCounters counters;
+    private long mark;
+
+    Republisher(
+        final Int2ObjectHashMap<OutboundStream> streams,
+        final GossipClient gossip,
+        final boolean awaitsSubscribers,
+        final boolean isLocalOnly,
+        final BridgeCounters counters)
+    {
+        this.streams = streams;
+        this.gossip = gossip;
+        this.awaitsSubscribers = awaitsSubscribers;
+        this.isLocalOnly = isLocalOnly;
+        this.counters = counters;
+    }
+
+    int poll(final int limit)
+    {
+        return gossip.controlledPoll(this, limit);
+    }
+
+    @Override
+    public Action onMessage(final DirectBuffer payload, final int offset, final int length, final MessageHeader header)
+    {
+        final OutboundStream stream = streams.get(header.topic());
+        if (stream == null || isLocalOnly && !header.isLocal() || header.isPointToPoint())
+        {
+            counters.increment(AeronBridgeCounter.FILTERED);
+            return Action.CONTINUE;
+        }
+
+        if (stream.isTooLong(length))
+        {
+            counters.increment(AeronBridgeCounter.TOO_LONG_DROPPED);
+            return Action.CONTINUE;
+        }
+
+        mark = LoopMarker.of(header.nodeId());
+        final long result = stream.offer(payload, offset, length, this);
+        if (result > 0)
+        {
+            counters.increment(AeronBridgeCounter.REPUBLISHED);
+            return Action.CONTINUE;
+        }
+
+        return onOfferFailed(stream, result);
+    }
+
+    private Action onOfferFailed(final OutboundStream stream, final long result)
+    {
+        if (result == Publication.NOT_CONNECTED && !stream.registration.isReopening())
+        {
+            counters.increment(
+                awaitsSubscribers ? AeronBridgeCounter.AERON_NOT_CONNECTED : AeronBridgeCounter.NOT_CONNECTED_DROPPED);
+            return awaitsSubscribers ? Action.ABORT : Action.CONTINUE;
+        }
+
+        if (result == Publication.CLOSED || result == Publication.MAX_POSITION_EXCEEDED)
+        {
+            counters.increment(AeronBridgeCounter.PUBLICATION_REOPENS);
+            stream.registration.reopen();
+        }
+        else
+        {
+            counters.increment(AeronBridgeCounter.AERON_BACK_PRESSURED);
+        }
+
+        return Action.ABORT;
+    }
+
+    @Override
+    public long get(final DirectBuffer termBuffer, final int termOffset, final int frameLength)
+    {
+        return mark;
+    }
+}

@@ -1,0 +1,2 @@
+/** The implementation of the Aeron bridge. */
+package io.hearsay.internal.aeron;

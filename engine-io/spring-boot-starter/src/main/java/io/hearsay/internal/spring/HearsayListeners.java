@@ -1,0 +1,191 @@
+package io.hearsay.internal.spring;
+
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Method;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+
+import io.hearsay.Codec;
+import io.hearsay.Gap;
+import io.hearsay.GapCause;
+import io.hearsay.Hearsay;
+import io.hearsay.Message;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.core.MethodIntrospector;
+import org.springframework.core.ResolvableType;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.core.env.Environment;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Registers the methods that have one of the {@link ListenerAnnotations}. The listeners are started by
+ * {@link HearsayLifecycle}, and stop in Spring's default lifecycle phase, before the web server. The Hearsay node
+ * stays open until the beans that depend on it have been destroyed.
+ */
+public final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
+{
+    private final ObjectProvider<Hearsay> node;
+    private final Environment environment;
+    private final ListenerAnnotations annotations;
+    private final Deque<Runnable> subscriptions = new ConcurrentLinkedDeque<>();
+    private final AtomicInteger activeCalls = new AtomicInteger();
+    private final AtomicReference<Runnable> onStopped = new AtomicReference<>();
+    private final List<Consumer<Gap>> gapListeners = new CopyOnWriteArrayList<>();
+    private final AtomicBoolean hasSkipped = new AtomicBoolean();
+    private volatile boolean isRunning;
+
+    /** Reports the events that were skipped while the application context was stopped. */
+    private record RestartGap(long nodeId, long count, GapCause cause) implements Gap
+    {
+    }
+
+    public HearsayListeners(
+        final ObjectProvider<Hearsay> node, final Environment environment, final ListenerAnnotations annotations)
+    {
+        this.node = node;
+        this.environment = environment;
+        this.annotations = annotations;
+    }
+
+    @Override
+    public Object postProcessAfterInitialization(final Object bean, final String beanName)
+    {
+        final Class<?> type = AopUtils.getTargetClass(bean);
+        if (AnnotationUtils.isCandidateClass(type, annotations.message()))
+        {
+            MethodIntrospector.selectMethods(type, (MethodIntrospector.MetadataLookup<Annotation>)method ->
+                    AnnotatedElementUtils.findMergedAnnotation(method, annotations.message()))
+                .forEach((method, listener) -> add(
+                    bean, AopUtils.selectInvocableMethod(method, bean.getClass()),
+                    environment.resolveRequiredPlaceholders((String)AnnotationUtils.getValue(listener))));
+            MethodIntrospector.selectMethods(type, (ReflectionUtils.MethodFilter)method ->
+                    AnnotatedElementUtils.findMergedAnnotation(method, annotations.gap()) != null)
+                .forEach(method -> addGapListener(bean, AopUtils.selectInvocableMethod(method, bean.getClass())));
+        }
+        if (isRunning)
+        {
+            subscribe(); // Beans created after startup, such as lazy beans, are subscribed immediately.
+        }
+        return bean;
+    }
+
+    private void add(final Object bean, final Method method, final String topic)
+    {
+        final ResolvableType parameter = method.getParameterCount() == 1 ?
+            ResolvableType.forMethodParameter(method, 0, bean.getClass()) : ResolvableType.NONE;
+        final boolean isMessage = parameter.resolve() == Message.class;
+        final ResolvableType payload = isMessage ? parameter.getGeneric() : parameter;
+        if (payload.resolve(Object.class) == Object.class || payload.hasGenerics())
+        {
+            throw new IllegalStateException("@HearsayListener method " + method + " must have one parameter of type " +
+                "T or Message<T>, where T is String, byte[] or a class without type parameters, such as a record.");
+        }
+
+        final Class<?> type = payload.toClass();
+        final Codec<?> codec =
+            type == String.class ? Codec.text() : type == byte[].class ? Codec.bytes() : Codec.json(type);
+        ReflectionUtils.makeAccessible(method);
+        subscriptions.add(() -> node.getObject().topic(topic, codec).subscribe(message ->
+            call(bean, method, isMessage ? message : message.value())));
+    }
+
+    private void addGapListener(final Object bean, final Method method)
+    {
+        if (method.getParameterCount() != 1 || method.getParameterTypes()[0] != Gap.class)
+        {
+            throw new IllegalStateException(
+                "@HearsayGapListener method " + method + " must have one parameter of type " + Gap.class.getName() +
+                ".");
+        }
+
+        ReflectionUtils.makeAccessible(method);
+        gapListeners.add(gap -> call(bean, method, gap));
+        // Register the listeners for lost messages first, so that they are already in place when message delivery
+        // starts.
+        subscriptions.addFirst(() -> node.getObject().onGap(gap -> call(bean, method, gap)));
+    }
+
+    /** Invokes a listener without holding a lock, so that a blocked listener does not block other listeners. */
+    private void call(final Object bean, final Method method, final Object argument)
+    {
+        activeCalls.incrementAndGet();
+        try
+        {
+            if (isRunning)
+            {
+                ReflectionUtils.invokeMethod(method, bean, argument);
+            }
+            else
+            {
+                hasSkipped.set(true);
+            }
+        }
+        finally
+        {
+            activeCalls.decrementAndGet();
+            notifyIfStopped();
+        }
+    }
+
+    private void notifyIfStopped()
+    {
+        final Runnable callback = !isRunning && activeCalls.get() == 0 ? onStopped.getAndSet(null) : null;
+        if (callback != null)
+        {
+            callback.run();
+        }
+    }
+
+    private void subscribe()
+    {
+        for (Runnable next = subscriptions.poll(); next != null; next = subscriptions.poll())
+        {
+            next.run();
+        }
+    }
+
+    @Override
+    public void start()
+    {
+        isRunning = true;
+        subscribe();
+        if (hasSkipped.getAndSet(false))
+        {
+            gapListeners.forEach(listener -> listener.accept(new RestartGap(0, 0, GapCause.DISCONNECTED)));
+        }
+    }
+
+    @Override
+    public void stop()
+    {
+        isRunning = false;
+    }
+
+    /**
+     * Stops the listeners, and runs the callback once all listener calls in progress have returned. Spring waits for
+     * the callback no longer than its shutdown phase timeout.
+     */
+    @Override
+    public void stop(final Runnable callback)
+    {
+        stop();
+        onStopped.set(callback);
+        notifyIfStopped();
+    }
+
+    @Override
+    public boolean isRunning()
+    {
+        return isRunning;
+    }
+}

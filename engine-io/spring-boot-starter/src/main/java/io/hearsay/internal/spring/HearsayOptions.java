@@ -1,0 +1,98 @@
+package io.hearsay.internal.spring;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+
+import io.hearsay.HearsayBuilder;
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.EngineProperty;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.StandardEnvironment;
+
+/**
+ * Maps Spring application properties to engine options, with Spring Boot's relaxed binding.
+ */
+public final class HearsayOptions
+{
+    public static final String ENABLED = "hearsay.enabled";
+    static final String PASSPHRASE = "hearsay.passphrase";
+    public static final String CACHE_SPEC = "hearsay.cache.spec";
+
+    private static final ConfigurationPropertyName PREFIX = ConfigurationPropertyName.of("hearsay");
+
+    /** Maps each Spring property name, such as {@code hearsay.node-name}, to its engine option key. */
+    static final Map<ConfigurationPropertyName, String> KEYS = Stream.concat(
+        Arrays.stream(EngineProperty.values()).map(EngineProperty::key),
+        Arrays.stream(EngineOption.values()).map(EngineOption::key))
+        .collect(Collectors.toMap(HearsayOptions::name, Function.identity()));
+
+    private HearsayOptions()
+    {
+    }
+
+    public static ConfigurationPropertyName name(final String key)
+    {
+        return ConfigurationPropertyName.of(key.replaceAll("([A-Z])", "-$1").toLowerCase(Locale.ROOT));
+    }
+
+    /**
+     * Copies the application's {@code hearsay.*} properties to the builder. System properties are skipped,
+     * because the builder already reads them.
+     *
+     * @throws IllegalArgumentException if a property is unknown or its value is out of range.
+     */
+    public static void apply(final ConfigurableEnvironment environment, final HearsayBuilder builder)
+    {
+        final List<ConfigurationPropertySource> sources =
+            StreamSupport.stream(ConfigurationPropertySources.get(environment).spliterator(), false)
+                .filter(source -> !isNamed(source, StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME))
+                .toList();
+        sources.forEach(HearsayOptions::requireKnown);
+        final Binder binder = new Binder(sources, new PropertySourcesPlaceholdersResolver(environment));
+        binder.bind(PASSPHRASE, String.class).ifBound(builder::passphrase);
+        KEYS.forEach((name, key) ->
+        {
+            final String text = binder.bind(name, Bindable.of(String.class)).orElseGet(() ->
+                binder.bind(name, Bindable.listOf(String.class)).map(list -> String.join(",", list)).orElse(null));
+            if (text != null)
+            {
+                builder.option(key, text);
+            }
+        });
+    }
+
+    /**
+     * Rejects unknown {@code hearsay.*} properties. Environment variables are not checked, because unrelated variables
+     * can have the same prefix. For example, Kubernetes sets HEARSAY_PORT if a service is named "hearsay".
+     */
+    private static void requireKnown(final ConfigurationPropertySource source)
+    {
+        if (source instanceof IterableConfigurationPropertySource names &&
+            !isNamed(source, StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME))
+        {
+            names.stream().filter(name -> PREFIX.isParentOf(name) && !KEYS.containsKey(name))
+                .filter(name -> !List.of(ENABLED, PASSPHRASE).contains(name.toString()))
+                .forEach(name -> EngineProperty.requireKnown(EngineOption.PREFIX + name.getLastElement(Form.ORIGINAL)));
+        }
+    }
+
+    private static boolean isNamed(final ConfigurationPropertySource source, final String name)
+    {
+        return source.getUnderlyingSource() instanceof PropertySource<?> origin && origin.getName().equals(name);
+    }
+}

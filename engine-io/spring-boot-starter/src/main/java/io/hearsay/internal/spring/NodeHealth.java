@@ -1,0 +1,42 @@
+package io.hearsay.internal.spring;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+
+import io.hearsay.Hearsay;
+import io.hearsay.Member;
+
+/** The result of a health check, independent of the version of Spring Boot. */
+public record NodeHealth(boolean isUp, Map<String, Object> details)
+{
+    public static NodeHealth of(final Hearsay node)
+    {
+        final Hearsay.State state = node.state();
+        if (state == Hearsay.State.CREATED || state == Hearsay.State.CLOSED || state == Hearsay.State.FAILED)
+        {
+            return of(state, List.of(), node.health().problems());
+        }
+
+        final List<Member> others = new ArrayList<>(node.members());
+        others.addAll(node.formerMembers());
+        others.remove(node.self());
+        return of(state, others, node.health().problems());
+    }
+
+    /** Reports UP if the node is running, and either another member is alive or there are no other members. */
+    public static NodeHealth of(final Hearsay.State state, final List<Member> others, final List<String> problems)
+    {
+        // A node that has restarted can have several entries with the same name, of which the healthiest counts.
+        final Map<String, Member.State> states = new TreeMap<>();
+        others.stream().filter(member -> member.state() != Member.State.LEFT).forEach(
+            member -> states.merge(member.name(), member.state(), BinaryOperator.minBy(Comparator.naturalOrder())));
+        final boolean isConnected = states.isEmpty() || states.containsValue(Member.State.ALIVE);
+        return new NodeHealth(
+            isConnected && state == Hearsay.State.RUNNING,
+            new TreeMap<>(Map.of("state", state, "members", states, "problems", problems)));
+    }
+}

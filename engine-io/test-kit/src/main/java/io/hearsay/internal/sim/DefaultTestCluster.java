@@ -1,0 +1,248 @@
+package io.hearsay.internal.sim;
+
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.hearsay.Hearsay;
+import io.hearsay.internal.simnet.SimulatedClock;
+import io.hearsay.internal.simnet.SimulatedNetwork;
+import io.hearsay.test.TestCluster;
+
+/** Maps the node names of a {@link TestCluster} to the hosts of one {@link Simulation}. */
+public final class DefaultTestCluster implements TestCluster
+{
+    private static final Duration MAX_DURATION = Duration.ofDays(100 * 365);
+
+    private final SimulatedNetwork network;
+    private final Simulation simulation;
+    private final Map<String, SimulatedHost> hosts = new LinkedHashMap<>();
+    private final Map<String, String> addresses = new HashMap<>();
+    private final Map<String, Long> skewsUs = new HashMap<>();
+    private final Set<String> configuredNames = new TreeSet<>();
+    private final List<String> islands = new ArrayList<>(List.of(SimulatedNetwork.OTHERS));
+    private final NetworkConditions conditions;
+    private Supplier<String> seedAddresses = this::oldestAddress;
+
+    DefaultTestCluster(final Simulation simulation)
+    {
+        this.simulation = simulation;
+        network = simulation.network();
+        conditions = new NetworkConditions(network);
+    }
+
+    public SimulatedNetwork network()
+    {
+        return network;
+    }
+
+    /** Fails if a node was configured but never started, because a setting for a misspelled name has no effect. */
+    void checkConfiguredNames()
+    {
+        configuredNames.forEach(this::host);
+    }
+
+    @Override
+    public Hearsay join(final String name)
+    {
+        return start(name, () -> Hearsay.builder().build().start());
+    }
+
+    @Override
+    public <T> T start(final String name, final Supplier<T> application)
+    {
+        final SimulatedHost previous = hosts.get(name);
+        if (previous != null && !previous.isDead())
+        {
+            require(
+                !previous.isBound(),
+                "Node \"" + name + "\" is already running. Close or kill it first, or use another name.");
+            previous.kill();
+        }
+
+        hosts.remove(name);
+        final SimulatedHost host = simulation.newHost(name, address(name), seedAddresses.get(), Map.of());
+        host.clock().skewUs(skewsUs.getOrDefault(name, 0L));
+        hosts.put(name, host);
+        return host.call(application);
+    }
+
+    @Override
+    public void seedNodes(final String... names)
+    {
+        final String list = Stream.of(names).map(this::address).collect(Collectors.joining(","));
+        seedAddresses = () -> list;
+    }
+
+    @Override
+    public void kill(final String name)
+    {
+        host(name).kill();
+    }
+
+    @Override
+    public void pause(final String name, final Duration duration)
+    {
+        host(name).suspend(requireDuration("pause", duration));
+    }
+
+    @Override
+    public void clockSkew(final String name, final Duration skew)
+    {
+        require(
+            Objects.requireNonNull(skew, "skew").abs().compareTo(MAX_DURATION.dividedBy(2)) <= 0,
+            "Invalid clock skew " + skew + ": expected at most 50 years in either direction.");
+        final long skewUs = TimeUnit.MICROSECONDS.convert(skew);
+        skewsUs.put(configure(name), skewUs);
+        if (hosts.containsKey(name))
+        {
+            host(name).clock().skewUs(skewUs);
+        }
+    }
+
+    @Override
+    public void loss(final double probability)
+    {
+        conditions.loss(requireProbability(probability));
+    }
+
+    @Override
+    public void loss(final String from, final String to, final double probability)
+    {
+        requirePath(from, to);
+        conditions.loss(address(from), address(to), requireProbability(probability));
+    }
+
+    @Override
+    public void delay(final Duration delay)
+    {
+        conditions.delay(requireDuration("delay", delay).toNanos());
+    }
+
+    @Override
+    public void delay(final String from, final String to, final Duration delay)
+    {
+        requirePath(from, to);
+        conditions.delay(address(from), address(to), requireDuration("delay", delay).toNanos());
+    }
+
+    @Override
+    public void bandwidth(final String name, final long bitsPerSecond)
+    {
+        require(bitsPerSecond > 0, "Invalid bandwidth of " + bitsPerSecond +
+            " bit/s: expected a positive value, or Long.MAX_VALUE for no limit.");
+        conditions.bandwidth(address(configure(name)), bitsPerSecond);
+    }
+
+    @Override
+    public void partition(final String... names)
+    {
+        require(names.length > 0, "A partition needs at least one node name. To end all partitions, call heal().");
+        final String island = "island-" + islands.size();
+        network.group(island, Stream.of(names).map(name -> host(name).address()).toList());
+        islands.forEach(other -> network.separate(island, other));
+        islands.add(island);
+    }
+
+    @Override
+    public void heal()
+    {
+        network.heal();
+    }
+
+    @Override
+    public void run(final Duration duration)
+    {
+        simulation.run(requireDuration("duration", duration));
+    }
+
+    @Override
+    public Clock clock()
+    {
+        final InstantSource source = () ->
+            Instant.ofEpochMilli(SimulatedClock.START_US / 1_000 + TimeUnit.NANOSECONDS.toMillis(network.nowNs()));
+        return source.withZone(ZoneOffset.UTC);
+    }
+
+    @Override
+    public ScheduledExecutorService executor(final String name)
+    {
+        return host(name).newScheduler(name);
+    }
+
+    /** Returns the address of a node, which it keeps across restarts. */
+    private String address(final String name)
+    {
+        return addresses.computeIfAbsent(Objects.requireNonNull(name, "name"), ignore -> simulation.newAddress());
+    }
+
+    private String configure(final String name)
+    {
+        configuredNames.add(Objects.requireNonNull(name, "name"));
+        return name;
+    }
+
+    private String oldestAddress()
+    {
+        return hosts.values().stream()
+            .filter(SimulatedHost::isBound).map(SimulatedHost::address).findFirst().orElse("");
+    }
+
+    private void requirePath(final String from, final String to)
+    {
+        require(
+            !configure(from).equals(configure(to)),
+            "The sender and the receiver must differ, but both are \"" + from + "\".");
+    }
+
+    private static double requireProbability(final double value)
+    {
+        require(value >= 0 && value <= 1, "Invalid loss probability " + value + ": expected a value from 0 to 1.");
+        return value;
+    }
+
+    private static Duration requireDuration(final String role, final Duration value)
+    {
+        if (Objects.requireNonNull(value, role).isNegative() || value.compareTo(MAX_DURATION) > 0)
+        {
+            throw new IllegalArgumentException("Invalid " + role + " " + value + ": expected zero to 100 years.");
+        }
+
+        return value;
+    }
+
+    static void require(final boolean isValid, final String message)
+    {
+        if (!isValid)
+        {
+            throw new IllegalArgumentException(message);
+        }
+    }
+
+    private SimulatedHost host(final String name)
+    {
+        final SimulatedHost host = hosts.get(name);
+        if (host == null)
+        {
+            throw new IllegalArgumentException(
+                "Unknown node \"" + name + "\". The known nodes are " + hosts.keySet() + ".");
+        }
+
+        return host;
+    }
+}
