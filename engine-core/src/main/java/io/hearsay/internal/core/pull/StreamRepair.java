@@ -1,5 +1,8 @@
 package io.hearsay.internal.core.pull;
 
+import java.util.ArrayList;
+
+import io.hearsay.internal.core.config.ProtocolParameters;
 import io.hearsay.internal.core.congestion.RttEstimator;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.node.CycleClock;
@@ -8,6 +11,7 @@ import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.ReceiveWindow;
+import io.hearsay.internal.core.peer.MemberRing;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.reliability.AckSender;
@@ -28,6 +32,9 @@ final class StreamRepair
     private static final int OUTSTANDING_GAIN = 4;
     private static final int INITIAL_MEAN_LENGTH = 256;
     private static final int MAX_DOUBLINGS = 8;
+
+    /** The time without progress after which every second request goes to the next peer, whatever the policy. */
+    private static final long SEARCH_AFTER_NS = ProtocolParameters.GAP_TIMEOUT_NS / 4;
 
     private final CycleClock clock;
     private final Topology topology;
@@ -357,6 +364,13 @@ final class StreamRepair
             return isAtPublisher ? publisher : null;
         }
         final long nowNs = clock.nowNs();
+        final ArrayList<Peer> live = peers.ring().all();
+        if (attempts > 0 && nowNs - firstAttemptNs >= SEARCH_AFTER_NS && timeouts % 2 == 1 && !live.isEmpty())
+        {
+            // Requests may reach only a few peers, and a gap is justified only if none of them has the messages.
+            return live.get((MemberRing.indexOf(live, peers.ring().localPosition()) + timeouts / 2) % live.size());
+        }
+
         final Peer preferred = isAtPublisher ?
             policy.selectSource(peers, publisher, attempts, timeouts, nowNs - firstAttemptNs, nowNs) : null;
         if (preferred != null)

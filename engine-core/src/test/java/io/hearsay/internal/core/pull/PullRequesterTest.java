@@ -1,6 +1,9 @@
 package io.hearsay.internal.core.pull;
 
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 import io.hearsay.internal.core.agent.ComponentFixture;
 import io.hearsay.internal.core.agent.NodeComponents;
@@ -41,6 +44,27 @@ class PullRequesterTest
         requester.onStatus(origin, other, 1, 20);
 
         assertEquals(List.of(other.address()), requestedAddresses());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldAskEveryPeerBeforeDeclaringAGap(final boolean isRelayed)
+    {
+        final List<Peer> peers = IntStream.rangeClosed(3, 12).mapToObj(fixture::addPeer).toList();
+        node.peers.ring().localZone("a");
+        peers.forEach((peer) -> node.peers.ring().assignZone(peer, !isRelayed || peer.id() > 9 ? "a" : "b"));
+        final Origin origin = fixture.addStream(3);
+        requester.onStatus(origin, peers.get(0), 1, 10);
+
+        final Set<Integer> asked = new TreeSet<>();
+        while (fixture.gaps().isEmpty())
+        {
+            // The peers keep sending, but receive nothing from this node.
+            peers.forEach((peer) -> node.peers.onPacket(peer.address(), peer.id(), 100, fixture.nowNs()));
+            asked.addAll(requestedAddresses());
+        }
+
+        assertEquals(peers.stream().map(Peer::address).toList(), List.copyOf(asked));
     }
 
     private List<Integer> requestedAddresses()
