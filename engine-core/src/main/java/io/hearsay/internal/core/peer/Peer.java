@@ -137,7 +137,7 @@ public final class Peer extends Liveness<Peer>
      *
      * @param sinceNs the time since which the ACK has been awaited.
      */
-    public long ackDeadlineNs(final long sinceNs, final long timeoutNs, final long maxNs)
+    public long overdueNs(final long sinceNs, final long timeoutNs, final long maxNs)
     {
         return Math.max(sinceNs, statusSentNs) + Math.max(timeoutNs, Math.min(maxNs, timeoutNs << timeoutCount));
     }

@@ -95,12 +95,12 @@ public final class ProbeTimer
         {
             final Peer member = members.get(i);
             deadlineNs = Math.min(deadlineNs, member.path().timeoutNs(ACK_TIMEOUT_NS));
-            deadlineNs = Math.min(deadlineNs, ackDeadlineNs(member, broadcastWaitingSinceNs(member)));
+            deadlineNs = Math.min(deadlineNs, overdueNs(member, broadcastWaitingSinceNs(member)));
         }
         for (int i = 1; i < streams.size(); i++)
         {
             final OutboundStream stream = streams.get(i);
-            deadlineNs = Math.min(deadlineNs, ackDeadlineNs(stream.slowest(), pointToPointWaitingSinceNs(stream)));
+            deadlineNs = Math.min(deadlineNs, overdueNs(stream.slowest(), pointToPointWaitingSinceNs(stream)));
         }
         return Math.max(deadlineNs, timer.dueNs());
     }
@@ -132,10 +132,10 @@ public final class ProbeTimer
             destination.pointToPointProgress().waitingSinceNs() : NOT_WAITING;
     }
 
-    private long ackDeadlineNs(final Peer member, final long waitingSinceNs)
+    private long overdueNs(final Peer member, final long waitingSinceNs)
     {
         return waitingSinceNs == NOT_WAITING ?
-            CycleClock.NEVER : member.ackDeadlineNs(waitingSinceNs, timeoutNs(member), ACK_TIMEOUT_NS);
+            CycleClock.NEVER : member.overdueNs(waitingSinceNs, timeoutNs(member), ACK_TIMEOUT_NS);
     }
 
     private long timeoutNs(final Peer member)
@@ -145,7 +145,7 @@ public final class ProbeTimer
 
     private int check(final Peer member, final long waitingSinceNs)
     {
-        if (clock.nowNs() < ackDeadlineNs(member, waitingSinceNs) || !sender.isReady(clock.nowNs()))
+        if (clock.nowNs() < overdueNs(member, waitingSinceNs) || !sender.isReady(clock.nowNs()))
         {
             return 0;
         }

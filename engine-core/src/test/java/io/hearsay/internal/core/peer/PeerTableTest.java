@@ -437,12 +437,12 @@ class PeerTableTest
         for (final long timeoutNs : new long[]{100, 200, 400, 500, 500})
         {
             nowNs += timeoutNs;
-            assertEquals(nowNs, peer.ackDeadlineNs(sinceNs, 100, 500));
+            assertEquals(nowNs, peer.overdueNs(sinceNs, 100, 500));
             peer.onAckTimeout(nowNs);
         }
 
         peer.resetAckTimeout();
-        assertEquals(nowNs + 100, peer.ackDeadlineNs(sinceNs, 100, 500));
+        assertEquals(nowNs + 100, peer.overdueNs(sinceNs, 100, 500));
     }
 
     private PeerTable newTable(final Settings settings, final long seed)
