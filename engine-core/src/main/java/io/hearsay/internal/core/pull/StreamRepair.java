@@ -324,8 +324,9 @@ final class StreamRepair
                 sourceLimit = source == publisher ? policy.publisherLimit(ripeUpTo) : Long.MAX_VALUE;
             }
             isSourceExhausted = false;
-            final boolean isAdvertiser = source != null && source == availability.advertiser();
-            requestedUpTo = isAdvertiser ? Math.max(next, availability.advertiserFirst()) - 1 : lastContiguous;
+            // A status starts after the peer's last gap, so every second request includes the earlier messages.
+            final boolean skipsAhead = source != null && source == availability.advertiser() && timeouts % 2 == 0;
+            requestedUpTo = skipsAhead ? Math.max(next, availability.advertiserFirst()) - 1 : lastContiguous;
             respondedUpTo = 0;
             outstandingCount = 0;
         }

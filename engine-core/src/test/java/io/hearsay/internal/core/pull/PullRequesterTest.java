@@ -11,6 +11,10 @@ import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.testing.FakeTransport;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.core.wire.RangeFlyweight;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -65,6 +69,22 @@ class PullRequesterTest
         }
 
         assertEquals(peers.stream().map(Peer::address).toList(), List.copyOf(asked));
+    }
+
+    /** A peer that has lost a message advertises only the later messages, but may still have the earlier ones. */
+    @Test
+    void shouldAlsoRequestTheMessagesBeforeAnAdvertisedRange()
+    {
+        requester.onStatus(fixture.addStream(9), fixture.addPeer(3), 8, 10);
+        for (int i = 0; i < 100; i++)
+        {
+            fixture.advance(10 * MS_NS);
+            requester.onCycle();
+        }
+
+        final int range = PacketFlyweight.BODY_OFFSET + RangeFlyweight.TO_LENGTH;
+        assertEquals(List.of(8L, 1L), fixture.environment.transport.takeSent().stream()
+            .map((packet) -> RangeFlyweight.first(new UnsafeBuffer(packet.bytes()), range)).distinct().toList());
     }
 
     private List<Integer> requestedAddresses()
