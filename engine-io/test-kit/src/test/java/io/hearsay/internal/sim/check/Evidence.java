@@ -1,6 +1,7 @@
 package io.hearsay.internal.sim.check;
 
 import java.util.EnumSet;
+import java.util.stream.LongStream;
 
 import io.hearsay.Member;
 
@@ -95,10 +96,11 @@ record Evidence(History history, Violation violation)
             history.load().mayEvict(fault.nodes().iterator().next(), fault.period()));
     }
 
-    /** A receipt and a cache involve every member. */
+    /** A receipt, a cache and a graceful shutdown involve every member. */
     boolean involvesHungDisk()
     {
         final boolean involvesAll = violation.rule() == Rule.NEEDLESS_CACHE_CLEAR || says("No other node") ||
+            says("closed before other nodes acknowledged") ||
             operation() != null && !isRequest() && violation.rule() != Rule.SLOW_DELIVERY;
         return history.faults.during(EnumSet.of(Fault.Kind.HUNG_DISK), period().extend(Timeouts.PEER_NS, 0))
             .flatMap(fault -> fault.nodes().stream())
@@ -116,6 +118,22 @@ record Evidence(History history, Violation violation)
         final boolean isOnLossyLink = history.load().mayEvict(violation.peer(), joining) && history.faults
             .during(EnumSet.of(Fault.Kind.POOR_NETWORK), joining).anyMatch(fault -> fault.amountNs() >= HEAVY_LOSS_NS);
         return joining.covers(period().endNs(), period().endNs()) && (isAfterCrash || isOnLossyLink);
+    }
+
+    /** Returns true if several members have just returned from an outage during which the sender had a backlog. */
+    boolean followsOutageOfSeveralMembers()
+    {
+        final NodeHistory sender = operation().node();
+        return history.nodes.stream().filter(member -> member != sender &&
+            history.faults.outages(sender, member, Interval.at(period().startNs())).stream()
+            .flatMap(history.load()::backlogs).anyMatch(backlog -> backlog.node() == sender)).count() > 1;
+    }
+
+    boolean joinedWhileSeedAndPeerLeft()
+    {
+        final Interval joining = Interval.at(node().startNs()).extend(0, Timeouts.SECOND_NS);
+        return node().seed() != null && joining.overlaps(Interval.at(node().seed().stopNs())) &&
+            joining.overlaps(Interval.at(violation.peer().stopNs()));
     }
 
     boolean isRequestToClosingNode()
@@ -182,7 +200,8 @@ record Evidence(History history, Violation violation)
             {
                 // The timer of an idle node fires up to a second late.
                 due = new Interval(
-                    resumedNs(due.startNs() + intervalNs), resumedNs(due.endNs() + intervalNs + Timeouts.SECOND_NS));
+                    pauseEndsNs(due.startNs() + intervalNs).min().orElse(due.startNs() + intervalNs),
+                    resumedNs(due.endNs() + intervalNs + Timeouts.SECOND_NS));
             }
             if (change.event() != Member.Event.UPDATED && due.overlaps(period()))
             {
@@ -192,13 +211,17 @@ record Evidence(History history, Violation violation)
         return false;
     }
 
-    /** Returns the time at which a timer of the node fires, which is late if the node is paused when it is due. */
+    /** Returns the latest time at which a timer of the node fires, given that the node may be paused then. */
     private long resumedNs(final long dueNs)
     {
-        final long endNs = history.faults
-            .at(node(), EnumSet.of(Fault.Kind.PAUSE, Fault.Kind.HUNG_DISK), Interval.at(dueNs))
-            .mapToLong(fault -> fault.period().endNs()).max().orElse(dueNs);
+        final long endNs = pauseEndsNs(dueNs).max().orElse(dueNs);
         return endNs == dueNs ? dueNs : resumedNs(endNs);
+    }
+
+    private LongStream pauseEndsNs(final long timeNs)
+    {
+        return history.faults.at(node(), EnumSet.of(Fault.Kind.PAUSE, Fault.Kind.HUNG_DISK), Interval.at(timeNs))
+            .mapToLong(fault -> fault.period().endNs());
     }
 
     private boolean isRequest()

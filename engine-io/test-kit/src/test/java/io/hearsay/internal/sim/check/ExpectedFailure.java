@@ -17,6 +17,10 @@ public enum ExpectedFailure
         "SLOW_BULK_LISTENER", "MEMBER_BEHIND_THIN_LINK", "MEMBER_AT_CPU_LIMIT", "MEMBER_CATCHES_UP",
         "REQUESTS_TO_KILLED_MEMBER", "BULK_FILLS_UPLINK"),
 
+    /** The pull responses to several members that are catching up leave no bandwidth for new messages. */
+    PULL_RESPONSES_DELAY_NEW_MESSAGES(69, Set.of(Rule.SLOW_DELIVERY), Evidence::followsOutageOfSeveralMembers,
+        "TWO_MEMBERS_PULL_AFTER_PARTITION"),
+
     /** A response waits for space in the shared ring, which blocks the handler that has produced it. */
     FULL_RING_BLOCKS_HANDLERS(69, Set.of(Rule.NEEDLESS_WARNING),
         evidence -> evidence.says("Delivery is impaired") && evidence.hasBacklog(evidence.node()),
@@ -82,6 +86,10 @@ public enum ExpectedFailure
     /** A new member starts at the oldest unconfirmed message, which the publisher need not retain for it. */
     NEW_MEMBER_STARTS_AT_EVICTED_MESSAGES(70, Set.of(Rule.NEEDLESS_GAP),
         evidence -> evidence.says("LOST") && evidence.joinedDuringEviction(), "REPLACEMENT_JOINS_DURING_BULK"),
+
+    /** A node whose seed leaves while it joins can learn of a publisher's stream, but miss its departure. */
+    JOINING_NODE_MISSES_DEPARTURE(70, Set.of(Rule.NEEDLESS_GAP, Rule.NEEDLESS_VERDICT),
+        Evidence::joinedWhileSeedAndPeerLeft, "SEED_LEAVES_WHILE_NODE_JOINS"),
 
     /** Members do not advertise their state. */
     REQUEST_ANY_IGNORES_READINESS(70, Set.of(Rule.SERVED_BEFORE_READY), evidence -> true,

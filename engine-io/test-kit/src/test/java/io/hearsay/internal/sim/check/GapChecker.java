@@ -89,13 +89,17 @@ record GapChecker(History history, Consumer<Violation> report)
         final boolean isSlow = history.faults.delayNs(fault -> fault.affects(node, publisher), period) >=
             Timeouts.CLOSE_NS;
         return history.faults.has(publisher, Fault.FAILURES, period) ||
-            history.faults.any(Fault.Kind.FULL_ORIGIN_TABLE, period) || hasLostSeed(node, period) ||
+            history.faults.any(Fault.Kind.FULL_ORIGIN_TABLE, period) ||
+            hasLostSeed(node, period) || hasLostSeed(publisher, period) ||
             history.faults.hasOutage(node, publisher, period, Timeouts.PEER_NS) ||
             (isSlow || !outages.isEmpty()) && publisher.stopNs() <= period.endNs() ||
             outages.stream().anyMatch(outage -> history.load().mayEvict(publisher, outage.span(period)));
     }
 
-    /** A node that loses its seed while joining can know of a stream, but not of any node that has its messages. */
+    /**
+     * A node that loses its seed while joining can know of a stream, but not of any node that has its messages. Other
+     * nodes can likewise know of its stream, but not its address.
+     */
     private boolean hasLostSeed(final NodeHistory node, final Interval period)
     {
         final Interval joining = Interval.at(node.startNs()).extend(0, Timeouts.SECOND_NS);

@@ -240,6 +240,31 @@ final class OperationsScripts
         cluster.awaitReady(cluster.replace(2));
     }
 
+    /** The first probe is lost, so the new process has no contact until a member probes its address. */
+    static void seedLeavesWhileNodeJoins(final Cluster cluster)
+    {
+        Traffic.small(cluster.start(4), ofMillis(20));
+        cluster.stop(0);
+        cluster.runUntil(cluster.node(0)::hasEnded);
+        cluster.restart(0);
+        cluster.network().link(SimulatedLink.LAN.withLoss(1));
+        cluster.run(ofMillis(1));
+        cluster.network().restore();
+        cluster.scaleDown(1);
+        cluster.run(ofMillis(300));
+        cluster.scaleDown(2);
+        cluster.run(ofSeconds(2));
+    }
+
+    static void twoMembersPullAfterPartition(final Cluster cluster)
+    {
+        cluster.start(3).network().partition(ofSeconds(12), 0);
+        cluster.network().limitBandwidth(0, new LinkRate(2_000_000, 20_000), ofSeconds(40));
+        cluster.node(0).publishBulk(100, 20_000);
+        cluster.run(ofSeconds(15));
+        cluster.node(0).publish(30, 1_000);
+    }
+
     static void oneOfTwoCrashes(final Cluster cluster)
     {
         Traffic.small(cluster.start(2), INTERVAL);

@@ -99,6 +99,8 @@ enum Scenario
     POWER_FAILURE_WITH_NEW_JOURNALS(cluster -> OperationsScripts.powerFailure(cluster, Duration.ZERO)),
     REQUEST_BEFORE_FIRST_CONTACT(OperationsScripts::requestBeforeFirstContact),
     REPLACEMENT_JOINS_DURING_BULK(OperationsScripts::replacementJoinsDuringBulk),
+    SEED_LEAVES_WHILE_NODE_JOINS(OperationsScripts::seedLeavesWhileNodeJoins),
+    TWO_MEMBERS_PULL_AFTER_PARTITION(OperationsScripts::twoMembersPullAfterPartition),
     ONE_OF_TWO_CRASHES(OperationsScripts::oneOfTwoCrashes),
 
     FUTURE_DATED_WRITE(TableScripts::futureDatedWrite),
