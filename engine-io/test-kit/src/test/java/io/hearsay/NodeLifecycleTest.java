@@ -2,6 +2,7 @@ package io.hearsay;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +12,7 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 
 import io.hearsay.engine.GossipEngine;
+import io.hearsay.internal.simnet.SimulatedLink;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -133,6 +135,29 @@ class NodeLifecycleTest extends SimulatedFixture
         await(() -> "new".equals(table.get("key")), "the new table");
         await(() -> a.endpoint("echo").servers().equals(List.of(restarted)), "the new advertisement");
         assertEquals("1", get(a.endpoint("echo").requestAny("1", NEVER)));
+    }
+
+    @Test
+    void shouldReportOnlyRealMemberChangesAfterARestartOfTheEngine()
+    {
+        join("a");
+        final Hearsay b = join("b");
+        final Hearsay c = join("c");
+        attach(b).onMember((event, member) -> events.add(event + " " + member.name()));
+        await(() -> events.size() == 3, "the initial members");
+        events.clear();
+
+        b.close();
+        host("c").kill();
+        nodes.remove(c);
+        simulation.run(Duration.ofSeconds(1));
+        simulation.network().defaultLink(SimulatedLink.LAN.withLoss(1));
+        build("b", context -> context).start();
+        simulation.run(Duration.ofSeconds(1));
+        simulation.network().defaultLink(SimulatedLink.LAN);
+        simulation.run(LONG);
+
+        assertEquals(List.of("LEFT b", "JOINED b", "FAILED c"), List.copyOf(events));
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.hearsay.internal.client;
 import java.nio.file.Path;
 
 import io.hearsay.GapCause;
+import io.hearsay.Member;
 import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.ControlledMessageHandler;
 import io.hearsay.engine.GossipClient;
@@ -246,6 +247,12 @@ public final class Attachment implements AutoCloseable
     private void reconcile(final ClientConnection previous, final ClientConnection next)
     {
         final ClientContext context = connector.context;
+        if (previous.engineGeneration() != next.engineGeneration())
+        {
+            connector.members.onEngineRestart(
+                previous.nodeId(), previous.isEngineClosed() ? Member.State.LEFT : Member.State.FAILED,
+                host.nanoTime());
+        }
         if (gapReportedFor != next && !AttachOptions.replays(context))
         {
             gapReportedFor = next;

@@ -573,6 +573,12 @@ final class ClientConnection
         return isEngineAlive && state() == ClientFileDescriptor.STATE_ATTACHED;
     }
 
+    /** Returns true if the engine has finished a graceful shutdown. */
+    boolean isEngineClosed()
+    {
+        return readField(mapped -> engine.activityMs() == EngineFileDescriptor.ACTIVITY_CLOSED ? 1 : 0, 0) != 0;
+    }
+
     /** Returns true if the engine is shutting down and may still deliver messages. */
     boolean isDraining()
     {

@@ -3,6 +3,7 @@ package io.hearsay.internal.client;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
@@ -180,7 +181,10 @@ final class Connector
         {
             CloseHelper.close(replay);
             engine.close();
-            throw new IllegalStateException(
+            // A closing engine deletes the client files and its directory.
+            final boolean isClosing =
+                ex instanceof NoSuchFileException missing && directory.equals(Path.of(missing.getFile()).getParent());
+            throw isClosing ? closing(ex) : new IllegalStateException(
                 "Cannot attach to the engine in " + directory + ": " + FileFailure.describe(ex), ex);
         }
         catch (final RuntimeException | Error ex)
@@ -249,15 +253,25 @@ final class Connector
         if (timeoutNs > 0 && !new Wait(host, context.engineInvoker(), null).awaitUninterruptibly(() ->
         {
             connection.heartbeat(host.nanoTime());
-            return connection.state() != ClientFileDescriptor.STATE_NEW;
+            return connection.state() != ClientFileDescriptor.STATE_NEW || connection.isEngineClosed();
         }, timeoutNs))
         {
             throw new IllegalStateException(timeoutMessage());
+        }
+        if (connection.state() == ClientFileDescriptor.STATE_NEW && connection.isEngineClosed())
+        {
+            throw closing(null);
         }
         if (connection.isRejected())
         {
             throw new IllegalStateException(rejectionMessage(connection));
         }
+    }
+
+    private IllegalStateException closing(final Throwable cause)
+    {
+        return new IllegalStateException(
+            "The engine in " + directory + " is closing. Connect again after it restarts.", cause);
     }
 
     String timeoutMessage()

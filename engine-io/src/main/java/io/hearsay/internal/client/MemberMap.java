@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 
@@ -15,6 +16,7 @@ import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.member.MemberSnapshot;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
+import org.agrona.concurrent.NanoClock;
 
 /**
  * The members of the cluster at one client's position in the message stream. The engine sends a snapshot and then
@@ -28,6 +30,9 @@ public final class MemberMap
 {
     /** The maximum number of senders that are cached although the engine has not reported them. */
     static final int MAX_UNKNOWN = 4_096;
+
+    /** The time that a restarted engine gets to find the other members. */
+    static final long REJOIN_NS = TimeUnit.SECONDS.toNanos(5);
 
     private static final int EMPTY_ENTRY_LENGTH = MemberEntry.UNKNOWN.value().length;
 
@@ -48,6 +53,11 @@ public final class MemberMap
 
     /** The number of the record that began the latest snapshot. */
     private long snapshotRecord;
+
+    /** The engine's previous process, until its departure has been reported. */
+    private Member formerEngine;
+    private boolean isRejoining;
+    private long rejoinDeadlineNs;
 
     /**
      * The client's state of a member. Records are numbered from 1 in the order in which they are applied.
@@ -127,9 +137,48 @@ public final class MemberMap
         final LongFunction<List<Member>> engine,
         final LongConsumer onDeparture)
     {
+        update(() -> apply(buffer, offset, length, engine), onDeparture);
+    }
+
+    /**
+     * Records that the following records come from a restarted engine. Its first snapshot may precede its contact with
+     * the cluster, so the members that it omits are kept until {@link #finishRejoin}.
+     */
+    void onEngineRestart(final long formerNodeId, final Member.State state, final long nowNs)
+    {
+        final Entry former = entries.get(formerNodeId);
+        formerEngine = former != null && former.isPresent() ? MemberSnapshot.withState(former.member, state) : null;
+        isRejoining = true;
+        rejoinDeadlineNs = nowNs + REJOIN_NS;
+    }
+
+    boolean isRejoinOver(final NanoClock clock)
+    {
+        return isRejoining && clock.nanoTime() - rejoinDeadlineNs >= 0;
+    }
+
+    /** Removes the members that the restarted engine has not found. The parameters are those of {@link #onRecord}. */
+    void finishRejoin(final LongFunction<List<Member>> engine, final LongConsumer onDeparture)
+    {
+        isRejoining = false;
+        update(() -> removeOutdated(engine), onDeparture);
+    }
+
+    private void beginSnapshot()
+    {
+        if (formerEngine != null)
+        {
+            put(formerEngine);
+            formerEngine = null;
+        }
+        snapshotRecord = ++recordCount;
+    }
+
+    private void update(final Runnable action, final LongConsumer onDeparture)
+    {
         synchronized (this)
         {
-            apply(buffer, offset, length, engine);
+            action.run();
             while (!changes.isEmpty())
             {
                 final Change change = changes.remove();
@@ -149,7 +198,7 @@ public final class MemberMap
         final long nodeId = buffer.getLong(offset + DeliveryDescriptor.MEMBER_ID_OFFSET);
         switch (buffer.getInt(offset + DeliveryDescriptor.MEMBER_EVENT_OFFSET))
         {
-            case DeliveryDescriptor.MEMBER_SNAPSHOT_BEGIN -> snapshotRecord = recordCount;
+            case DeliveryDescriptor.MEMBER_SNAPSHOT_BEGIN -> beginSnapshot();
             case DeliveryDescriptor.MEMBER_SNAPSHOT_END -> removeOutdated(engine);
             case DeliveryDescriptor.MEMBER_EXPIRED -> expire(nodeId);
             case DeliveryDescriptor.MEMBER_LEFT -> put(read(nodeId, Member.State.LEFT, buffer, offset, length));
@@ -227,7 +276,8 @@ public final class MemberMap
     /** Removes the members that the snapshot did not mention. The engine may still know whether they left or failed. */
     private void removeOutdated(final LongFunction<List<Member>> engine)
     {
-        final List<Entry> outdated = entries.values().stream().filter(entry -> entry.lastRecord < snapshotRecord)
+        final List<Entry> outdated = entries.values().stream()
+            .filter(entry -> entry.lastRecord < snapshotRecord && !isRejoining)
             .sorted(Comparator.comparingLong(Entry::joinRecord)).toList();
         for (final Entry entry : outdated)
         {

@@ -19,15 +19,20 @@ import org.agrona.CloseHelper;
  */
 final class MessageReader implements AutoCloseable
 {
+    private final Connector connector;
+    private final EngineView view;
     private final ClientFile file;
     private final DeliveryWalker deliveryWalker;
     private final ReassemblyBudget reassemblyBudget = new ReassemblyBudget();
     /** The reader that replays messages from the journal, or null if the client does not read the journal. */
     private final JournalReplay replay;
+    private long rejoinPosition;
 
     MessageReader(final Connector connector, final ClientFile file, final EngineView view, final JournalReplay replay)
     {
         final ClientContext context = connector.context;
+        this.connector = connector;
+        this.view = view;
         this.file = file;
         this.replay = replay;
         final MessageAssembler assembler =
@@ -44,6 +49,10 @@ final class MessageReader implements AutoCloseable
 
     int poll(final ControlledMessageHandler handler, final int limit)
     {
+        if (connector.members.isRejoinOver(connector.host) && file.delivery().consumerPosition() >= rejoinPosition())
+        {
+            connector.members.finishRejoin(view::members, connector.requests::onUndeliverable);
+        }
         if (replay == null)
         {
             return deliveryWalker.poll(handler, limit);
@@ -61,10 +70,18 @@ final class MessageReader implements AutoCloseable
         return count + replay.poll(handler, limit - count, file.journalPosition());
     }
 
+    /** Returns the end of the records that preceded the deadline of a rejoin, which a slow reader must read first. */
+    private long rejoinPosition()
+    {
+        rejoinPosition = rejoinPosition == 0 ? file.delivery().producerPosition() : rejoinPosition;
+        return rejoinPosition;
+    }
+
     /** Returns true if a poll has something to read. */
     boolean hasWork()
     {
-        return file.delivery().size() > 0 || replay != null && replay.hasWork(file.journalPosition());
+        return file.delivery().size() > 0 || replay != null && replay.hasWork(file.journalPosition()) ||
+            connector.members.isRejoinOver(connector.host);
     }
 
     /** Returns the read position in the journal, or -1 if the client does not read the journal. */

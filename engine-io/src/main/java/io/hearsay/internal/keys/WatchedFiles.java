@@ -35,7 +35,8 @@ final class WatchedFiles
         void load() throws IOException;
     }
 
-    private record Stamp(Object key, FileTime modified, long size)
+    /** The change time also reveals new permissions, and a copy that has preserved the modification time. */
+    private record Stamp(Object key, FileTime modified, Object changed, long size)
     {
     }
 
@@ -92,6 +93,12 @@ final class WatchedFiles
         return isLoaded;
     }
 
+    private static Object changeTime(final Path file) throws IOException
+    {
+        return file.getFileSystem().supportedFileAttributeViews().contains("unix") ?
+            Files.getAttribute(file, "unix:ctime") : null;
+    }
+
     private List<Stamp> stamps()
     {
         final List<Stamp> stamps = new ArrayList<>(files.size());
@@ -101,8 +108,8 @@ final class WatchedFiles
             {
                 final BasicFileAttributes attributes =
                     file.toFile().exists() ? Files.readAttributes(file, BasicFileAttributes.class) : null;
-                stamps.add(attributes == null ?
-                    null : new Stamp(attributes.fileKey(), attributes.lastModifiedTime(), attributes.size()));
+                stamps.add(attributes == null ? null : new Stamp(
+                    attributes.fileKey(), attributes.lastModifiedTime(), changeTime(file), attributes.size()));
             }
             catch (final IOException ignore)
             {

@@ -82,6 +82,10 @@ public final class EmbeddedEngine implements GossipEngine
     @Override
     public GossipClient newClient(final ClientContext context)
     {
+        if (isClosing || isClosed())
+        {
+            throw new IllegalStateException("Cannot attach a client, because the engine is closed.");
+        }
         return EngineClient.connect(directory, context, host);
     }
 

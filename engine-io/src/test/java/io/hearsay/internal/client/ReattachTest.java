@@ -18,6 +18,8 @@ import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.core.testing.Seeded;
 import io.hearsay.internal.engine.FakeEngine;
+import io.hearsay.internal.shm.EngineFileDescriptor;
+import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
@@ -138,6 +140,33 @@ class ReattachTest
         }
         invoker.invoke();
         assertEquals(List.of(), failures);
+    }
+
+    @Test
+    void shouldStopWaitingForAnEngineThatClosesDuringTheAttach()
+    {
+        final Agent closer = new Agent()
+        {
+            @Override
+            public int doWork()
+            {
+                engine.file.activityMs(EngineFileDescriptor.ACTIVITY_CLOSED);
+                return 0;
+            }
+
+            @Override
+            public String roleName()
+            {
+                return "closer";
+            }
+        };
+        final AgentInvoker closingInvoker = new AgentInvoker(failures::add, null, closer);
+        closingInvoker.start();
+
+        final Exception ex =
+            assertThrows(IllegalStateException.class, () -> connect(context().engineInvoker(closingInvoker)));
+
+        assertTrue(ex.getMessage().contains("is closing"), ex.getMessage());
     }
 
     @Test

@@ -1,6 +1,8 @@
 package io.hearsay.internal.keys;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -33,6 +35,23 @@ class WatchedFilesTest
         Files.delete(link);
         Files.createSymbolicLink(link, version("2"));
         assertEquals(0, poll(files, 1));
+        assertEquals(1, poll(files, 10));
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void shouldReloadFileThatKeepsItsLengthAndModificationTime() throws IOException
+    {
+        final Path file = version("1");
+        final Object changed = Files.getAttribute(file, "unix:ctime");
+        final WatchedFiles files = new WatchedFiles(List.of(file), true);
+
+        // The file system's clock has a resolution of several milliseconds.
+        while (changed.equals(Files.getAttribute(file, "unix:ctime")))
+        {
+            Files.setLastModifiedTime(Files.writeString(file, "2"), FileTime.fromMillis(0));
+        }
+
         assertEquals(1, poll(files, 10));
     }
 

@@ -353,9 +353,11 @@ public final class GossipAgent implements Agent
 
     private void reportAbandoned()
     {
-        node.counters.add(CounterDescriptor.CLOSE_ABANDONED, push.streams.unconfirmedCount());
+        final long unconfirmedCount = push.streams.unconfirmedCount();
+        node.counters.add(CounterDescriptor.CLOSE_ABANDONED, unconfirmedCount);
         final long count = node.counters.get(CounterDescriptor.CLOSE_ABANDONED);
-        if (departure.hasStarted() && count > 0)
+        // Before the timeout, a ring can only hold offers that raced with the shutdown, and those have failed.
+        if (departure.hasStarted() && count > 0 && (unconfirmedCount > 0 || departure.isExpired()))
         {
             node.errorHandler.onError(new IllegalStateException(
                 "The engine closed before other nodes acknowledged all messages. Messages that may be lost: " + count +

@@ -226,7 +226,7 @@ public final class Departure
         return sent;
     }
 
-    private boolean isExpired()
+    public boolean isExpired()
     {
         return expiryNs - clock.nowNs() <= 0;
     }

@@ -47,7 +47,8 @@ public final class KeyFile
         final List<ClusterKey> keys = new ArrayList<>();
         try
         {
-            for (int offset = 0; offset == 0 || offset < text.length; offset += DIGITS + 1)
+            for (int offset = skipWhitespace(text, 0); keys.isEmpty() || offset < text.length;
+                offset = skipWhitespace(text, offset + DIGITS))
             {
                 if (!parse(text, offset, key))
                 {
@@ -55,7 +56,7 @@ public final class KeyFile
                     throw new FileSystemException(
                         file.toString(),
                         null,
-                        "This is not a key file. Line " + (keys.size() + 1) + " must contain " + DIGITS +
+                        "This is not a key file. Key " + (keys.size() + 1) + " must consist of " + DIGITS +
                         " hexadecimal digits and a newline. Generate a key file with 'hearsay keygen FILE'.");
                 }
                 keys.add(ClusterKey.take(key));
@@ -162,10 +163,20 @@ public final class KeyFile
             "The file already exists, and key files are never overwritten. Remove it or choose another name.");
     }
 
+    private static int skipWhitespace(final byte[] text, final int offset)
+    {
+        int next = offset;
+        while (next < text.length && Character.isWhitespace(text[next]))
+        {
+            next++;
+        }
+        return next;
+    }
+
     private static boolean parse(final byte[] text, final int offset, final byte[] key)
     {
         final int end = offset + DIGITS;
-        boolean isHex = text.length == end || text.length > end && text[end] == '\n';
+        boolean isHex = text.length == end || text.length > end && Character.isWhitespace(text[end]);
         for (int i = 0; isHex && i < key.length; i++)
         {
             final int high = Character.digit(text[offset + 2 * i], 16);

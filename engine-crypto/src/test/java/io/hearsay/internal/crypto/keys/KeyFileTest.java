@@ -115,8 +115,7 @@ class KeyFileTest
         "", "\n", "00112233\n",
         "00112233445566778899aabbccddeeff0123456789abcdefFEDCBA987654321\n",
         "00112233445566778899aabbccddeeff0123456789abcdefFEDCBA98765432100\n",
-        "00112233445566778899aabbccddeeff0123456789abcdefFEDCBA9876543210\n\n",
-        "00112233445566778899aabbccddeeff0123456789abcdefFEDCBA9876543210 ",
+        "00112233445566778899aabbccddeeff0123456789abcdefFEDCBA9876543210\n\ntext",
         "00112233445566778899aabbccddeeff0123456789abcdefFEDCBA987654321g\n",
         "0x112233445566778899aabbccddeeff0123456789abcdefFEDCBA9876543210\n"})
     void shouldRejectMalformedFile(final String text) throws IOException
@@ -127,6 +126,17 @@ class KeyFileTest
 
         assertTrue(ex.getMessage().contains("64 hexadecimal digits"), ex.getMessage());
         assertFalse(ex.getMessage().contains("112233"), ex.getMessage());
+    }
+
+    @Test
+    void shouldIgnoreBlankLinesAndCarriageReturns() throws IOException
+    {
+        write("\n" + DIGITS + "\r\n\r\n" + "1".repeat(64) + " \n\n", "rw-------");
+
+        final List<ClusterKey> keys = KeyFile.readAll(file);
+        keys.forEach(ClusterKey::close);
+
+        assertEquals(2, keys.size());
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.hearsay.internal.cli;
 
+import java.util.HexFormat;
+
 /**
  * Escapes untrusted text so that it cannot inject terminal control sequences.
  */
@@ -22,7 +24,7 @@ final class SafeText
                 case '\r' -> escaped.append("\\r");
                 case '\n' -> escaped.append("\\n");
                 default -> escaped.append(
-                    needsEscape(character) ? String.format("\\u%04x", (int)character) : String.valueOf(character));
+                    needsEscape(character) ? "\\u" + HexFormat.of().toHexDigits(character) : String.valueOf(character));
             }
         }
 
