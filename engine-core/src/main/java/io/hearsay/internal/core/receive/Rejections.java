@@ -2,6 +2,7 @@ package io.hearsay.internal.core.receive;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
@@ -32,7 +33,9 @@ public final class Rejections
      * rejection is not enough, because the packet may simply have been corrupted in transit.
      */
     private static final int REPORTED_AFTER = 3;
+    private static final long LONG_PAUSE_NS = 10_000 * CycleClock.MS_NS;
 
+    private final CycleClock clock;
     private final PeerTable peers;
     private final EngineCounters counters;
     private final ErrorHandler errorHandler;
@@ -44,6 +47,7 @@ public final class Rejections
         final Env env, final PeerTable peers, final PacketTransport transport, final PacketProtection protection)
     {
         this.peers = peers;
+        clock = env.clock();
         counters = env.counters();
         errorHandler = env.errorHandler();
         this.transport = transport;
@@ -80,7 +84,9 @@ public final class Rejections
     void onRejected(final int address, final int code, final DirectBuffer packet, final int offset)
     {
         counters.increment(counterOf(code));
-        if (shouldReport(address, -code))
+        // A packet that waited in the socket while this node was paused says nothing about the sender's clock.
+        final boolean hasWaited = code == PacketProtection.STALE && clock.receiveDelayNs() >= LONG_PAUSE_NS;
+        if (!hasWaited && shouldReport(address, -code))
         {
             final String reason = protection.explain(code, packet, offset);
             if (reason != null)
