@@ -238,8 +238,7 @@ public final class GossipAgent implements Agent
     {
         members.onLeaving();
         departure.begin();
-        // A node that is leaving no longer requests missing messages or table entries.
-        timers.get(TimerId.REPAIR).stop();
+        // A node that is leaving no longer synchronizes its table.
         timers.get(TimerId.TABLE_SYNC).stop();
     }
 

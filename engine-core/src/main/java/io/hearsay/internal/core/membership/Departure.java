@@ -40,6 +40,7 @@ public final class Departure
 
     private final CycleClock clock;
     private final Timer timer;
+    private final Timer repairTimer;
     private final PeerTable peers;
     private final PacketSender sender;
     private final ClientSessions clients;
@@ -62,6 +63,7 @@ public final class Departure
     {
         clock = env.clock();
         timer = env.timer(TimerId.DEPARTURE).handler(this::onCycle);
+        repairTimer = env.timer(TimerId.REPAIR);
         this.peers = peers;
         this.sender = sender;
         this.clients = clients;
@@ -126,6 +128,7 @@ public final class Departure
         if (isPublished && (!streams.hasUnsettled() || hasNoRecipient) || isExpired())
         {
             sender.leave();
+            repairTimer.stop(); // Until now, the receipts of the other members have needed this node's ACKs.
             phase = NOTIFYING;
             roundCount = 0;
             nextAddress = peers.addressLimit();

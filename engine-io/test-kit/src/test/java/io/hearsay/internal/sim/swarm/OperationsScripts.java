@@ -1,6 +1,7 @@
 package io.hearsay.internal.sim.swarm;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 
@@ -12,6 +13,8 @@ import io.hearsay.internal.simnet.SimulatedLink;
 
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 /**
  * Scripts of everyday operation with default options, under continuous load. Node 0 is A, node 1 is B and node 2 is C.
@@ -254,6 +257,32 @@ final class OperationsScripts
         cluster.run(ofMillis(300));
         cluster.scaleDown(2);
         cluster.run(ofSeconds(2));
+    }
+
+    /** A closing node misses a few messages of the others while it spends seconds on its own backlog. */
+    static void slowCloseWithLoss(final Cluster cluster)
+    {
+        cluster.start(3).network().limitBandwidth(0, new LinkRate(6_000_000, 10_000), ofSeconds(10));
+        cluster.node(0).publishBulk(55, 20_000);
+        cluster.run(ofMillis(100));
+        cluster.stop(0);
+        cluster.network().partition(ofMillis(100), 0);
+        cluster.run(ofMillis(10));
+
+        final CompletableFuture<?> receipt = cluster.node(1).hearsay().topic("other").publish("missed at first");
+        cluster.runUntil(receipt::isDone);
+
+        assertFalse(cluster.node(0).hasEnded(), "The receipt should not wait for the end of the shutdown.");
+        assertEquals(3, cluster.node(1).hearsay().members().size());
+    }
+
+    static void addressChangesBeforeSuspension(final Cluster cluster)
+    {
+        cluster.start(3).network().link(SimulatedLink.LAN.withDelay(30_000_000, 35_000_000));
+        cluster.node(0).churnKeys(200);
+        cluster.move(0);
+        cluster.run(ofMillis(20));
+        IntStream.range(0, 3).forEach(slot -> cluster.pause(slot, ofSeconds(100)));
     }
 
     static void twoMembersPullAfterPartition(final Cluster cluster)

@@ -100,6 +100,8 @@ enum Scenario
     REQUEST_BEFORE_FIRST_CONTACT(OperationsScripts::requestBeforeFirstContact),
     REPLACEMENT_JOINS_DURING_BULK(OperationsScripts::replacementJoinsDuringBulk),
     SEED_LEAVES_WHILE_NODE_JOINS(OperationsScripts::seedLeavesWhileNodeJoins),
+    SLOW_CLOSE_WITH_LOSS(OperationsScripts::slowCloseWithLoss),
+    ADDRESS_CHANGES_BEFORE_SUSPENSION(OperationsScripts::addressChangesBeforeSuspension),
     TWO_MEMBERS_PULL_AFTER_PARTITION(OperationsScripts::twoMembersPullAfterPartition),
     ONE_OF_TWO_CRASHES(OperationsScripts::oneOfTwoCrashes),
 
