@@ -89,8 +89,8 @@ class SecretLeakTest
     {
         final Path file = directory.resolve("key");
         for (final String content : new String[]{
-            HEX + "x\n", HEX.substring(1) + "\n", HEX + HEX + "\n", " " + HEX, HEX.substring(0, 63) + "g\n",
-            HEX.toUpperCase(Locale.ROOT) + "\n\n", "0x" + HEX + "\n"})
+            HEX + "x\n", HEX.substring(1) + "\n", HEX + HEX + "\n", "#" + HEX, HEX.substring(0, 63) + "g\n",
+            HEX.toUpperCase(Locale.ROOT) + "\n\nx", "0x" + HEX + "\n"})
         {
             Files.deleteIfExists(file);
             Files.writeString(file, content);
