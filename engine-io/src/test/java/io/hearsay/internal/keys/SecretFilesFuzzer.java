@@ -61,11 +61,12 @@ class SecretFilesFuzzer
     private static void readKey(final byte[] content) throws IOException
     {
         final String text = new String(content, StandardCharsets.ISO_8859_1);
-        final boolean isKey = content.length <= 4_096 && text.matches("([0-9a-fA-F]{64}\\n)*[0-9a-fA-F]{64}\\n?");
+        final boolean isKey =
+            content.length <= 4_096 && text.matches("\\s*([0-9a-fA-F]{64}\\s+)*[0-9a-fA-F]{64}\\s*");
         try (ClusterKey key = KeyFile.read(FILE))
         {
             assertTrue(isKey, "an invalid key file was accepted");
-            final byte[] expected = java.util.HexFormat.of().parseHex(text.substring(0, 64));
+            final byte[] expected = java.util.HexFormat.of().parseHex(text.strip().substring(0, 64));
             try (ClusterKey same = ClusterKey.take(expected))
             {
                 assertEquals(same.id(), key.id());

@@ -166,17 +166,22 @@ public final class KeyFile
     private static int skipWhitespace(final byte[] text, final int offset)
     {
         int next = offset;
-        while (next < text.length && Character.isWhitespace(text[next]))
+        while (next < text.length && isWhitespace(text[next]))
         {
             next++;
         }
         return next;
     }
 
+    private static boolean isWhitespace(final byte character)
+    {
+        return character == ' ' || character >= '\t' && character <= '\r';
+    }
+
     private static boolean parse(final byte[] text, final int offset, final byte[] key)
     {
         final int end = offset + DIGITS;
-        boolean isHex = text.length == end || text.length > end && Character.isWhitespace(text[end]);
+        boolean isHex = text.length == end || text.length > end && isWhitespace(text[end]);
         for (int i = 0; isHex && i < key.length; i++)
         {
             final int high = Character.digit(text[offset + 2 * i], 16);
