@@ -172,6 +172,12 @@
             <groupId>org.openjdk.jcstress</groupId>
             <artifactId>jcstress-core</artifactId>
         </dependency>
+        <dependency>
+            <groupId>com.github.ben-manes.caffeine</groupId>
+            <artifactId>caffeine</artifactId>
+            <version>${caffeine.version}</version>
+            <scope>test</scope>
+        </dependency>
     </dependencies>
 
     <build>
@@ -221,6 +227,7 @@
                         <configuration>
                             <includes>
                                 <include>**/FaultCheck.java</include>
+                                <include>**/IsolationCheck.java</include>
                             </includes>
                         </configuration>
                     </execution>

@@ -60,13 +60,13 @@ groups:
           description: "Take a thread dump and look for a blocked listener."
 
       - alert: HearsaySlowMember
-        expr: rate(hearsay_peer_limiting_time_seconds_total[5m]) > 0.8
+        expr: hearsay_publish_limited > 0
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "Peer {{ $labels.peer }} limits the publish rate of {{ $labels.instance }}."
-          description: "Check that peer's clients, journal and network connection."
+          summary: "Member {{ $labels.member }} limits topic {{ $labels.topic }} of {{ $labels.instance }}: {{ $labels.cause }}."
+          description: "The log of the publishing node has the remedy."
 
       - alert: HearsaySlowClient
         expr: hearsay_client_lag_bytes > ignoring (client, process) group_left () hearsay_log_length_bytes / 4

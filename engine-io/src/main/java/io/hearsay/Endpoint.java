@@ -44,7 +44,7 @@ public interface Endpoint<Q, R>
      * number of its stages may be incomplete. If the handler throws or its stage fails, both the requester and this
      * node's error handler receive the failure.
      *
-     * @param handler starts to process a request on the node's {@linkplain Hearsay callback thread}.
+     * @param handler starts to process a request on one of the {@linkplain Hearsay node's threads}.
      * @return the subscription, which is {@linkplain Subscription#ready() ready} once every live member knows of it.
      * @throws IllegalStateException if this node already serves the endpoint.
      * @throws NodeClosedException if the node is closed.

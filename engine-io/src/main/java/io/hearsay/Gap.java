@@ -1,8 +1,11 @@
 package io.hearsay;
 
+import java.util.Set;
+
 /**
- * Notification that listeners of this node may have missed messages, on any topic. Immutable.
+ * Notification that listeners of this node may have missed messages. Immutable.
  *
+ * @see SubscriptionOptions#onGap
  * @see Hearsay#onGap
  */
 public interface Gap
@@ -28,4 +31,11 @@ public interface Gap
      * @return the cause, never {@link GapCause#UNDELIVERABLE}.
      */
     GapCause cause();
+
+    /**
+     * Returns the topics of the lost messages. They are known only if the messages have reached this node.
+     *
+     * @return an unmodifiable set of names, which is empty if any topic may be affected.
+     */
+    Set<String> topics();
 }

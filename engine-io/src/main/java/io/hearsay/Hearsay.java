@@ -15,19 +15,17 @@ import io.hearsay.internal.provider.Providers;
  * Hearsay node = Hearsay.builder().name("pricing-3").seeds("10.0.0.5:7400").keyFile(path).build();
  * Topic<Order> orders = node.topic("orders", Codec.json(Order.class));
  * orders.subscribe(message -> book.add(message.value()));
- * node.onGap(gap -> book.reload());
  * node.start();
  * orders.publish(order).thenRun(() -> log.info("Every member has the order."));
  * }</pre>
  * All methods are thread-safe and may be called from callbacks. Invalid arguments cause an exception immediately, and
  * all other failures of an asynchronous operation complete its future.
  * <p>
- * Listeners and request handlers run on one <em>callback thread</em> in arrival order, unless they have an executor. A
- * slow callback therefore delays the others, and eventually applies back pressure to publishers. Anything that a
- * callback throws goes to the {@linkplain HearsayBuilder#onError error handler}. If a callback blocks for more than a
- * second, the node becomes {@linkplain State#DEGRADED degraded} and another thread continues with the other listeners.
- * Each listener is called in order and never concurrently with itself, but state that several listeners share must be
- * thread-safe. Futures are completed on other threads, so a callback can wait for a future without causing a deadlock.
+ * Each listener and request handler is called in order and one event at a time, on a pool of threads or on its own
+ * executor. Different listeners run concurrently, so state that they share must be thread-safe. A slow or blocked
+ * callback delays no other callback, and may wait for a future. If it blocks for more than a second, the node becomes
+ * {@linkplain State#DEGRADED degraded}. Anything that it throws goes to the
+ * {@linkplain HearsayBuilder#onError error handler}.
  */
 public interface Hearsay extends AutoCloseable
 {
@@ -174,11 +172,11 @@ public interface Hearsay extends AutoCloseable
     <Q, R> Endpoint<Q, R> endpoint(String name, Codec<Q> requestCodec, Codec<R> responseCodec);
 
     /**
-     * Adds a listener for gaps, which are ranges of lost messages. The listener is called before any message after the
-     * gap is delivered on the callback thread, unless the listener is still blocked in an earlier call. The error
-     * handler also receives a summary of the gaps, at most once per second for each {@link GapCause}.
+     * Adds a listener for the gaps of all topics, which are ranges of lost messages. It is not ordered relative to the
+     * topics' listeners, so use {@link SubscriptionOptions#onGap} to reload state. The error handler also receives a
+     * {@link GapException}, at most once per second for each {@link GapCause}.
      *
-     * @param listener typically clears or reloads the state that the application derives from messages.
+     * @param listener typically logs or counts the gaps.
      * @return the subscription.
      * @throws NodeClosedException if the node is closed.
      */

@@ -386,20 +386,6 @@ public interface HearsayBuilder
     HearsayBuilder maxBlockTime(Duration time);
 
     /**
-     * Runs listeners and the stages of futures on the engine's thread, which saves two thread wake-ups per message.
-     * Listeners with an executor and the error handler are not affected.
-     * <p>
-     * The node is unresponsive while such a callback runs, and other members consider it failed after
-     * <code>hearsay.peerTimeout</code>. A callback must therefore be short, and must never wait for a future, which
-     * only its thread could complete. It may publish, write to tables and send requests. If it calls
-     * {@link Hearsay#close()}, the node closes after the callback has returned. The test kit ignores this option.
-     *
-     * @param isEnabled true to use the engine's thread. The default is false.
-     * @return this builder.
-     */
-    HearsayBuilder callbacksOnEngineThread(boolean isEnabled);
-
-    /**
      * Sets the handler for failed callbacks, gaps, rejected operations and problems of the engine. By default, they
      * are logged to the {@link System.Logger} named "io.hearsay".
      *

@@ -2,7 +2,7 @@ package io.hearsay;
 
 /**
  * Receives membership events. A polling client calls the handler on its polling thread, and a {@link Hearsay} node
- * calls it on its callback thread.
+ * calls it on one of its callback threads.
  *
  * @see Hearsay#onMember
  */

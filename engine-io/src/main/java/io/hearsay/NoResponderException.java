@@ -1,6 +1,6 @@
 package io.hearsay;
 
-/** Indicates that a request was not executed, because its destination does not serve the endpoint. */
+/** Indicates that a request was not executed, because its destination is overloaded or does not serve the endpoint. */
 public final class NoResponderException extends HearsayException
 {
     private static final long serialVersionUID = 1L;

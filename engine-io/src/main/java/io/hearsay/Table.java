@@ -119,7 +119,7 @@ public interface Table<V>
      * pressure. A value that cannot be decoded is skipped, and the error handler receives a {@link CodecException}. The
      * node keeps a copy of the table on the heap for each listener.
      *
-     * @param listener receives the changes on the node's {@linkplain Hearsay callback thread}.
+     * @param listener receives the changes on one of the {@linkplain Hearsay node's threads}.
      * @return the subscription, which is {@linkplain Subscription#ready() ready} after the existing entries.
      * @throws NodeClosedException if the node is closed.
      */

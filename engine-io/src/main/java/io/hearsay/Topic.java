@@ -74,9 +74,12 @@ public interface Topic<T>
     void send(Member member, T value);
 
     /**
-     * Adds a listener that runs on the node's {@linkplain Hearsay callback thread}. The listener receives each later
-     * message once and in its publisher's order, unless a {@linkplain Hearsay#onGap gap} is reported. A message that
-     * cannot be decoded is skipped, and the error handler receives a {@link CodecException}.
+     * Adds a listener, which receives each later message once and in its publisher's order, unless a {@link Gap} is
+     * reported. It is called one message at a time, but concurrently with other listeners. A message that cannot be
+     * decoded is skipped, and the error handler receives a {@link CodecException}.
+     * <p>
+     * A slow listener slows down the publishers of this topic, and nothing else. If it holds them back for five seconds
+     * without returning, it skips its backlog with a gap.
      *
      * @param listener receives the messages.
      * @return the subscription.
@@ -85,10 +88,18 @@ public interface Topic<T>
     Subscription subscribe(Consumer<? super Message<T>> listener);
 
     /**
-     * Adds a listener that runs on an executor, so that it does not occupy the callback thread. The calls are made in
-     * order and one at a time, even if the executor has several threads. The queue of waiting messages is bounded. A
-     * slow listener applies back pressure to publishers. A listener that makes no progress for a second stops doing so,
-     * and loses messages once its backlog is full, which is reported as a gap.
+     * Works like {@link #subscribe(Consumer)} with options, such as a listener for gaps.
+     *
+     * @param listener receives the messages.
+     * @param options  the options of this subscription.
+     * @return the subscription.
+     * @throws NodeClosedException if the node is closed.
+     */
+    Subscription subscribe(Consumer<? super Message<T>> listener, SubscriptionOptions options);
+
+    /**
+     * Works like {@link #subscribe(Consumer)} on an executor. The calls are made in order and one at a time, even if
+     * the executor has several threads.
      *
      * @param listener receives the messages.
      * @param executor runs the codec and the listener. The node does not shut it down.

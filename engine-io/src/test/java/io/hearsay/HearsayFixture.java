@@ -45,7 +45,6 @@ public abstract class HearsayFixture
     protected final AtomicInteger blocked = new AtomicInteger();
     protected final AtomicInteger interrupted = new AtomicInteger();
     protected volatile boolean isFrozen;
-    protected boolean usesEngineThread;
 
     @AfterEach
     protected void closeNodes()
@@ -72,7 +71,6 @@ public abstract class HearsayFixture
     {
         final HearsayBuilder builder = TestEngines.builder(parent.resolve(name)).name(name);
         GossipEngine.configure(builder, context -> options.apply(context.errorHandler(errors::add)));
-        builder.callbacksOnEngineThread(usesEngineThread);
         if (nodes.isEmpty())
         {
             // The first node of a cluster waits for two probe intervals before its initial sync is complete.

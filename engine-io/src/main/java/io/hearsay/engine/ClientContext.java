@@ -29,7 +29,7 @@ public final class ClientContext
     private static final long DEFAULT_CONNECT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
 
     private boolean deliversLocal;
-    private boolean isObserver;
+    private boolean skipsWhenSlow;
     private boolean isPublishOnly;
     private boolean isManualKeepAlive;
     private boolean reattaches;
@@ -88,16 +88,16 @@ public final class ClientContext
     }
 
     /**
-     * Sets whether the client is an observer, which never applies back pressure. This mode suits monitoring tools.
-     * Messages that the engine evicts before an observer has read them are reported as a {@link GapCause#SLOW_CONSUMER}
-     * gap. In contrast, a slow regular client slows down the publishers until the engine disconnects that client.
+     * Sets whether a slow client skips messages instead of slowing the publishers down, which suits monitoring tools.
+     * Messages that the engine evicts before the client has read them are reported as a {@link GapCause#SLOW_CONSUMER}
+     * gap. Any other client skips messages only after it has kept the engine's log full for five seconds.
      *
-     * @param isObserver true to make the client an observer. The default is false.
+     * @param skipsWhenSlow true to never cause back pressure. The default is false.
      * @return this context.
      */
-    public ClientContext observer(final boolean isObserver)
+    public ClientContext skipWhenSlow(final boolean skipsWhenSlow)
     {
-        this.isObserver = isObserver;
+        this.skipsWhenSlow = skipsWhenSlow;
         return this;
     }
 
@@ -331,13 +331,13 @@ public final class ClientContext
     }
 
     /**
-     * Returns the value of the {@link #observer} option.
+     * Returns the value of the {@link #skipWhenSlow} option.
      *
      * @return true if the client never applies back pressure.
      */
-    public boolean isObserver()
+    public boolean skipsWhenSlow()
     {
-        return isObserver;
+        return skipsWhenSlow;
     }
 
     /**

@@ -10,12 +10,8 @@ public enum CloseReason
     /** The value reported as the close reason when the engine has not closed the client. */
     NONE("the engine has not closed this client"),
 
-    /**
-     * The engine closed the client because the client polled too slowly. Reconnect, and either poll faster or use
-     * {@link ClientContext#observer}. This reason replaces {@link #ENGINE_CLOSED} if a closing engine stops before it
-     * has delivered all journaled messages.
-     */
-    TOO_SLOW("the engine closed this client because it polled too slowly"),
+    /** Replaces {@link #ENGINE_CLOSED} if the engine closed before the client had read all journaled messages. */
+    TOO_SLOW("the engine was closed before this client had read all messages"),
 
     /** The engine closed the client because their shared memory was corrupt. */
     CORRUPT("the engine closed this client because its shared memory was corrupt"),

@@ -10,12 +10,15 @@ public interface GapHandler
 {
     /**
      * Handles a range of messages that could not be delivered to this client.
+     * <p>
+     * The range consists of sequence numbers for {@link GapCause#LOST} and {@link GapCause#INCOMPLETE}. For the other
+     * causes it is from 1 to the number of messages, and <code>last</code> is 0 if that is unknown.
      *
-     * @param nodeId the node ID of the publisher, or 0 if the gap is not specific to one publisher.
-     * @param first the first missing sequence number.
-     * @param last the last missing sequence number, inclusive.
-     * @param cause the reason for the gap. Some {@linkplain GapCause causes} give the other arguments a different
-     *     meaning.
+     * @param nodeId the node ID of the publisher or, for {@link GapCause#UNDELIVERABLE}, of the destination. It is 0 if
+     *     the gap is not specific to one node.
+     * @param first the first missing message.
+     * @param last the last missing message, inclusive.
+     * @param cause the reason for the gap.
      */
     void onGap(long nodeId, long first, long last, GapCause cause);
 }

@@ -47,8 +47,8 @@ public interface ResponseHandler
      * Handles the result of a request. This method is called once per accepted request.
      *
      * @param outcome the result of the request.
-     * @param payload the response for {@link Outcome#OK}, the reason for {@link Outcome#FAILED}, and otherwise an empty
-     *     buffer. The buffer is valid only during this call.
+     * @param payload the response for {@link Outcome#OK}, and otherwise the destination's reason in UTF-8, which may be
+     *     empty. The buffer is valid only during this call.
      * @param offset the offset of the payload in the buffer, in bytes.
      * @param length the payload length in bytes.
      */

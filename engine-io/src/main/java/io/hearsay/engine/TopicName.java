@@ -144,6 +144,18 @@ public final class TopicName
      * @return the name from which this encoding was created.
      */
     @Override
+    public boolean equals(final @Nullable Object other)
+    {
+        return other instanceof TopicName that && name.equals(that.name);
+    }
+
+    @Override
+    public int hashCode()
+    {
+        return number;
+    }
+
+    @Override
     public String toString()
     {
         return name;

@@ -237,7 +237,7 @@ class GossipEngineTest
             invoker.start();
             final List<Long> missed = new ArrayList<>();
             final ClientContext context = new ClientContext()
-                .engineInvoker(invoker).deliverLocal(true).observer(true).deliveryRingLength(1 << 16)
+                .engineInvoker(invoker).deliverLocal(true).skipWhenSlow(true).deliveryRingLength(1 << 16)
                 .gapHandler((origin, first, last, cause) ->
                 {
                     assertEquals(GapCause.SLOW_CONSUMER, cause);

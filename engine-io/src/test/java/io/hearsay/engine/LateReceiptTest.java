@@ -3,7 +3,7 @@ package io.hearsay.engine;
 import java.io.IOException;
 import java.nio.file.Path;
 
-import io.hearsay.internal.core.spi.ClientPort;
+import io.hearsay.internal.core.spi.PublicationPort;
 import io.hearsay.internal.engine.FakeEngine;
 import org.agrona.concurrent.AgentInvoker;
 import org.junit.jupiter.api.AfterEach;
@@ -38,7 +38,7 @@ class LateReceiptTest
             positions[i] = client.offer(TestEngines.bytes("x"), 0, 1);
         }
 
-        final ClientPort port = engine.ports.get(0);
+        final PublicationPort port = engine.ports.get(0).publications().get(0);
         port.onSettled(positions[0], 0, 5);
         port.onSettled(positions[0], positions[1], 2);
         port.onSettled(positions[2], positions[1], 3);

@@ -167,12 +167,12 @@ class ReplayResumeTest
             poll(client, 2);
         }
 
-        assertEquals(List.of(GapCause.JOURNAL_REMOVED), gaps);
+        assertEquals(List.of(GapCause.NOT_IN_JOURNAL), gaps);
         assertEquals(List.of(1L), received);
 
         gaps.clear();
         replay(History.inJournalFrom(0), 2);
-        assertEquals(List.of(GapCause.JOURNAL_REMOVED), gaps, "The same removal must not be reported twice");
+        assertEquals(List.of(GapCause.NOT_IN_JOURNAL), gaps, "The same removal must not be reported twice");
     }
 
     @Test
@@ -209,7 +209,7 @@ class ReplayResumeTest
         replay(History.inJournalFrom(position), 2);
 
         assertEquals(List.of(1L), received);
-        assertEquals(List.of(GapCause.JOURNAL_CORRUPT), gaps);
+        assertEquals(List.of(GapCause.NOT_IN_JOURNAL), gaps);
     }
 
     private long replay(final History history, final int limit)

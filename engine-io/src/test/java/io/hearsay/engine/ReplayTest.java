@@ -169,7 +169,7 @@ class ReplayTest
                 (buffer, offset, length, header) -> sequences.add(header.sequence()), 1) == 0 &&
                 client.replayedPosition() == position(),
             "the replay to catch up");
-        assertEquals(List.of(GapCause.JOURNAL_REMOVED), gaps);
+        assertEquals(List.of(GapCause.NOT_IN_JOURNAL), gaps);
         assertTrue(sequences.get(0) > 1);
         assertEquals(
             LongStream.rangeClosed(sequences.get(0), COUNT).boxed().toList(), sequences,

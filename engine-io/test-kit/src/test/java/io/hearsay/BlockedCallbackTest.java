@@ -1,6 +1,7 @@
 package io.hearsay;
 
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
@@ -56,8 +57,8 @@ class BlockedCallbackTest extends SimulatedFixture
         assertEquals("later", take(events));
         assertEquals(1, blockedCount());
         get(b.topic("other").publish(""));
-        assertFalse(b.health().isHealthy());
         awaitError("topic \"slow\" has been blocked");
+        assertFalse(b.health().isHealthy());
         assertFalse(page.status().isReady());
         assertTrue(page.status().text().startsWith("delivery to the application is impaired"));
 
@@ -74,7 +75,6 @@ class BlockedCallbackTest extends SimulatedFixture
         final Hearsay b = join("b", SimulatedFixture::smallQueue);
         final CompletableFuture<Message<String>> end = new CompletableFuture<>();
         final AtomicLong next = new AtomicLong();
-        b.onGap(gap -> next.addAndGet(gap.count()));
         b.topic("end").subscribe(end::complete);
         b.topic("slow").subscribe(message ->
         {
@@ -83,12 +83,13 @@ class BlockedCallbackTest extends SimulatedFixture
             {
                 events.add(message.value().trim());
             }
-        });
+        }, SubscriptionOptions.defaults().onGap(gap -> next.addAndGet(gap.count())));
 
         IntStream.range(0, 1_500).forEach(i -> a.topic("slow").publish(i + " ".repeat(1_000)));
         a.topic("end").publish("");
         await(end::isDone, "the last message");
-        awaitError("LISTENER_OVERFLOW");
+        await(() -> errors.stream().anyMatch(error -> error instanceof GapException ex &&
+            ex.gap().cause() == GapCause.SLOW_CONSUMER && ex.gap().topics().equals(Set.of("slow"))), "the gap");
         release();
         awaitHealthy(b);
         a.topic("slow").publish("1500");
@@ -143,7 +144,7 @@ class BlockedCallbackTest extends SimulatedFixture
         final CompletableFuture<String> first = request(a, "b", "limit", "", NEVER);
         IntStream.range(0, 1_000).forEach(i -> request(a, "b", "limit", " ".repeat(1_000), NEVER));
 
-        assertFails("backlog is full", request(a, "b", "limit", "", NEVER));
+        assertFails("its handler is overloaded", request(a, "b", "limit", "", NEVER));
         release();
         assertEquals("released", get(first));
     }

@@ -193,7 +193,7 @@ class HearsayTableTest extends SimulatedFixture
         final Hearsay b = join("b", context -> context.option("hearsay.tableLength", "256k"));
 
         final Map<String, String> entries = entries(300, 1_000);
-        assertFails("no space", table.putAll(entries));
+        assertFails("could not store this table write", table.putAll(entries));
         awaitProblem(b, "table");
         awaitError("The table is full");
 

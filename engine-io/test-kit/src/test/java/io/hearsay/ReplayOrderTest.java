@@ -27,13 +27,15 @@ class ReplayOrderTest extends PollingFixture
         final Client follower = replay(crashing);
         simulation.network().defaultLink(Simulation.DEFAULT_LINK.withLoss(0.2));
 
-        publish(first, second);
+        publish(first, second, COUNT / 2 + 1);
+        follower.awaitReceived(COUNT + 2);
+        publish(first, second, COUNT - COUNT / 2 - 1);
         kill(crashing);
         assertTrue(follower.received.size() < 2 * COUNT, "The node had no missing messages when it crashed");
         assertInOrder(follower);
 
         final Client replay = replay(join("restarted", context -> context.journal(journal)));
-        publish(first, second);
+        publish(first, second, COUNT);
 
         replay.awaitReceived(4 * COUNT);
         assertEquals(4 * COUNT, replay.received.size());
@@ -45,9 +47,9 @@ class ReplayOrderTest extends PollingFixture
         return attach(node, new ClientContext().history(History.inJournal()));
     }
 
-    private static void publish(final Client first, final Client second)
+    private static void publish(final Client first, final Client second, final int count)
     {
-        for (int i = 0; i < COUNT; i++)
+        for (int i = 0; i < count; i++)
         {
             first.publish(TOPIC, 1);
             second.publish(TOPIC, 1);

@@ -2,10 +2,9 @@ package io.hearsay;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.IntStream;
+import java.util.Set;
 
 import io.hearsay.engine.ClientContext;
-import io.hearsay.engine.CloseReason;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.GossipEngine;
 import org.junit.jupiter.api.Test;
@@ -13,7 +12,6 @@ import org.junit.jupiter.api.Test;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Tests that a slow polling client delays publishers only for a bounded time, and only if it wants their messages. */
@@ -25,59 +23,41 @@ class SlowClientTest extends PollingFixture
     private final Client healthy = attach(b);
 
     @Test
-    void shouldDisconnectClientThatStopsPolling()
+    void shouldSkipMessagesOfClientThatStopsPolling()
     {
         final Client stalled = attach(b).stall();
 
-        assertEquals(10, deliver(BACKLOG).toSeconds());
+        assertEquals(5, deliver(BACKLOG).toSeconds());
 
-        assertDisconnected(stalled);
+        assertSkips(stalled);
     }
 
     @Test
-    void shouldDisconnectClientThatPollsTooSlowly()
+    void shouldSkipMessagesOfClientThatPollsTooSlowly()
     {
         final Client slow = attach(b).pollEvery(ofSeconds(15));
 
         deliver(BACKLOG);
 
-        assertDisconnected(slow);
+        assertSkips(slow);
     }
 
     @Test
-    void shouldDisconnectStalledClientThatReceivesOnlyLocalMessages()
+    void shouldSkipMessagesOfStalledClientThatReceivesOnlyLocalMessages()
     {
         final Client stalled = attach(a, new ClientContext().deliverLocal(true)).stall();
 
         deliver(BACKLOG);
 
-        assertDisconnected(stalled);
-    }
-
-    @Test
-    void shouldPublishQueuedMessagesOfDisconnectedClientBeforeThoseOfItsSuccessor()
-    {
-        final Client stalled = attach(b).stall();
-        int count = 0;
-        while (stalled.api.isConnected())
-        {
-            IntStream.range(0, 20).forEach(i -> publisher.offer(TOPIC));
-            count += (int)IntStream.range(0, 20).filter(i -> stalled.offer(TOPIC)).count();
-            simulation.run(ofMillis(100));
-        }
-
-        attach(b).from(count).publish(TOPIC, 1);
-        publisher.awaitReceived(count + 1);
-
-        assertEquals(numbers(0, count + 1), publisher.received);
+        assertSkips(stalled);
     }
 
     @Test
     void shouldSlowDownPublisherForModeratelySlowClient()
     {
-        final Client slow = attach(b).pollEvery(ofSeconds(2));
+        final Client slow = attach(b).pollEvery(ofSeconds(1));
 
-        assertTrue(deliver(BACKLOG).toSeconds() > 10, "The client never caused prolonged back pressure");
+        assertTrue(deliver(BACKLOG).toSeconds() > 5, "The client never caused prolonged back pressure");
 
         slow.awaitReceived(BACKLOG);
         assertEquals(numbers(0, BACKLOG), slow.received);
@@ -101,7 +81,7 @@ class SlowClientTest extends PollingFixture
         final List<Client> idle = List.of(
             attach(a, new ClientContext().topics(OTHER_TOPIC).deliverLocal(true)).stall(),
             attach(b, new ClientContext().topics(OTHER_TOPIC)).stall(),
-            attach(b, new ClientContext().topics(OTHER_TOPIC).observer(true)).stall());
+            attach(b, new ClientContext().topics(OTHER_TOPIC).skipWhenSlow(true)).stall());
         final GossipClient publishOnly = GossipEngine.of(b).newClient(new ClientContext().publishOnly(true));
 
         assertEquals(0, deliver(BACKLOG).toSeconds());
@@ -119,28 +99,28 @@ class SlowClientTest extends PollingFixture
     }
 
     @Test
-    void shouldOvertakeObserverThatStopsPolling()
+    void shouldNeverWaitForClientThatChoosesToSkip()
     {
-        final Client observer = attach(b, new ClientContext().observer(true)).stall();
+        final Client skipping = attach(b, new ClientContext().skipWhenSlow(true)).stall();
 
         assertEquals(0, deliver(BACKLOG).toSeconds());
 
-        observer.pollEvery(Duration.ZERO);
-        await(() -> observer.received.contains(BACKLOG - 1), "the last message");
-        assertEquals(List.of(GapCause.SLOW_CONSUMER), observer.gaps);
-        assertEquals(observer.received.stream().sorted().distinct().toList(), observer.received);
-        assertTrue(observer.api.isConnected());
+        skipping.pollEvery(Duration.ZERO);
+        await(() -> skipping.received.contains(BACKLOG - 1), "the last message");
+        assertEquals(List.of(GapCause.SLOW_CONSUMER), skipping.gaps);
+        assertEquals(skipping.received.stream().sorted().distinct().toList(), skipping.received);
+        assertTrue(skipping.api.isConnected());
     }
 
     @Test
-    void shouldDeliverRunsOfMessagesBetweenGapsToSlowObserver()
+    void shouldDeliverRunsOfMessagesBetweenGapsToClientThatSkips()
     {
-        final Client observer = attach(b, new ClientContext().observer(true)).pollEvery(ofMillis(20));
+        final Client skipping = attach(b, new ClientContext().skipWhenSlow(true)).pollEvery(ofMillis(20));
 
         deliver(4 * BACKLOG);
 
-        assertTrue(observer.gaps.size() > 1, "The observer was not slow enough to miss messages repeatedly");
-        assertTrue(observer.received.size() > 20 * observer.gaps.size(), observer.received::toString);
+        assertTrue(skipping.gaps.size() > 1, "The client was not slow enough to miss messages repeatedly");
+        assertTrue(skipping.received.size() > 20 * skipping.gaps.size(), skipping.received::toString);
     }
 
     /** Returns the time that it takes to deliver messages to the healthy client. */
@@ -155,10 +135,13 @@ class SlowClientTest extends PollingFixture
         return duration;
     }
 
-    private void assertDisconnected(final Client client)
+    private void assertSkips(final Client client)
     {
-        awaitError("Disconnected a client that polled too slowly");
-        assertFalse(client.api.isConnected());
-        assertEquals(CloseReason.TOO_SLOW, client.api.closeReason());
+        awaitError("has kept the log full");
+        client.pollEvery(Duration.ZERO);
+        await(() -> client.received.contains(BACKLOG - 1), "the last message");
+
+        assertEquals(Set.of(GapCause.SLOW_CONSUMER), Set.copyOf(client.gaps));
+        assertTrue(client.api.isConnected());
     }
 }

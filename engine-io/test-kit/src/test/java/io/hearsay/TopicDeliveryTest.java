@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -75,7 +76,7 @@ class TopicDeliveryTest extends SimulatedFixture
         a.topic("plumless").publish("1");
         a.topic("buckeroo").publish("2");
 
-        assertEquals(List.of("plumless 1", "buckeroo 2"), List.of(take(events), take(events)));
+        assertEquals(Set.of("plumless 1", "buckeroo 2"), Set.of(take(events), take(events)));
     }
 
     @Test
@@ -112,7 +113,7 @@ class TopicDeliveryTest extends SimulatedFixture
         a.topic("end").publish("");
 
         assertEquals("end", take(events));
-        awaitError("LISTENER_OVERFLOW");
+        awaitError("SLOW_CONSUMER");
         assertEquals(Hearsay.State.DEGRADED, a.state());
         release();
         await(() -> accounted.get() == 1_500, "each message or its gap");
@@ -152,7 +153,9 @@ class TopicDeliveryTest extends SimulatedFixture
 
         assertTrue(IntStream.range(0, 100).anyMatch(i -> !topic.tryPublish(new byte[500_000])));
         assertFails(BackPressureException.class, topic.publish(new byte[500_000]));
-        assertThrows(BackPressureException.class, () -> topic.send(a.self(), new byte[500_000]));
+        assertThrows(BackPressureException.class, () ->
+            IntStream.range(0, 100).forEach(i -> topic.send(a.self(), new byte[500_000])));
+        assertTrue(a.topic("other").tryPublish(""), "A full queue must reject only its own flow.");
         awaitError("BackPressureException");
     }
 

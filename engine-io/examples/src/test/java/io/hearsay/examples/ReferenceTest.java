@@ -102,6 +102,8 @@ class ReferenceTest
         final List<String> rows = new ArrayList<>(List.of(
             row("`hearsay_up`", "", "1 if the engine is running. If 0, the other metrics keep their last values."),
             row("`hearsay_info`", "", "Current node ID and bind address, in the labels `node` and `address`."),
+            row("`hearsay_publish_limited`", "", "1 while publishing is limited, with the labels `member`, `topic` " +
+                "and `cause`. Otherwise absent."),
             row("`hearsay_start_timestamp_seconds`", "", "Unix time at which the engine started.")));
         for (final CounterDescriptor counter : CounterDescriptor.values())
         {

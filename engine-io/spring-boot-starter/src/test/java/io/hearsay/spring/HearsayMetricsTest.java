@@ -20,7 +20,6 @@ import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.testing.Await;
-import io.hearsay.internal.metrics.MetricName;
 import io.hearsay.internal.metrics.MetricsServer;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -71,11 +70,11 @@ class HearsayMetricsTest
             queried.removeAll(served);
             assertEquals(onlyBound, queried, "the dashboard must query both bucket formats and no unknown metric");
 
-            // A lone node has no samples of the per-peer metrics.
+            // A lone node has no member that limits it.
             final Set<String> alerted = names(QUERIED, Files.readString(Path.of("../docs/alerts.yml")));
             assertTrue(alerted.size() > 10, alerted::toString);
             alerted.removeAll(served);
-            assertEquals(Set.of(MetricName.prometheusName(CounterDescriptor.PEER_LIMITING_TIME)), alerted);
+            assertEquals(Set.of("hearsay_publish_limited"), alerted);
         }
     }
 

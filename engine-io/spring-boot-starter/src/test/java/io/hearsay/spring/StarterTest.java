@@ -21,12 +21,14 @@ import io.hearsay.Member;
 import io.hearsay.Message;
 import io.hearsay.Receipt;
 import io.hearsay.engine.GossipEngine;
+import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.member.MemberSnapshot;
 import io.hearsay.internal.spring.HearsayListeners;
 import io.hearsay.internal.spring.ListenerAnnotations;
 import io.hearsay.internal.spring.NodeHealth;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -145,6 +147,7 @@ class StarterTest
         assertEquals(Status.DOWN, status(seed));
     }
 
+    @Tag("long")
     @Test
     void shouldBeDownAndReportGapWhileListenerIsBlocked() throws InterruptedException
     {
@@ -157,7 +160,7 @@ class StarterTest
             {
                 node(one).topic("blocking").publish("x".repeat(1_000));
             }
-            assertEquals(List.of("LISTENER_OVERFLOW"), application.take(1));
+            assertEquals(List.of("SLOW_CONSUMER"), application.take(1));
             node(one).topic("limits.changed").publish("1");
             assertEquals(List.of("1", "one: 1"), application.take(2));
             assertEquals(Status.DOWN, status(one));
@@ -167,8 +170,7 @@ class StarterTest
             application.release.complete(null);
         }
 
-        assertEquals(List.of("LISTENER_OVERFLOW"), application.take(1));
-        assertEquals(Status.UP, status(one));
+        Await.until(() -> Status.UP.equals(status(one)), "the listener to catch up");
     }
 
     @Test

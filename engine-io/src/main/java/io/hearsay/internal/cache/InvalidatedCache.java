@@ -23,6 +23,7 @@ import io.hearsay.Member;
 import io.hearsay.Message;
 import io.hearsay.NotConfirmedException;
 import io.hearsay.Subscription;
+import io.hearsay.SubscriptionOptions;
 import io.hearsay.Topic;
 import io.hearsay.cache.NearCache;
 import io.hearsay.engine.TopicName;
@@ -126,7 +127,8 @@ final class InvalidatedCache<K, V> implements NearCache<K, V>
             }
         }
         subscriptions = List.of(
-            node.onGap(gap -> clear()), node.onMember(this::onMember), topic.subscribe(this::onInvalidation));
+            node.onMember(this::onMember),
+            topic.subscribe(this::onInvalidation, SubscriptionOptions.defaults().onGap(gap -> clear())));
         node.addTimerTask(this::onTimer);
     }
 
@@ -283,7 +285,7 @@ final class InvalidatedCache<K, V> implements NearCache<K, V>
 
     private CompletableFuture<Void> broadcast(final byte kind, final String text)
     {
-        return node.publishWithoutBlocking(topic, encode(kind, text), failure ->
+        return node.publishInvalidation(topic, encode(kind, text), failure ->
         {
             // An accepted message is delivered or reported as a gap, even if its receipt fails.
             if (!(failure instanceof NotConfirmedException) || !node.isReceiving())

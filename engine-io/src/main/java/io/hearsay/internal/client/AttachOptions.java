@@ -35,7 +35,7 @@ final class AttachOptions
             (context.history() != null && !replays(context) ? ClientFileDescriptor.FLAG_RETAINED : 0) |
             (replays(context) ? ClientFileDescriptor.FLAG_REPLAYS : 0) |
             (context.requestHandler() != null ? ClientFileDescriptor.FLAG_RESPONDS : 0) |
-            (context.isObserver() ? ClientFileDescriptor.FLAG_OBSERVES : 0);
+            (context.skipsWhenSlow() ? ClientFileDescriptor.FLAG_SKIPS : 0);
     }
 
     static void validate(final ClientContext context)
@@ -43,7 +43,7 @@ final class AttachOptions
         final String ignored =
             context.deliversLocal() ? "deliverLocal" :
             context.history() != null ? "history" :
-            context.isObserver() ? "observer" :
+            context.skipsWhenSlow() ? "skipWhenSlow" :
             context.gapHandler() != null ? "gapHandler" :
             context.memberHandler() != null ? "memberHandler" :
             context.deliveryRingLength() != 0 ? "deliveryRingLength" :

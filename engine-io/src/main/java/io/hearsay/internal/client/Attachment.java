@@ -8,7 +8,6 @@ import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.ControlledMessageHandler;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.engine.EngineAgent;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.host.Wait;
@@ -39,9 +38,6 @@ public final class Attachment implements AutoCloseable
     private volatile ClientConnection polled;
     private volatile boolean isClosed;
 
-    /** The engine whose thread polls this client and runs its callbacks, or null. */
-    volatile EngineAgent pollingEngine;
-
     /**
      * True if the application sends heartbeats by calling {@link #keepAlive()} instead of using a background thread.
      */
@@ -64,15 +60,17 @@ public final class Attachment implements AutoCloseable
      *
      * @param members               the map that the client updates. It calls the membership handler.
      * @param followsEngineRestarts false to reattach only to the engine that is running now.
+     * @param hasThreeRings         true for separate publication rings for topics and point-to-point messages.
      */
     public Attachment(
         final Path directory,
         final ClientContext context,
         final MemberMap members,
         final Host host,
-        final boolean followsEngineRestarts)
+        final boolean followsEngineRestarts,
+        final boolean hasThreeRings)
     {
-        connector = new Connector(directory, context, members, host, followsEngineRestarts);
+        connector = new Connector(directory, context, members, host, followsEngineRestarts, hasThreeRings);
         reconnector = context.reattaches() ? new Reconnector(connector) : null;
         isPublishOnly = context.isPublishOnly();
         isManualKeepAlive = context.isManualKeepAlive();
@@ -136,7 +134,8 @@ public final class Attachment implements AutoCloseable
         return connection;
     }
 
-    long offer(final DirectBuffer buffer, final int offset, final int length, final int topic, final int flags)
+    long offer(
+        final int ring, final DirectBuffer buffer, final int offset, final int length, final int topic, final int flags)
     {
         buffer.boundsCheck(offset, length);
         final ClientConnection connection = enter();
@@ -147,7 +146,7 @@ public final class Attachment implements AutoCloseable
 
         try
         {
-            return connection.offer(buffer, offset, length, topic, flags);
+            return connection.publications.get(ring).offer(buffer, offset, length, topic, flags);
         }
         finally
         {
@@ -183,7 +182,7 @@ public final class Attachment implements AutoCloseable
 
         try
         {
-            return connection.offerTo(nodeId, header, buffer, offset, length, topic);
+            return connection.pointToPoint.offerTo(nodeId, header, buffer, offset, length, topic);
         }
         finally
         {
@@ -200,15 +199,15 @@ public final class Attachment implements AutoCloseable
             return GossipClient.CLOSED;
         }
 
-        final long index = connection.claim(length, topic, flags);
+        final long index = connection.main.claim(length, topic, flags);
         if (index < 0)
         {
             connection.exit();
             return index;
         }
 
-        final long position = connection.positionAfter((int)index, length);
-        connection.wrap(claim, (int)index, length);
+        final long position = connection.main.positionAfter((int)index, length);
+        connection.main.wrap(claim, (int)index, length);
         return position;
     }
 
@@ -258,7 +257,7 @@ public final class Attachment implements AutoCloseable
             gapReportedFor = next;
             if (context.gapHandler() != null)
             {
-                context.gapHandler().onGap(0, 0, 0, GapCause.DISCONNECTED);
+                context.gapHandler().onGap(0, 1, 0, GapCause.DISCONNECTED);
             }
             else if (previous.isEvicted())
             {

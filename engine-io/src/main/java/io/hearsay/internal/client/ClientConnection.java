@@ -1,13 +1,12 @@
 package io.hearsay.internal.client;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.function.ToLongFunction;
 
 import io.hearsay.engine.CloseReason;
 import io.hearsay.engine.ControlledMessageHandler;
 import io.hearsay.engine.GossipClient;
-import io.hearsay.internal.core.rings.Fragmenter;
-import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.shm.ClientEvents;
@@ -18,12 +17,7 @@ import io.hearsay.internal.shm.DoorbellLink;
 import io.hearsay.internal.shm.EngineFile;
 import io.hearsay.internal.shm.EngineFileDescriptor;
 import io.hearsay.internal.shm.HeartbeatMonitor;
-import io.hearsay.internal.shm.ReceiptOutcome;
-import org.agrona.BitUtil;
 import org.agrona.CloseHelper;
-import org.agrona.DirectBuffer;
-import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
-import org.agrona.concurrent.ringbuffer.RecordDescriptor;
 
 /**
  * A client's connection to an engine through memory-mapped files. The connection does not survive an engine restart.
@@ -32,7 +26,7 @@ import org.agrona.concurrent.ringbuffer.RecordDescriptor;
  * send heartbeats. After the connection is closed, the files are unmapped as soon as all calls in progress have
  * returned.
  */
-final class ClientConnection
+final class ClientConnection implements Publication.Connection
 {
     private final Host host;
     private final ClientFile file;
@@ -41,7 +35,11 @@ final class ClientConnection
     final EngineView view;
     final MessageReader reader;
     final PendingWrites pendingWrites;
-    private final ManyToOneRingBuffer publication;
+    final List<Publication> publications;
+
+    /** The ring for everything that has no ring of its own. */
+    final Publication main;
+    final Publication pointToPoint;
     private final HeartbeatMonitor engineHeartbeat;
     private final boolean reattaches;
     final long heartbeatIntervalNs;
@@ -50,12 +48,6 @@ final class ClientConnection
     private volatile boolean isEngineAlive = true;
     private volatile int lastReason;
     private volatile long nodeId;
-    /**
-     * The offset added to publication ring positions before they are returned to the application. Each new connection's
-     * ring starts at 0, and this offset keeps the returned positions increasing.
-     */
-    private long firstPosition;
-    private long confirmedBefore;
     private int engineGeneration;
 
     ClientConnection(
@@ -66,8 +58,10 @@ final class ClientConnection
         this.engine = engine;
         link = new EngineLink(
             host, engine, new DoorbellLink(connector.directory, file.id(), connector.signal), file.id());
-        publication = file.publication();
-        pendingWrites = new PendingWrites(() -> firstPosition + publication.consumerPosition());
+        publications = file.publications().stream().map(memory -> new Publication(this, link, file, memory)).toList();
+        main = publications.get(ClientFileDescriptor.MAIN_RING);
+        pointToPoint = publications.size() == 1 ? main : publications.get(ClientFileDescriptor.POINT_TO_POINT_RING);
+        pendingWrites = new PendingWrites(main::consumerPosition);
         view = new EngineView(connector.directory, engine, uses, this::isConnected);
         reader = new MessageReader(connector, file, view, replay);
         reattaches = connector.context.reattaches();
@@ -93,164 +87,35 @@ final class ClientConnection
      * Keeps the shared memory mapped until {@link #exit()} is called. Returns false if the connection is closed, in
      * which case the caller must not call {@link #exit()}.
      */
-    boolean enter()
+    @Override
+    public boolean enter()
     {
         return uses.enter();
     }
 
-    void exit()
+    @Override
+    public void exit()
     {
         uses.exit();
     }
 
-    /** Claims space in the publication ring. Returns the index of the record, or a negative result code. */
-    long claim(final int length, final int topic, final int flags)
+    /** Exits on behalf of the thread that has entered, which may be another thread. */
+    @Override
+    public void exit(final long threadId)
     {
-        if (length > GossipClient.MAX_CLAIM_LENGTH)
-        {
-            return GossipClient.TOO_LONG;
-        }
-        if (!isAttached())
-        {
-            return disconnectedResult();
-        }
-
-        final int index = publication.tryClaim(
-            PublicationDescriptor.MESSAGE_TYPE_ID,
-            PublicationDescriptor.payloadOffset(flags) + length);
-        if (index < 0)
-        {
-            return onRingFull(flags);
-        }
-
-        publication.buffer().putInt(index + PublicationDescriptor.TOPIC_OFFSET, topic);
-        publication.buffer().putInt(index + PublicationDescriptor.FLAGS_OFFSET, flags);
-        return index;
+        uses.exit(threadId);
     }
 
-    /** Publishes a message of any length. Returns the position after the message, or a negative result code. */
-    long offer(final DirectBuffer buffer, final int offset, final int length, final int topic, final int flags)
-    {
-        if (length > GossipClient.MAX_CLAIM_LENGTH)
-        {
-            return offerFragmented(buffer, offset, length, topic, flags);
-        }
-
-        final long index = claim(length, topic, flags);
-        return index < 0 ? index : putAndCommit((int)index, buffer, offset, length);
-    }
-
-    private boolean isAttached()
+    @Override
+    public boolean isAttached()
     {
         return file.state() == ClientFileDescriptor.STATE_ATTACHED && isEngineAlive;
     }
 
-    /**
-     * Publishes a message as several fragments. Returns the stream position after the message, or a negative result
-     * code.
-     */
-    private long offerFragmented(
-        final DirectBuffer buffer, final int offset, final int length, final int topic, final int flags)
-    {
-        if (length > maxMessageLength())
-        {
-            return GossipClient.TOO_LONG;
-        }
-        if (!isAttached())
-        {
-            return disconnectedResult();
-        }
-
-        return onWritten(Fragmenter.write(publication, topic, flags, buffer, offset, length), flags);
-    }
-
-    private long onWritten(final long end, final int flags)
-    {
-        if (end == Fragmenter.FULL)
-        {
-            return onRingFull(flags);
-        }
-
-        link.wakeEngine();
-        return file.state() == ClientFileDescriptor.STATE_ATTACHED ? firstPosition + end : disconnectedResult();
-    }
-
-    int maxMessageLength()
-    {
-        return Fragmenter.maxMessageLength(publication);
-    }
-
-    /**
-     * Publishes a point-to-point message. Returns the position after the message, or a negative result code.
-     *
-     * @param header the request or response header that precedes the payload. The header may be empty.
-     */
-    long offerTo(
-        final long destinationId,
-        final DirectBuffer header,
-        final DirectBuffer buffer,
-        final int offset,
-        final int length,
-        final int topic)
-    {
-        final int headerLength = header.capacity();
-        if (length > maxMessageLength() - headerLength)
-        {
-            return GossipClient.TOO_LONG;
-        }
-        if (!isAttached())
-        {
-            return disconnectedResult();
-        }
-
-        final int totalLength = headerLength + length;
-        if (totalLength > GossipClient.MAX_CLAIM_LENGTH)
-        {
-            final long end = Fragmenter.writeTo(publication, destinationId, topic, header, buffer, offset, length);
-            return onWritten(end, PublicationDescriptor.POINT_TO_POINT);
-        }
-
-        final long index = claim(totalLength, topic, PublicationDescriptor.POINT_TO_POINT);
-        if (index < 0)
-        {
-            return index;
-        }
-
-        final int headerOffset = (int)index + PublicationDescriptor.payloadOffset(PublicationDescriptor.POINT_TO_POINT);
-        publication.buffer().putLong(headerOffset - PublicationDescriptor.TO_LENGTH, destinationId);
-        publication.buffer().putBytes(headerOffset, header, 0, headerLength);
-        publication.buffer().putBytes(headerOffset + headerLength, buffer, offset, length);
-        final long position = positionAfter((int)index, PublicationDescriptor.TO_LENGTH + totalLength);
-        return release((int)index, true) ? position : disconnectedResult();
-    }
-
-    long disconnectedResult()
+    @Override
+    public long disconnectedResult()
     {
         return isRejected() || closeReason() != 0 ? GossipClient.CLOSED : GossipClient.NOT_CONNECTED;
-    }
-
-    private long onRingFull(final int flags)
-    {
-        if ((flags & PublicationDescriptor.BEST_EFFORT) != 0)
-        {
-            file.countDropped();
-            return GossipClient.DROPPED;
-        }
-
-        return GossipClient.BACK_PRESSURED;
-    }
-
-    /**
-     * Converts a claimed message's ring buffer index to the stream position at which the message ends. Many positions
-     * map to the same index, because the ring wraps around. The most recent of these positions is the correct one,
-     * because the ring cannot reuse a message's space before the message is committed.
-     */
-    long positionAfter(final int index, final int length)
-    {
-        final long tail = publication.producerPosition();
-        final int end =
-            BitUtil.align(index + PublicationDescriptor.PAYLOAD_OFFSET + length, RecordDescriptor.ALIGNMENT);
-        return firstPosition + tail - (tail - end & publication.capacity() - 1);
     }
 
     /**
@@ -260,9 +125,10 @@ final class ClientConnection
     void continueFrom(final ClientConnection previous)
     {
         engineGeneration = previous.engineGeneration + (nodeId == previous.nodeId ? 0 : 1);
-        confirmedBefore = previous.confirmedPosition();
-        firstPosition = previous.firstPosition +
-            previous.readField(mapped -> mapped.publication().producerPosition() + mapped.publication().capacity(), 0);
+        for (int i = 0; i < publications.size(); i++)
+        {
+            publications.get(i).continueFrom(previous.publications.get(i));
+        }
     }
 
     /**
@@ -274,56 +140,20 @@ final class ClientConnection
         return engineGeneration;
     }
 
-    /**
-     * Returns the position in the client's outgoing message stream up to which every live node has acknowledged the
-     * client's reliable messages. Messages up to {@link #unconfirmedPosition()} are an exception: their delivery is
-     * uncertain.
-     */
-    long confirmedPosition()
-    {
-        final long confirmed = readField(mapped -> mapped.receipts().confirmedPosition(), 0);
-        return confirmed == 0 ? confirmedBefore : firstPosition + confirmed;
-    }
-
-    /**
-     * Returns the stream position just after this client's last message whose delivery could not be confirmed. If the
-     * client has reconnected to the engine, all messages from before the reconnection count as unconfirmed.
-     */
-    long unconfirmedPosition()
-    {
-        return firstPosition + readField(mapped -> mapped.receipts().unconfirmedPosition(), 0);
-    }
-
-    /**
-     * Returns the combined {@link ReceiptOutcome} of the messages in an inclusive range of stream positions. The
-     * outcomes of messages that were published through a previous connection are unknown.
-     */
-    int outcome(final long first, final long last)
-    {
-        if (first <= firstPosition)
-        {
-            return ReceiptOutcome.UNKNOWN;
-        }
-        if (!enter())
-        {
-            return ReceiptOutcome.PENDING;
-        }
-
-        try
-        {
-            return file.receipts().outcome(first - firstPosition, last - firstPosition);
-        }
-        finally
-        {
-            exit();
-        }
-    }
-
     void readAheadLength(final int length)
     {
         if (enter())
         {
             file.readAheadLength(length);
+            exit();
+        }
+    }
+
+    void pacing(final long memberId, final int topic)
+    {
+        if (enter())
+        {
+            file.pacing(memberId, topic);
             exit();
         }
     }
@@ -358,67 +188,6 @@ final class ClientConnection
     int minMembers()
     {
         return (int)readField(ClientFile::minMembers, 0);
-    }
-
-    /**
-     * Copies a message into claimed ring buffer space and commits the message. Returns the stream position after the
-     * message, or a negative result code.
-     */
-    long putAndCommit(final int index, final DirectBuffer buffer, final int offset, final int length)
-    {
-        publication.buffer().putBytes(index + PublicationDescriptor.PAYLOAD_OFFSET, buffer, offset, length);
-        final long position = positionAfter(index, length);
-        return release(index, true) ? position : disconnectedResult();
-    }
-
-    /**
-     * Commits or aborts a message for which this client has claimed ring buffer space. Returns false if the engine has
-     * disconnected the client, or has skipped the message because the client's heartbeat timed out. In rare cases, the
-     * engine publishes a committed message even though this method returns false.
-     */
-    private boolean release(final int index, final boolean isPublished)
-    {
-        try
-        {
-            if (isPublished)
-            {
-                publication.commit(index);
-            }
-            else
-            {
-                publication.abort(index);
-            }
-            link.wakeEngine();
-            return file.state() == ClientFileDescriptor.STATE_ATTACHED;
-        }
-        catch (final IllegalStateException ignore)
-        {
-            // This exception means that the engine presumed this client dead and skipped the client's uncommitted
-            // message in the ring buffer.
-            return false;
-        }
-    }
-
-    void wrap(final RingClaim claim, final int index, final int length)
-    {
-        claim.wrap(this, publication.buffer(), index, PublicationDescriptor.PAYLOAD_OFFSET, length);
-    }
-
-    /**
-     * Commits a message that was written into reserved ring buffer space. Then releases the reference that kept the
-     * ring buffer mapped during the write.
-     */
-    boolean commit(final int index, final long claimant)
-    {
-        final boolean isPublished = release(index, true);
-        uses.exit(claimant);
-        return isPublished;
-    }
-
-    void abort(final int index, final long claimant)
-    {
-        release(index, false);
-        uses.exit(claimant);
     }
 
     /**
@@ -463,18 +232,6 @@ final class ClientConnection
     long deliveryPosition()
     {
         return readField(mapped -> mapped.delivery().consumerPosition(), -1);
-    }
-
-    /** Returns the position up to which the engine has read the publication ring. */
-    long publishedPosition()
-    {
-        return firstPosition + readField(mapped -> mapped.publication().consumerPosition(), 0);
-    }
-
-    boolean hasFreedSpaceSince(final long position)
-    {
-        return isConnected() &&
-            (publishedPosition() != position || readField(mapped -> mapped.publication().size(), 1) == 0);
     }
 
     private long readField(final ToLongFunction<ClientFile> getter, final long ifClosed)
@@ -547,7 +304,7 @@ final class ClientConnection
         return switch (code)
         {
             case 0 -> CloseReason.NONE;
-            case ClientPort.CLOSED_TOO_SLOW, ClientPort.CLOSED_WITH_BACKLOG -> CloseReason.TOO_SLOW;
+            case ClientPort.CLOSED_WITH_BACKLOG -> CloseReason.TOO_SLOW;
             case ClientPort.CLOSED_CORRUPT -> CloseReason.CORRUPT;
             case ClientPort.CLOSED_BY_ENGINE -> CloseReason.ENGINE_CLOSED;
             case ClientPort.CLOSED_BY_CLIENT -> CloseReason.CLIENT_CLOSED;
@@ -568,7 +325,8 @@ final class ClientConnection
         return isClosedByEngine && !reattaches ? reason() : 0;
     }
 
-    boolean isConnected()
+    @Override
+    public boolean isConnected()
     {
         return isEngineAlive && state() == ClientFileDescriptor.STATE_ATTACHED;
     }

@@ -1,6 +1,5 @@
 package io.hearsay.internal.client;
 
-import io.hearsay.internal.engine.EngineAgent;
 import io.hearsay.internal.host.EventSource;
 import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.shm.ClientEvents;
@@ -19,17 +18,6 @@ record ClientEventSource(Attachment attachment, Signal signal, int events) imple
     @Override
     public void await(final long token, final long timeoutNs)
     {
-        final EngineAgent engine = attachment.pollingEngine;
-        if (engine != null && engine.isCurrentThread())
-        {
-            // A callback is waiting for the engine on the engine's thread.
-            if (engine.runWithinTask() == 0)
-            {
-                signal.await(token, Math.min(timeoutNs, Signal.POLL_INTERVAL_NS));
-            }
-            return;
-        }
-
         final ClientConnection connection = attachment.current();
         // The engine does not know about a client that has lost its connection, which is woken when it reattaches.
         final boolean mustPoll = !connection.link.doorbell().listen() && connection.isConnected();

@@ -161,7 +161,7 @@ public final class ClientTable implements SharedTable
         }
 
         final long position =
-            connection.offer(entry, 0, length, BatchFlyweight.TABLE_TOPIC, PublicationDescriptor.RELIABLE);
+            connection.main.offer(entry, 0, length, BatchFlyweight.TABLE_TOPIC, PublicationDescriptor.RELIABLE);
         if (position > 0)
         {
             pendingWrites.add(entry, length, position);

@@ -36,6 +36,7 @@ final class Connector
     final ClientContext context;
     final Requests requests;
     private final boolean followsEngineRestarts;
+    private final int flags;
 
     /** Wakes the threads that wait for any connection of the client. */
     final Signal signal;
@@ -55,8 +56,10 @@ final class Connector
         final ClientContext context,
         final MemberMap members,
         final Host host,
-        final boolean followsEngineRestarts)
+        final boolean followsEngineRestarts,
+        final boolean hasThreeRings)
     {
+        flags = AttachOptions.flags(context) | (hasThreeRings ? ClientFileDescriptor.FLAG_THREE_RINGS : 0);
         this.followsEngineRestarts = followsEngineRestarts;
         this.directory = directory;
         this.context = context;
@@ -83,7 +86,7 @@ final class Connector
                 "The engine in " + directory + " (process ID " + pid + ") is no longer running. Restart it.");
         }
 
-        final ClientConnection connection = create(engine, AttachOptions.flags(context));
+        final ClientConnection connection = create(engine, flags);
         try
         {
             if (!connection.link.command(CommandDescriptor.ATTACH_TYPE_ID, context.engineInvoker()))
@@ -121,8 +124,8 @@ final class Connector
 
         // When reattaching to the same engine, do not request its in-memory history again, because the client would
         // receive duplicates.
-        final int flags = AttachOptions.flags(context) & ~(isSameEngine ? ClientFileDescriptor.FLAG_RETAINED : 0);
-        final ClientConnection connection = create(engine, flags);
+        final ClientConnection connection =
+            create(engine, isSameEngine ? flags & ~ClientFileDescriptor.FLAG_RETAINED : flags);
         if (!connection.link.tryCommand(CommandDescriptor.ATTACH_TYPE_ID))
         {
             connection.close();

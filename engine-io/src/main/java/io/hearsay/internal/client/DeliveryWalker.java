@@ -378,14 +378,11 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
     {
         return switch (code)
         {
-            case DeliveryDescriptor.GAP_CAUSE_LOST -> GapCause.LOST;
-            case DeliveryDescriptor.GAP_CAUSE_JOURNAL_FULL -> GapCause.JOURNAL_FULL;
-            case DeliveryDescriptor.GAP_CAUSE_JOURNAL_REMOVED -> GapCause.JOURNAL_REMOVED;
-            case DeliveryDescriptor.GAP_CAUSE_JOURNAL_CORRUPT -> GapCause.JOURNAL_CORRUPT;
+            case DeliveryDescriptor.GAP_CAUSE_NOT_IN_JOURNAL -> GapCause.NOT_IN_JOURNAL;
             case DeliveryDescriptor.GAP_CAUSE_SLOW_CONSUMER -> GapCause.SLOW_CONSUMER;
             case DeliveryDescriptor.GAP_CAUSE_UNDELIVERABLE -> GapCause.UNDELIVERABLE;
             case DeliveryDescriptor.GAP_CAUSE_INCOMPLETE -> GapCause.INCOMPLETE;
-            default -> GapCause.UNKNOWN;
+            default -> GapCause.LOST;
         };
     }
 }

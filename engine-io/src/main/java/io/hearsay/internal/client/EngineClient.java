@@ -18,8 +18,6 @@ import io.hearsay.engine.ResponseHandler;
 import io.hearsay.engine.SharedTable;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.table.TableLimits;
-import io.hearsay.internal.engine.EngineAgent;
-import io.hearsay.internal.engine.EngineTask;
 import io.hearsay.internal.host.EventSource;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Signal;
@@ -27,7 +25,10 @@ import io.hearsay.internal.host.Wait;
 import io.hearsay.internal.shm.ClientEvents;
 import io.hearsay.internal.shm.JvmFlags;
 import io.hearsay.internal.shm.ReceiptOutcome;
+import io.hearsay.internal.status.Limit;
 import org.agrona.DirectBuffer;
+
+import static io.hearsay.internal.shm.ClientFileDescriptor.MAIN_RING;
 
 /**
  * Implements {@link GossipClient}, and adds the operations that the typed API needs. A node creates its client before
@@ -38,9 +39,6 @@ public final class EngineClient implements GossipClient
 {
     /** Result of {@link #tableGeneration()}: changes cannot be detected without accessing shared memory. */
     public static final long NO_GENERATION = -1;
-
-    /** The rest of the timeout, 2.5 s by default, is enough for a client to read a quarter of the log. */
-    private static final double EVICTION_WARNING_FRACTION = 0.75;
 
     /** Is null until the client has started. Writing this field publishes the three waits. */
     private volatile Attachment attachment;
@@ -65,7 +63,7 @@ public final class EngineClient implements GossipClient
         JvmFlags.require();
         AttachOptions.validate(context);
         final Attachment attachment =
-            new Attachment(directory, context, new MemberMap(context.memberHandler()), host, true);
+            new Attachment(directory, context, new MemberMap(context.memberHandler()), host, true, false);
         final EngineClient client = new EngineClient();
         client.start(attachment, null);
         if (!context.isManualKeepAlive() &&
@@ -143,7 +141,7 @@ public final class EngineClient implements GossipClient
     @Override
     public long offer(final DirectBuffer buffer, final int offset, final int length, final int topic, final int flags)
     {
-        return attachment().offer(buffer, offset, length, topic, flags);
+        return attachment().offer(MAIN_RING, buffer, offset, length, topic, flags);
     }
 
     @Override
@@ -171,7 +169,7 @@ public final class EngineClient implements GossipClient
     @Override
     public int maxMessageLength()
     {
-        return attachment().current().maxMessageLength();
+        return attachment().current().main.maxMessageLength();
     }
 
     @Override
@@ -201,13 +199,13 @@ public final class EngineClient implements GossipClient
     @Override
     public boolean isConfirmed(final long position)
     {
-        return ReceiptOutcome.isConfirmed(outcome(position));
+        return ReceiptOutcome.isConfirmed(outcome(MAIN_RING, position));
     }
 
     @Override
     public int memberCount(final long position)
     {
-        return ReceiptOutcome.memberCount(outcome(position));
+        return ReceiptOutcome.memberCount(outcome(MAIN_RING, position));
     }
 
     @Override
@@ -219,7 +217,7 @@ public final class EngineClient implements GossipClient
                 "The first position " + firstPosition + " must not be above the last position " + lastPosition + ".");
         }
 
-        return ReceiptOutcome.memberCount(attachment().current().outcome(firstPosition, lastPosition));
+        return ReceiptOutcome.memberCount(attachment().current().main.outcome(firstPosition, lastPosition));
     }
 
     @Override
@@ -228,10 +226,28 @@ public final class EngineClient implements GossipClient
         return attachment().current().minMembers();
     }
 
-    /** Returns the {@link ReceiptOutcome} of a message. */
-    public int outcome(final long position)
+    /** Offers a reliable broadcast to one of the publication rings. */
+    public long offer(final int ring, final DirectBuffer payload, final int topic)
     {
-        return attachment().current().outcome(position, position);
+        return attachment().offer(ring, payload, 0, payload.capacity(), topic, RELIABLE);
+    }
+
+    /** Returns the {@link ReceiptOutcome} of the message that ends at a position of a publication ring. */
+    public int outcome(final int ring, final long position)
+    {
+        return attachment().current().publications.get(ring).outcome(position, position);
+    }
+
+    /** Returns the position up to which the engine has read a publication ring. */
+    public long publishedPosition(final int ring)
+    {
+        return attachment().current().publications.get(ring).publishedPosition();
+    }
+
+    /** Returns true if the engine has no space for further point-to-point messages to a node. */
+    public boolean isCongested(final long nodeId)
+    {
+        return attachment().current().pointToPoint.isCongested(nodeId);
     }
 
     private long settledPosition()
@@ -243,13 +259,13 @@ public final class EngineClient implements GossipClient
     @Override
     public long confirmedPosition()
     {
-        return attachment().current().confirmedPosition();
+        return attachment().current().main.confirmedPosition();
     }
 
     @Override
     public long unconfirmedPosition()
     {
-        return attachment().current().unconfirmedPosition();
+        return attachment().current().main.unconfirmedPosition();
     }
 
     @Override
@@ -282,10 +298,10 @@ public final class EngineClient implements GossipClient
     public boolean awaitSpace(final long timeoutNs)
     {
         final long startNs = spaceWait.host().nanoTime();
-        final long position = attachment().current().publishedPosition();
+        final long position = attachment().current().main.publishedPosition();
         for (long token = Wait.FIRST; token != Wait.EXPIRED && !attachment().isTerminated();)
         {
-            if (attachment().current().hasFreedSpaceSince(position))
+            if (attachment().current().main.hasFreedSpaceSince(position))
             {
                 return true;
             }
@@ -338,7 +354,18 @@ public final class EngineClient implements GossipClient
     @Override
     public long declineRequest(final MessageHeader request)
     {
-        return attachment().requests().decline(request);
+        return declineRequest(request, "");
+    }
+
+    public int maxResponseLength()
+    {
+        return maxMessageLength() - Requests.RESPONSE_HEADER_LENGTH;
+    }
+
+    /** Declines a request, and tells the requester why. */
+    public long declineRequest(final MessageHeader request, final String reason)
+    {
+        return attachment().requests().decline(request, reason);
     }
 
     @Override
@@ -511,6 +538,12 @@ public final class EngineClient implements GossipClient
         return attachment().newWait(events).source();
     }
 
+    /** Asks the engine to raise the {@link #signal()} after any of the given {@link ClientEvents}. */
+    public void awaitEvents(final int events)
+    {
+        attachment().current().awaitEvents(events);
+    }
+
     /** Returns a way to wait for space in the publication ring. */
     public Wait spaceWait()
     {
@@ -530,11 +563,6 @@ public final class EngineClient implements GossipClient
         return attachment().polled().isDrained();
     }
 
-    public boolean hasPendingRequests()
-    {
-        return attachment().requests().hasPending();
-    }
-
     public void failPendingRequests()
     {
         final Requests requests = attachment().requests();
@@ -547,17 +575,22 @@ public final class EngineClient implements GossipClient
         attachment().current().readAheadLength(length);
     }
 
+    /** Tells the engine that a member's listener limits a topic, or that none does if the node ID is 0. */
+    public void pacing(final long memberId, final int topic)
+    {
+        attachment().current().pacing(memberId, topic);
+    }
+
+    /** Returns what limits the engine's publishing, or null. */
+    public Limit limit()
+    {
+        return attachment().current().view.limit();
+    }
+
     /** Returns true if a client is attached to the same engine. Accesses the file system. */
     public boolean isAttached(final long clientId)
     {
         return attachment().current().view.isAttached(clientId);
-    }
-
-    /** Returns true if the engine will soon disconnect the client for reading too slowly. Allocates. */
-    public boolean isAboutToBeEvicted()
-    {
-        final ClientConnection connection = attachment().current();
-        return connection.view.stalledFraction(connection.id()) >= EVICTION_WARNING_FRACTION;
     }
 
     /** Returns the reason why the engine has disconnected the client, or null if it has not. */
@@ -573,31 +606,12 @@ public final class EngineClient implements GossipClient
         return attachment().current().view.counter(descriptor);
     }
 
-    /** Makes the thread of an engine in this process run a task that polls this client. */
-    public void pollOn(final EngineAgent engine, final EngineTask task)
-    {
-        attachment().pollingEngine = engine;
-        engine.run(task);
-    }
-
-    /** Returns true if the calling thread is an engine's thread that polls this client. */
-    public boolean isEngineThread()
-    {
-        final EngineAgent engine = attachment().pollingEngine;
-        return engine != null && engine.isCurrentThread();
-    }
-
     /** Wakes the polling thread after another thread has given it work. Has no effect before the start. */
     public void wakePoller()
     {
         if (isStarted())
         {
             signal().signal();
-            final EngineAgent engine = attachment.pollingEngine;
-            if (engine != null && !engine.isCurrentThread())
-            {
-                engine.wakeups().wakeEngine();
-            }
         }
     }
 }

@@ -9,7 +9,6 @@ import java.util.function.BooleanSupplier;
 
 import io.hearsay.Member;
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.table.TableReader;
 import io.hearsay.internal.member.MemberSnapshot;
 import io.hearsay.internal.shm.ClientFileDescriptor;
@@ -17,7 +16,7 @@ import io.hearsay.internal.shm.EngineFile;
 import io.hearsay.internal.shm.FileFailure;
 import io.hearsay.internal.shm.TableFile;
 import io.hearsay.internal.status.EngineStatus;
-import io.hearsay.internal.status.StatusRow;
+import io.hearsay.internal.status.Limit;
 import org.agrona.CloseHelper;
 
 /**
@@ -78,18 +77,16 @@ final class EngineView implements AutoCloseable
         return readStatus((current, id) -> MemberSnapshot.listOf(current.members(id)), nodeId, List.of());
     }
 
+    /** Returns what limits the engine's publishing, or null. */
+    synchronized Limit limit()
+    {
+        return readStatus((current, ignore) -> Limit.of(current), null, null);
+    }
+
     /** Returns true until the engine has released a client, which includes deleting the client's file. */
     boolean isAttached(final long clientId)
     {
         return Files.exists(directory.resolve(ClientFileDescriptor.fileName(clientId)));
-    }
-
-    /** Returns for how long a client has been blocking the message log, as a fraction of the permitted time. */
-    synchronized double stalledFraction(final long clientId)
-    {
-        return readStatus(EngineStatus::rows, CounterScope.CLIENT, List.<StatusRow>of()).stream()
-            .filter(row -> row.key() == clientId).mapToLong(row -> row.get(CounterDescriptor.CLIENT_STALLED)).sum() /
-            (double)engine.info().livenessTimeoutNs();
     }
 
     private <A, T> T readStatus(final BiFunction<EngineStatus, A, T> query, final A argument, final T ifDisconnected)

@@ -16,6 +16,7 @@ import io.hearsay.internal.shm.FileFailure;
 import org.agrona.BitUtil;
 import org.agrona.BufferUtil;
 import org.agrona.DirectBuffer;
+import org.agrona.ErrorHandler;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.ringbuffer.OneToOneRingBuffer;
@@ -51,6 +52,7 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     private final ReassemblyBudget reassemblyBudget = new ReassemblyBudget();
     private final ResumingReader reader;
     private final boolean deliversLocal;
+    private final ErrorHandler errorHandler;
     /**
      * The end position of the journal when the client connected. Messages before this position are delivered with the
      * history flag, which distinguishes them from new messages.
@@ -77,6 +79,7 @@ final class JournalReplay implements JournalHandler, AutoCloseable
             DeliveryWalker.newAssembler(context.gapHandler(), reassemblyBudget::tryReserve, clock), null);
         walker.filterTopics(context.topicFilter());
         deliversLocal = context.deliversLocal();
+        errorHandler = context.errorHandler();
         final JournalReader files = JournalReader.open(journal);
         reader = new ResumingReader(files);
         try
@@ -183,7 +186,7 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     @Override
     public void onGap(final long position, final long count, final long timeMs)
     {
-        writeGap(position, 0, 1, count, DeliveryDescriptor.GAP_CAUSE_JOURNAL_FULL);
+        writeGap(position, 0, 1, count, DeliveryDescriptor.GAP_CAUSE_NOT_IN_JOURNAL);
     }
 
     @Override
@@ -196,8 +199,12 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     public void onSkip(final long position, final long nextPosition, final SkipCause cause)
     {
         // The range precedes the read position if it may have had the earlier fragments of a message.
-        writeGap(Math.max(position, readPosition), 0, position, nextPosition - 1, cause == SkipCause.REMOVED ?
-            DeliveryDescriptor.GAP_CAUSE_JOURNAL_REMOVED : DeliveryDescriptor.GAP_CAUSE_JOURNAL_CORRUPT);
+        writeGap(Math.max(position, readPosition), 0, 1, 0, DeliveryDescriptor.GAP_CAUSE_NOT_IN_JOURNAL);
+        if (cause != SkipCause.REMOVED)
+        {
+            errorHandler.onError(new IllegalStateException("The journal is corrupt from position " + position + " to " +
+                nextPosition + ", so the replay skips that part. Check the disk, and run 'hearsay journal verify'."));
+        }
     }
 
     private void writeGap(final long position, final long origin, final long first, final long last, final int cause)

@@ -41,7 +41,7 @@ final class Requests
     private static final long MAX_TIMEOUT_MS = 0xFFFF_FFFFL;
     static final int REQUEST_HEADER_LENGTH = TIMEOUT_OFFSET + Integer.BYTES;
 
-    private static final int RESPONSE_HEADER_LENGTH = ID_LENGTH + 1;
+    static final int RESPONSE_HEADER_LENGTH = ID_LENGTH + 1;
 
     static final byte STATUS_OK = 0;
     private static final byte STATUS_FAILED = 1;
@@ -104,11 +104,6 @@ final class Requests
         return lastId.get();
     }
 
-    boolean hasPending()
-    {
-        return pending.earliestDeadlineNs() != Long.MAX_VALUE;
-    }
-
     /** Registers a pending request before it is sent, and returns the request ID. */
     long register(final long destinationId, final long timeoutNs, final ResponseHandler responseHandler)
     {
@@ -155,9 +150,11 @@ final class Requests
         return respond(request, STATUS_FAILED, bytes, 0, bytes.capacity());
     }
 
-    long decline(final MessageHeader request)
+    long decline(final MessageHeader request, final String reason)
     {
-        final UnsafeBuffer payload = new UnsafeBuffer(new byte[Integer.BYTES]);
+        final byte[] text = reason.getBytes(StandardCharsets.UTF_8);
+        final UnsafeBuffer payload = new UnsafeBuffer(new byte[Integer.BYTES + text.length]);
+        payload.putBytes(Integer.BYTES, text);
         payload.putInt(0, handlerCount(), BIG_ENDIAN);
         return respond(request, STATUS_DECLINED, payload, 0, payload.capacity());
     }
@@ -211,7 +208,8 @@ final class Requests
                 request.declineCount().incrementAndGet() >= payload.getInt(offset, BIG_ENDIAN) &&
                 pending.remove(request))
             {
-                request.handler().onResponse(ResponseHandler.Outcome.NO_RESPONDER, EMPTY, 0, 0);
+                request.handler().onResponse(
+                    ResponseHandler.Outcome.NO_RESPONDER, payload, offset + Integer.BYTES, length - Integer.BYTES);
             }
         }
         else if (pending.remove(request))
@@ -235,7 +233,7 @@ final class Requests
             }
             else if (!header.isHistory && handlerCount() == 0)
             {
-                decline(header);
+                decline(header, "");
             }
         }
         catch (final Throwable ex)

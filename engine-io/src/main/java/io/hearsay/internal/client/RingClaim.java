@@ -8,14 +8,14 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class RingClaim implements MessageClaim
 {
     private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
-    private ClientConnection connection;
+    private Publication publication;
     private int index;
     private long claimant;
 
-    void wrap(final ClientConnection owner, final MutableDirectBuffer ring, final int claimIndex, final int offset,
+    void wrap(final Publication owner, final MutableDirectBuffer ring, final int claimIndex, final int offset,
         final int length)
     {
-        connection = owner;
+        publication = owner;
         index = claimIndex;
         claimant = Thread.currentThread().getId();
         buffer.wrap(ring, claimIndex + offset, length);
@@ -30,27 +30,27 @@ final class RingClaim implements MessageClaim
     @Override
     public boolean commit()
     {
-        final ClientConnection owner = release();
+        final Publication owner = release();
         return owner.commit(index, claimant);
     }
 
     @Override
     public void abort()
     {
-        final ClientConnection owner = release();
+        final Publication owner = release();
         owner.abort(index, claimant);
     }
 
-    private ClientConnection release()
+    private Publication release()
     {
-        final ClientConnection owner = connection;
+        final Publication owner = publication;
         if (owner == null)
         {
             throw new IllegalStateException(
                 "No claim is open. Commit or abort only once after each successful tryClaim.");
         }
 
-        connection = null;
+        publication = null;
         buffer.wrap(0, 0);
         return owner;
     }

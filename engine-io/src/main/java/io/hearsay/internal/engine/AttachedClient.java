@@ -1,12 +1,17 @@
 package io.hearsay.internal.engine;
 
 import java.lang.invoke.VarHandle;
+import java.util.List;
+import java.util.stream.IntStream;
 
 import io.hearsay.internal.core.spi.ClientPort;
+import io.hearsay.internal.core.spi.PublicationPort;
 import io.hearsay.internal.shm.ClientEvents;
 import io.hearsay.internal.shm.ClientFile;
 import io.hearsay.internal.shm.ClientFileDescriptor;
 import io.hearsay.internal.shm.HeartbeatMonitor;
+import io.hearsay.internal.shm.PublicationMemory;
+import org.agrona.collections.LongArrayList;
 import org.agrona.concurrent.ringbuffer.RingBuffer;
 
 /**
@@ -17,6 +22,7 @@ final class AttachedClient implements ClientPort
 {
     final ClientFile file;
     private final Wakeups wakeups;
+    private final List<PublicationPort> publications;
     private final HeartbeatMonitor heartbeat;
     private long lastDroppedCount;
     private boolean isLeaving;
@@ -30,12 +36,52 @@ final class AttachedClient implements ClientPort
     private long publicationPosition;
     private long tableVersion;
     private long memberCount;
-    private boolean hasNewReceipts;
+    private int pendingEvents;
+
+    private final class Port implements PublicationPort
+    {
+        private final int index;
+        private final PublicationMemory memory;
+
+        Port(final int index)
+        {
+            this.index = index;
+            memory = file.publications().get(index);
+        }
+
+        @Override
+        public RingBuffer publication()
+        {
+            return memory.ring();
+        }
+
+        @Override
+        public void onSettled(final long confirmed, final long unconfirmed, final int memberCount)
+        {
+            memory.receipts().onSettled(confirmed, unconfirmed, memberCount);
+            // Point-to-point messages have no receipts for which a thread could wait.
+            pendingEvents |= avoidsCongestion() ? 0 : ClientEvents.RECEIPT;
+        }
+
+        @Override
+        public boolean avoidsCongestion()
+        {
+            return index == ClientFileDescriptor.POINT_TO_POINT_RING;
+        }
+
+        @Override
+        public void onCongestion(final LongArrayList nodeIds)
+        {
+            memory.congested(nodeIds);
+            pendingEvents |= ClientEvents.SPACE;
+        }
+    }
 
     AttachedClient(final ClientFile file, final Wakeups wakeups, final long livenessTimeoutNs, final long nowNs)
     {
         this.wakeups = wakeups;
         this.file = file;
+        publications = IntStream.range(0, file.publications().size()).<PublicationPort>mapToObj(Port::new).toList();
         heartbeat = new HeartbeatMonitor(livenessTimeoutNs, file.heartbeatMs(), nowNs);
     }
 
@@ -46,9 +92,9 @@ final class AttachedClient implements ClientPort
     }
 
     @Override
-    public RingBuffer publication()
+    public List<PublicationPort> publications()
     {
-        return file.publication();
+        return publications;
     }
 
     @Override
@@ -70,9 +116,9 @@ final class AttachedClient implements ClientPort
     }
 
     @Override
-    public boolean isObserver()
+    public boolean skipsWhenSlow()
     {
-        return file.has(ClientFileDescriptor.FLAG_OBSERVES);
+        return file.has(ClientFileDescriptor.FLAG_SKIPS);
     }
 
     @Override
@@ -82,34 +128,31 @@ final class AttachedClient implements ClientPort
     }
 
     @Override
-    public void onSettled(final long confirmed, final long unconfirmed, final int memberCount)
-    {
-        file.receipts().onSettled(confirmed, unconfirmed, memberCount);
-        hasNewReceipts = true;
-    }
-
-    @Override
     public void flush()
     {
         announceJournal();
 
-        // Both positions only grow, so their sum changes whenever either does.
+        // Positions only grow, so a sum changes whenever any of them does.
         final long delivered = file.delivery().producerPosition() + journalPosition;
-        final long published = file.publication().consumerPosition();
+        long published = 0;
+        for (int i = 0; i < publications.size(); i++)
+        {
+            published += publications.get(i).publication().consumerPosition();
+        }
         final long version = wakeups.tableVersion();
         final long members = wakeups.memberCount();
         final int events = (delivered == deliveryPosition ? 0 : ClientEvents.DELIVERY) |
             (published == publicationPosition ? 0 : ClientEvents.SPACE) |
             (version == tableVersion ? 0 : ClientEvents.TABLE) |
             (members == memberCount ? 0 : ClientEvents.MEMBERS) |
-            (hasNewReceipts ? ClientEvents.RECEIPT : 0);
+            pendingEvents;
         if (events != 0)
         {
             deliveryPosition = delivered;
             publicationPosition = published;
             tableVersion = version;
             memberCount = members;
-            hasNewReceipts = false;
+            pendingEvents = 0;
             wake(events);
         }
     }
@@ -144,6 +187,18 @@ final class AttachedClient implements ClientPort
     public int readAheadLength()
     {
         return file.readAheadLength();
+    }
+
+    @Override
+    public long pacingMemberId()
+    {
+        return file.pacingMemberId();
+    }
+
+    @Override
+    public int pacedTopic()
+    {
+        return file.pacedTopic();
     }
 
     @Override

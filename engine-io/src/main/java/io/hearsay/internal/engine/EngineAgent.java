@@ -49,7 +49,6 @@ public final class EngineAgent implements Agent
     /** The time by which an idle engine may delay its heartbeat, so that the heartbeat rarely needs a wake-up. */
     private final long heartbeatSlackNs;
     private final CommandRing commands;
-    private final TaskSlot task = new TaskSlot();
     private final DutyCycle dutyCycle;
     private final MessageHandler onCommand;
     private final String roleName;
@@ -61,7 +60,6 @@ public final class EngineAgent implements Agent
      * have left the protocol state half updated, and resuming from that state could deliver a message twice.
      */
     private boolean isBroken;
-    private Error errorWithinTask;
     private volatile boolean isCloseRequested;
     private volatile Thread thread;
     private volatile long nodeId;
@@ -134,12 +132,7 @@ public final class EngineAgent implements Agent
 
         try
         {
-            final int work = onCycle() + task.doWork();
-            if (errorWithinTask != null)
-            {
-                throw errorWithinTask; // A callback may have caught the error.
-            }
-            return work;
+            return onCycle();
         }
         catch (final Error ex)
         {
@@ -220,35 +213,9 @@ public final class EngineAgent implements Agent
         final long pollNs = isCloseRequested ? Signal.POLL_INTERVAL_NS : Long.MAX_VALUE;
         final long idleNs = Math.max(0, Math.min(
             Math.min(protocol.prepareSleep().getAsLong(), heartbeatDeadlineNs + heartbeatSlackNs - nowNs),
-            Math.min(Math.min(pollNs, task.idleNs()), Math.min(clients.idleNs(), commands.idleNs()))));
+            Math.min(pollNs, Math.min(clients.idleNs(), commands.idleNs()))));
         dutyCycle.onSleep(nowNs, idleNs);
         return isCloseRequested && !clients.isLeaving() ? 0 : idleNs;
-    }
-
-    /** Makes the engine's thread run a task. Any thread may call this method, but only once. */
-    public void run(final EngineTask newTask)
-    {
-        task.set(newTask);
-        wakeups.wakeEngine();
-    }
-
-    /** Reenters the {@link EngineTask}, which is waiting for the engine, and then runs one duty cycle. */
-    public int runWithinTask()
-    {
-        try
-        {
-            return errorWithinTask != null ? 0 : task.doWork() + onCycle();
-        }
-        catch (final Exception ex)
-        {
-            errors.onError(ex);
-            return 0;
-        }
-        catch (final Error ex)
-        {
-            errorWithinTask = ex;
-            throw ex;
-        }
     }
 
     public Wakeups wakeups()
@@ -338,7 +305,6 @@ public final class EngineAgent implements Agent
         finally
         {
             released.countDown();
-            task.close();
             wakeups.stateSignal().signal();
         }
     }

@@ -304,6 +304,7 @@ public final class Journal implements MessageJournal, AutoCloseable
     }
 
     /** Returns true if the next segment cannot be created because of a full disk or another I/O error. Thread-safe. */
+    @Override
     public boolean isDiskFull()
     {
         return maintenance.isDiskFull();

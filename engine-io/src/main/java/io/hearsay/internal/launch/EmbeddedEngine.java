@@ -196,12 +196,6 @@ public final class EmbeddedEngine implements GossipEngine
         agent.requestClose();
     }
 
-    /** Returns the agent, whichever thread runs it. */
-    public EngineAgent engineAgent()
-    {
-        return agent;
-    }
-
     public CounterReader counterReader()
     {
         return counters;

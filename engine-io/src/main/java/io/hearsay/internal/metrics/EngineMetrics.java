@@ -13,6 +13,7 @@ import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.counters.LatencyDescriptor;
 import io.hearsay.internal.status.EngineState;
 import io.hearsay.internal.status.EngineStatus;
+import io.hearsay.internal.status.Limit;
 import io.hearsay.internal.status.StatusRow;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
@@ -39,6 +40,8 @@ final class EngineMetrics
     private static final MetricMetadata START = new MetricMetadata(
         PREFIX + "start_timestamp_seconds", "Unix time at which the engine started.", Unit.SECONDS);
 
+    private static final MetricMetadata LIMITED = new MetricMetadata(
+        PREFIX + "publish_limited", "1 for the member, topic and cause that have limited publishing for seconds.");
     private static final List<CounterFamily> COUNTERS =
         Arrays.stream(CounterDescriptor.values()).map(CounterFamily::new).toList();
     private static final List<LatencyFamily> LATENCIES =
@@ -64,6 +67,10 @@ final class EngineMetrics
             .metricSnapshot(gauge(START, status.info().startMs() / MS_PER_S))
             .metricSnapshot(new InfoSnapshot(INFO, List.of(new InfoDataPointSnapshot(
                 Labels.of("address", status.address(), "node", HEX.toHexDigits(status.info().nodeId()))))));
+        final Limit limit = Limit.of(status);
+        snapshots.metricSnapshot(new GaugeSnapshot(LIMITED, limit == null ? List.of() : List.of(
+            new GaugeDataPointSnapshot(1, Labels.of(
+                "cause", limit.cause().label(), "member", limit.member(), "topic", limit.topic()), null))));
         for (final CounterScope scope : CounterScope.values())
         {
             addCounters(snapshots, status, scope);

@@ -27,6 +27,7 @@ import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.launch.EmbeddedEngine;
 import io.hearsay.internal.launch.EngineLauncher;
+import io.hearsay.internal.shm.ClientEvents;
 import io.hearsay.internal.status.Amounts;
 import org.agrona.CloseHelper;
 
@@ -38,6 +39,10 @@ import org.agrona.CloseHelper;
 final class Conductor
 {
     private static final int POLL_LIMIT = 256;
+    private static final int CALLBACK_PARALLELISM = 4;
+
+    /** The budget of the mailboxes as a multiple of <code>hearsay.deliveryRingLength</code>. */
+    private static final int BUDGET_FACTOR = 8;
     private static final long TIMER_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /** The interval of the timers while no callback or problem needs watching. */
@@ -69,16 +74,15 @@ final class Conductor
     private final NodeOptions options;
     private final MemberMap memberMap = new MemberMap(this::onMember);
     private final Host host;
-    private final Workers workers;
+    private final CallbackPool callbacks;
 
-    /** Is null unless callbacks run on the engine's thread. */
-    private final EngineThreadTask engineTask;
-    private final ErrorQueue errors;
-    private final Dispatcher dispatcher;
-    private final ExecutorMailboxes executors;
-    private final FutureCompleter completer;
+    /** Completes futures on one thread while no stage blocks, so that they usually complete in order. */
+    private final CallbackPool completions;
+    private final Reporter errors;
+    private final Mailboxes mailboxes;
+    private final TopicRates rates;
+    private final Diagnosis diagnosis;
     private final EndpointDirectory directory;
-    private final CallbackQueueLimit queueLimit;
     private final long closeTimeoutNs;
     private volatile Thread thread;
 
@@ -114,32 +118,30 @@ final class Conductor
     {
         this.options = options;
         host = options.host();
-        final long queueCapacity = options.settings().get(EngineOption.DELIVERY_RING_LENGTH);
         closeTimeoutNs = options.settings().get(EngineOption.CLOSE_TIMEOUT) + ENGINE_GRACE_NS;
         final long nowNs = host.nanoTime();
-        final long backlogCapacity = CallbackQueueLimit.BACKLOG_FACTOR * queueCapacity;
+        final long budget = BUDGET_FACTOR * options.settings().get(EngineOption.DELIVERY_RING_LENGTH);
+
         timerDeadlineNs = nowNs;
-        workers = new Workers(host);
-        engineTask = options.usesEngineThread() ?
-            new EngineThreadTask(client, workers, this::pollUnlessClosing, this::idleNs) : null;
-        final WorkerHost callbackHost = engineTask == null ? workers : engineTask;
-        errors = new ErrorQueue(options.errorHandler(), host, workers);
-        dispatcher = new Dispatcher("hearsay-callbacks", callbackHost, backlogCapacity, errors::onCallbackError);
-        executors = new ExecutorMailboxes(dispatcher, backlogCapacity, TIMER_INTERVAL_NS);
-        completer = new FutureCompleter(callbackHost, nowNs);
-        registrations = new Registrations(host, dispatcher, executors, completer, client::wakePoller);
+        callbacks = new CallbackPool("hearsay-callbacks", CALLBACK_PARALLELISM, host, client::wakePoller);
+        completions = new CallbackPool("hearsay-futures", 1, host, client::wakePoller);
+        errors = new Reporter(options.errorHandler(), host, callbacks);
+        mailboxes = new Mailboxes(callbacks, budget, errors::onCallbackError);
+        registrations = new Registrations(host, mailboxes, completions, client::wakePoller);
         members = new MemberListeners(registrations, memberMap);
-        gaps = new GapListeners(registrations, errors, nowNs);
+        gaps = new GapListeners(registrations, this::onGap, errors, nowNs);
         states = new StateListeners(registrations);
-        subscriptions = new Subscriptions(registrations, gaps);
-        final FutureLimit futureLimit = new FutureLimit(client, completer, workers);
-        operations = new Operations(options, client, client::outcome, completer, futureLimit, errors);
-        queueLimit = new CallbackQueueLimit(
-            queueCapacity, () -> dispatcher.queuedLength() + executors.queuedLength(), operations::hasPending);
-        directory = new EndpointDirectory(host, client, operations, completer);
-        responders = new Responders(host, client, operations, registrations, directory, errors::onCallbackError);
-        requester = new Requester(host, client, operations, completer, futureLimit, directory, members);
-        monitor = new HealthMonitor(client, () -> engine, dispatcher, executors, completer, errors, nowNs);
+        rates = new TopicRates(host, client);
+        subscriptions =
+            new Subscriptions(registrations, new TopicSubscription.Context(mailboxes, rates, gaps, errors));
+        diagnosis = new Diagnosis(client, memberMap, rates);
+        operations = new Operations(
+            options, client, completions, new FutureLimit(completions, this::isCallbackThread), rates, diagnosis,
+            errors);
+        directory = new EndpointDirectory(host, client, operations, completions);
+        responders = new Responders(host, client, operations, registrations, directory, mailboxes);
+        requester = new Requester(host, client, operations, completions, directory, members);
+        monitor = new HealthMonitor(client, () -> engine, mailboxes, completions, errors, nowNs);
     }
 
     /** Connects to the engine, starts the work loop, and waits until the local node appears in its member list. */
@@ -154,17 +156,12 @@ final class Conductor
         try
         {
             connect();
-            final ConductorLoop loop = new ConductorLoop(
-                client, this::doWork, this::idleNs, () -> subscriptions.hasWatchers() || !isSynced);
+            final ConductorLoop loop = new ConductorLoop(client, this::doWork, this::idleNs, this::optionalEvents);
             if (!host.tryRun(loop::cycle, loop::sleepNs, this::abort))
             {
                 thread = new Thread(() -> run(loop), "hearsay-conductor");
                 thread.setDaemon(true);
                 thread.start();
-                if (engineTask != null)
-                {
-                    client.pollOn(engine.engineAgent(), engineTask);
-                }
             }
         }
         catch (final RuntimeException | Error ex)
@@ -197,7 +194,8 @@ final class Conductor
     {
         if (options.engine() == null)
         {
-            client.start(new Attachment(options.attachedDirectory(), clientOptions(), memberMap, host, true), null);
+            client.start(
+                new Attachment(options.attachedDirectory(), clientOptions(), memberMap, host, true, true), null);
             return;
         }
 
@@ -208,7 +206,7 @@ final class Conductor
             engine = new EngineLauncher(options.engine(), errors, resources ->
             {
                 attachment[0] = new Attachment(
-                    resources.directory().path(), clientOptions().connectTimeoutNs(0), memberMap, host, false);
+                    resources.directory().path(), clientOptions().connectTimeoutNs(0), memberMap, host, false, true);
                 generation[0] = resources.table().generation();
             }).launch();
         }
@@ -229,11 +227,6 @@ final class Conductor
 
     private void run(final ConductorLoop loop)
     {
-        if (engineTask != null && engineTask.awaitRemoval())
-        {
-            errors.onError(new IllegalStateException("A callback has blocked the engine's thread for a second, so " +
-                "callbacks now run on dedicated threads. Give the listener an executor, and restart the node."));
-        }
         while (!isTerminated)
         {
             try
@@ -294,16 +287,16 @@ final class Conductor
             abandon();
             return;
         }
-        if (client.isStarted() && client.isEngineThread())
-        {
-            return; // The shutdown needs this thread.
-        }
-
         // A callback thread that calls close() cannot wait for all threads to end, because it would wait for itself. It
         // waits only until the node's pending futures are complete.
-        final BooleanSupplier isDone = workers.isCurrentThread() ?
+        final BooleanSupplier isDone = isCallbackThread() ?
             () -> areFuturesDone : () -> isTerminated && (thread == null || !thread.isAlive());
         await(isDone, 2 * closeTimeoutNs);
+    }
+
+    private boolean isCallbackThread()
+    {
+        return callbacks.isCurrentThread() || completions.isCurrentThread();
     }
 
     private boolean isShutdownIntended()
@@ -321,6 +314,11 @@ final class Conductor
             .requestHandler(responders);
     }
 
+    private void onGap(final MessageGap gap)
+    {
+        subscriptions.onGap(gap);
+    }
+
     private void onMember(final Member.Event event, final Member member)
     {
         members.onMember(event, member);
@@ -334,10 +332,6 @@ final class Conductor
     /** Releases a node whose work loop has never run. */
     private void abandon()
     {
-        if (engineTask != null)
-        {
-            engineTask.handOver();
-        }
         operations.stopAccepting();
         CloseHelper.closeAll(client, engine);
         stopWorkers();
@@ -347,11 +341,18 @@ final class Conductor
         registrations.close(CompletableFuture::completeExceptionally);
     }
 
+    /** Returns the {@link ClientEvents} that the loop must wait for besides deliveries and receipts. */
+    private int optionalEvents()
+    {
+        return (subscriptions.hasWatchers() || !isSynced ? ClientEvents.TABLE : 0) |
+            (operations.hasBacklog() ? ClientEvents.SPACE : 0);
+    }
+
     private long idleNs()
     {
-        final boolean isBlocked = isQueueFull || responders.hasUnsentFailures() || directory.isChanged();
+        final boolean isBlocked = isQueueFull || directory.isChanged();
         final long retryNs = isBlocked ? Signal.POLL_INTERVAL_NS :
-            completer.hasQueued() ? FutureCompleter.CHECK_INTERVAL_NS : Long.MAX_VALUE;
+            callbacks.waitingCount() + completions.waitingCount() > 0 ? CallbackPool.CHECK_INTERVAL_NS : Long.MAX_VALUE;
         final long slackNs = isQuiet && signalCount == client.signal().prepare() ?
             QUIET_TIMER_INTERVAL_NS - TIMER_INTERVAL_NS : 0;
         final long nowNs = host.nanoTime();
@@ -407,17 +408,16 @@ final class Conductor
         int work = 0;
         try
         {
-            // If the callback queue is full, poll the client with a message limit of 0. The poll is still needed,
-            // because it also detects requests that have timed out.
-            final int limit = fatalError == null && queueLimit.beforePoll() ? POLL_LIMIT : 0;
+            mailboxes.advanceClock(nowNs);
+            errors.mailboxes.advanceClock(nowNs);
+            // Calls beyond the budget close the receive window. Reading continues for a while, because a listener that
+            // publishes needs space in the log. A poll without messages still detects requests that have timed out.
+            final int limit = fatalError == null && mailboxes.excess() < mailboxes.budget() / 2 ? POLL_LIMIT : 0;
             work += client.poll(subscriptions, limit);
             isCaughtUp = work < limit;
             isQueueFull = limit == 0;
-            queueLimit.afterPoll();
-            // A response needs an open receive window.
-            client.readAheadLength(client.hasPendingRequests() ? 0 : queueLimit.excessLength());
-            work += responders.sendFailures();
-            work += subscriptions.pollTables(limit);
+            client.readAheadLength((int)Math.max(0, Math.min(Integer.MAX_VALUE, mailboxes.excess())));
+            work += subscriptions.pollTables();
         }
         catch (final Throwable ex)
         {
@@ -426,9 +426,10 @@ final class Conductor
 
         try
         {
-            work += operations.pollReceipts(nowNs);
-            completer.doWork(nowNs);
-            dispatcher.flush();
+            work += operations.doWork(nowNs);
+            work += responders.doWork();
+            callbacks.doWork(nowNs);
+            completions.doWork(nowNs);
         }
         catch (final Throwable ex)
         {
@@ -452,18 +453,17 @@ final class Conductor
     {
         client.maintain();
         directory.doWork(nowNs, isCaughtUp);
+        rates.doWork(nowNs);
         if (nowNs - timerDeadlineNs >= 0)
         {
             timerDeadlineNs = nowNs + TIMER_INTERVAL_NS;
             signalCount = client.signal().prepare();
-            dispatcher.checkProgress(nowNs);
-            executors.checkProgress();
-            if (queueLimit.isMostlyUsedBy(executors.queuedLength()) && client.isAboutToBeEvicted())
-            {
-                executors.isolateSlowest(); // An eviction would cost every listener its messages.
-            }
-            errors.checkProgress(nowNs);
-            subscriptions.onTimer();
+            mailboxes.onTimer();
+            errors.onTimer();
+            callbacks.shrink(nowNs);
+            completions.shrink(nowNs);
+            subscriptions.onTimer(mailboxes.excess() >= mailboxes.budget() / 4);
+            diagnosis.onTimer(nowNs);
             operations.onTimer(nowNs);
             members.submitDeferred();
             gaps.onTimer(nowNs);
@@ -475,10 +475,10 @@ final class Conductor
             states.update(this::state);
             lastFailure = hasFailedSinceTimer ? lastFailure : null;
             hasFailedSinceTimer = false;
-            dispatcher.flush();
+            callbacks.doWork(nowNs);
             isSynced = client.isConnected() && directory.isSynced();
-            isQuiet = isSynced && !monitor.hasDeliveryProblems() && dispatcher.isIdle() && executors.isIdle() &&
-                errors.isIdle();
+            isQuiet = isSynced && !monitor.hasDeliveryProblems() && mailboxes.isIdle() && errors.mailboxes.isIdle() &&
+                !subscriptions.hasBacklog() && !responders.hasDeferredRequests();
         }
     }
 
@@ -521,15 +521,18 @@ final class Conductor
         }
         states.update(this::state);
 
+        operations.flush();
         hasJournal |= engine != null && engine.counterReader().get(CounterDescriptor.JOURNAL_APPENDED) > 0;
         if (engine == null)
         {
             CloseHelper.close(errors, directory::removeAll);
             poll();
-            pollUntil(() -> !operations.hasPendingReceipts(), closeTimeoutNs - ENGINE_GRACE_NS);
+            pollUntil(
+                () -> !operations.hasBacklog() && !operations.hasPendingReceipts(), closeTimeoutNs - ENGINE_GRACE_NS);
         }
         else
         {
+            pollUntil(() -> !operations.hasBacklog() || !client.isConnected(), closeTimeoutNs - ENGINE_GRACE_NS);
             engine.requestClose();
             pollUntil(engine::isClosed, closeTimeoutNs);
             pollUntil(client::isDrained, CALLBACK_GRACE_NS);
@@ -537,11 +540,11 @@ final class Conductor
         final boolean isDrained = client.isDrained();
         directory.close();
         CloseHelper.close(errors, operations::close);
-        registrations.close(completer::fail);
-        pollUntil(completer::areAllDone, closeTimeoutNs);
+        registrations.close((future, failure) -> completions.submit(() -> future.completeExceptionally(failure)));
+        pollUntil(completions::isIdleOrBlocked, closeTimeoutNs);
         areFuturesDone = true;
-        pollUntil(() -> dispatcher.isIdle() && executors.isIdle() && completer.isIdle(), CALLBACK_GRACE_NS);
-        if (hasJournal && !(isDrained && dispatcher.isEmpty() && executors.isEmpty()))
+        pollUntil(() -> mailboxes.isIdle() && completions.isIdle(), CALLBACK_GRACE_NS);
+        if (hasJournal && !(isDrained && mailboxes.isEmpty()))
         {
             errors.onError(new IllegalStateException("The node closed before its listeners had received all " +
                 "messages. The journal does not deliver them again after a restart, so replay it to read them."));
@@ -562,12 +565,18 @@ final class Conductor
         states.clear();
         timerTasks.clear();
         gaps.close();
-        dispatcher.close();
-        executors.close();
-        completer.close();
-        await(errors::isIdle, CALLBACK_GRACE_NS);
-        errors.close();
-        await(workers::interruptAll, CALLBACK_GRACE_NS);
+        mailboxes.close();
+        completions.close();
+        await(() ->
+        {
+            errors.mailboxes.advanceClock(host.nanoTime());
+            callbacks.doWork(host.nanoTime());
+            completions.doWork(host.nanoTime());
+            return errors.mailboxes.isIdle() && callbacks.waitingCount() + completions.waitingCount() == 0;
+        }, CALLBACK_GRACE_NS);
+        errors.mailboxes.close();
+        callbacks.close();
+        await(() -> callbacks.interruptAll() & completions.interruptAll(), CALLBACK_GRACE_NS);
     }
 
     /** Closes the node's client abruptly, as if the process had died. No application callbacks run. */
@@ -575,9 +584,8 @@ final class Conductor
     {
         isTerminated = true;
         operations.stopAccepting();
-        dispatcher.close();
-        executors.close();
-        errors.close();
+        mailboxes.close();
+        errors.mailboxes.close();
         client.close();
     }
 

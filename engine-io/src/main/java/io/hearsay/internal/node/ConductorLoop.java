@@ -1,6 +1,5 @@
 package io.hearsay.internal.node;
 
-import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
@@ -20,10 +19,10 @@ final class ConductorLoop
 
     private final IntSupplier work;
     private final LongSupplier idleNs;
-    private final BooleanSupplier needsTableEvents;
+    private final IntSupplier optionalEvents;
     private final Signal signal;
+    private final EngineClient client;
     private final EventSource events;
-    private final EventSource eventsWithTables;
     private long token;
     private boolean isIdle;
     private boolean maySleep;
@@ -38,14 +37,14 @@ final class ConductorLoop
         final EngineClient client,
         final IntSupplier work,
         final LongSupplier idleNs,
-        final BooleanSupplier needsTableEvents)
+        final IntSupplier optionalEvents)
     {
         this.work = work;
         this.idleNs = idleNs;
-        this.needsTableEvents = needsTableEvents;
+        this.optionalEvents = optionalEvents;
+        this.client = client;
         signal = client.signal();
         events = client.events(EVENTS);
-        eventsWithTables = client.events(EVENTS | ClientEvents.TABLE);
     }
 
     /** Runs cycles on the calling thread until the conductor has terminated. */
@@ -68,7 +67,7 @@ final class ConductorLoop
         if (isPrepared)
         {
             token = signal.prepare();
-            (needsTableEvents.getAsBoolean() ? eventsWithTables : events).prepare();
+            client.awaitEvents(EVENTS | optionalEvents.getAsInt());
         }
         final int count = work.getAsInt();
         isIdle = count == 0;

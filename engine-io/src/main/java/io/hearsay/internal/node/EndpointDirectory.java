@@ -10,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -47,7 +48,7 @@ final class EndpointDirectory
     private final Host host;
     private final EngineClient client;
     private final Operations operations;
-    private final FutureCompleter completer;
+    private final CallbackPool completions;
     private final TableReads<Long> reads;
     private final Map<String, Advertisement> served = new LinkedHashMap<>();
     private final Set<String> obsoleteKeys = new LinkedHashSet<>();
@@ -65,7 +66,7 @@ final class EndpointDirectory
         private boolean isStandby;
     }
 
-    private record Waiter(long deadlineNs, NodeFuture<Void> future)
+    private record Waiter(long deadlineNs, CompletableFuture<Void> future)
     {
     }
 
@@ -73,12 +74,12 @@ final class EndpointDirectory
         final Host host,
         final EngineClient client,
         final Operations operations,
-        final FutureCompleter completer)
+        final CallbackPool completions)
     {
         this.host = host;
         this.client = client;
         this.operations = operations;
-        this.completer = completer;
+        this.completions = completions;
         reads = new TableReads<>(TABLE_NAME, new Encoding<>(CLIENT_ID, () -> "an advertisement"), client);
         checkDeadlineNs = host.nanoTime();
     }
@@ -143,9 +144,9 @@ final class EndpointDirectory
     }
 
     /** Returns a future that completes once the initial sync has finished, at the deadline, or when the node closes. */
-    synchronized NodeFuture<Void> whenSynced(final long deadlineNs)
+    synchronized CompletableFuture<Void> whenSynced(final long deadlineNs)
     {
-        final NodeFuture<Void> future = new NodeFuture<>(host);
+        final CompletableFuture<Void> future = host.newFuture();
         if (isClosed)
         {
             future.complete(null);
@@ -195,7 +196,7 @@ final class EndpointDirectory
 
     private void releaseIf(final Predicate<Waiter> condition)
     {
-        waiters.stream().filter(condition).forEach(waiter -> completer.submit(waiter.future, null, null));
+        waiters.stream().filter(condition).forEach(waiter -> completions.submit(() -> waiter.future.complete(null)));
         waiters.removeIf(condition);
     }
 
@@ -246,7 +247,7 @@ final class EndpointDirectory
         if (onSettled != null && result > 0)
         {
             advertisement.onSettled = null;
-            operations.track(result).whenDone(onSettled);
+            operations.track(result).whenComplete((receipt, failure) -> onSettled.accept(failure));
         }
         else if (onSettled != null && result == GossipClient.TABLE_FULL)
         {

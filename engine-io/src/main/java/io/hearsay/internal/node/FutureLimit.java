@@ -1,55 +1,82 @@
 package io.hearsay.internal.node;
 
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-
-import io.hearsay.internal.client.EngineClient;
+import java.util.function.BooleanSupplier;
 
 /**
  * Limits the heap that a node's incomplete futures occupy. The engine's buffers cannot limit it, because a receipt or a
- * request stays pending after its message has left them. Concurrent callers can exceed the limit by one future each.
- * Thread-safe.
+ * request stays pending after its message has left them. One flow cannot use up the limit. Concurrent callers can
+ * exceed it by one future each. Thread-safe.
  */
 final class FutureLimit
 {
-    /** The receipts for this many messages occupy about 30 MB. */
-    private static final int MAX_INCOMPLETE = 256 * 1024;
-
     /** A pending request occupies as much heap as this many receipts. */
     static final int REQUEST_WEIGHT = 4;
 
-    private final EngineClient client;
-    private final FutureCompleter completer;
-    private final Workers workers;
-    private final AtomicInteger pendingWeight = new AtomicInteger();
+    /** The receipts for this many messages occupy about 40 MB. */
+    private static final int MAX_WEIGHT = 320 * 1024;
 
-    FutureLimit(final EngineClient client, final FutureCompleter completer, final Workers workers)
+    /** Futures are attributed to their flows only above this total, which keeps the usual case cheap. */
+    private static final int SHARED_WEIGHT = 128 * 1024;
+
+    private final CallbackPool completions;
+    private final BooleanSupplier isCallbackThread;
+    private final AtomicInteger totalWeight = new AtomicInteger();
+    private final Map<Object, Integer> weightByFlow = new ConcurrentHashMap<>();
+
+    /** The permission to have a future. The flow is null if the future is not attributed to it. */
+    record Permit(Object flow, int weight)
     {
-        this.client = client;
-        this.completer = completer;
-        this.workers = workers;
     }
 
-    /** Records a future whose outcome is not yet known. A receipt has the weight 1. */
-    void onPending(final int weight)
+    FutureLimit(final CallbackPool completions, final BooleanSupplier isCallbackThread)
     {
-        pendingWeight.addAndGet(weight);
-    }
-
-    /** Records that pending futures with the given total weight have been passed to the completer. */
-    void onSettled(final int weight)
-    {
-        pendingWeight.addAndGet(-weight);
+        this.completions = completions;
+        this.isCallbackThread = isCallbackThread;
     }
 
     /**
-     * Returns true if the calling thread must wait before it starts an operation that has a future. Callback threads
-     * have twice the limit, because they complete the futures for which other callers wait. An engine's thread that
-     * runs callbacks never waits, because it also detects the outcomes.
+     * Returns a permit, or null if the caller must wait. A flow may use twice as much as remains unused. Callback
+     * threads may also leave more futures waiting for their stages, because those stages may be waiting for them.
      */
-    boolean isReached()
+    Permit tryAcquire(final Object flow, final int weight)
     {
-        final int count = pendingWeight.get() + completer.queuedCount();
-        return count >= MAX_INCOMPLETE && (count >= 2 * MAX_INCOMPLETE || !workers.isCurrentThread()) &&
-            !client.isEngineThread();
+        final int unused = MAX_WEIGHT - totalWeight.get();
+        final int uncompleted = completions.waitingCount();
+        if (unused + (uncompleted >= unused && isCallbackThread.getAsBoolean() ? MAX_WEIGHT : 0) <= uncompleted)
+        {
+            return null;
+        }
+        if (unused > MAX_WEIGHT - SHARED_WEIGHT)
+        {
+            return acquire(weight);
+        }
+        if (weightByFlow.getOrDefault(flow, 0) >= 2 * unused)
+        {
+            return null;
+        }
+
+        weightByFlow.merge(flow, weight, Integer::sum);
+        totalWeight.addAndGet(weight);
+        return new Permit(flow, weight);
+    }
+
+    /** Returns a permit regardless of the limit. */
+    Permit acquire(final int weight)
+    {
+        totalWeight.addAndGet(weight);
+        return new Permit(null, weight);
+    }
+
+    void release(final Permit permit)
+    {
+        totalWeight.addAndGet(-permit.weight);
+        if (permit.flow != null)
+        {
+            weightByFlow.compute(
+                permit.flow, (flow, weight) -> weight == permit.weight ? null : weight - permit.weight);
+        }
     }
 }

@@ -5,12 +5,14 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 import io.hearsay.Gap;
 import io.hearsay.GapCause;
+import io.hearsay.GapException;
 import io.hearsay.Member;
 import io.hearsay.MemberUnreachableException;
 import io.hearsay.Subscription;
@@ -30,6 +32,7 @@ final class GapListeners implements GapHandler
     private static final int MAX_DESTINATIONS = 4_096;
 
     private final Registrations registrations;
+    private final Consumer<MessageGap> subscriptions;
     private final ErrorHandler errors;
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private final Map<GapCause, MessageGap> unreported = new EnumMap<>(GapCause.class);
@@ -64,7 +67,7 @@ final class GapListeners implements GapHandler
         void flush()
         {
             final Gap gap = pending;
-            if (gap != null && !registration.mailbox().isBacklogFull())
+            if (gap != null && !registration.mailbox().isFull())
             {
                 pending = null;
                 registration.submit(0, () -> handler.accept(gap));
@@ -72,8 +75,13 @@ final class GapListeners implements GapHandler
         }
     }
 
-    GapListeners(final Registrations registrations, final ErrorHandler errors, final long nowNs)
+    GapListeners(
+        final Registrations registrations,
+        final Consumer<MessageGap> subscriptions,
+        final ErrorHandler errors,
+        final long nowNs)
     {
+        this.subscriptions = subscriptions;
         this.registrations = registrations;
         this.errors = errors;
         reportDeadlineNs = nowNs;
@@ -108,14 +116,25 @@ final class GapListeners implements GapHandler
         }
         else
         {
-            onGap(new MessageGap(origin, origin == 0 ? 0 : Math.max(0, last - first + 1), cause));
+            final MessageGap gap =
+                new MessageGap(origin, Math.max(0, last - first + 1), cause, Set.of());
+            subscriptions.accept(gap);
+            onGap(gap, true);
         }
     }
 
-    void onGap(final MessageGap gap)
+    /**
+     * Passes a gap to the node's gap listeners.
+     *
+     * @param isError false if the application has chosen to skip messages.
+     */
+    void onGap(final MessageGap gap, final boolean isError)
     {
         count++;
-        unreported.merge(gap.cause(), gap, MessageGap::merge);
+        if (isError)
+        {
+            unreported.merge(gap.cause(), gap, MessageGap::merge);
+        }
         for (final Listener listener : listeners)
         {
             listener.pending = listener.pending == null ? gap : listener.pending.merge(gap);
@@ -146,9 +165,7 @@ final class GapListeners implements GapHandler
 
     private void report()
     {
-        unreported.values().forEach(gap -> errors.onError(new IllegalStateException(
-            "Delivery gap: this node missed " + gap +
-            ". Use Hearsay.onGap to reload state that depends on the missed messages.")));
+        unreported.values().forEach(gap -> errors.onError(new GapException(gap)));
         unreported.clear();
     }
 }

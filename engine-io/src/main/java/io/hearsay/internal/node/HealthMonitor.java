@@ -29,9 +29,8 @@ final class HealthMonitor
 
     /** Supplies the engine that the node owns, or null if the node is attached to another engine. */
     private final Supplier<EmbeddedEngine> ownedEngine;
-    private final Dispatcher dispatcher;
-    private final ExecutorMailboxes executors;
-    private final FutureCompleter completer;
+    private final Mailboxes mailboxes;
+    private final CallbackPool completions;
     private final ErrorHandler errors;
     private final HeartbeatMonitor engineProgress;
     private List<String> reported = List.of();
@@ -42,17 +41,15 @@ final class HealthMonitor
     HealthMonitor(
         final EngineClient client,
         final Supplier<EmbeddedEngine> ownedEngine,
-        final Dispatcher dispatcher,
-        final ExecutorMailboxes executors,
-        final FutureCompleter completer,
+        final Mailboxes mailboxes,
+        final CallbackPool completions,
         final ErrorHandler errors,
         final long nowNs)
     {
         this.client = client;
         this.ownedEngine = ownedEngine;
-        this.executors = executors;
-        this.dispatcher = dispatcher;
-        this.completer = completer;
+        this.mailboxes = mailboxes;
+        this.completions = completions;
         this.errors = errors;
         engineProgress = new HeartbeatMonitor(ENGINE_TIMEOUT_NS, 0, nowNs);
     }
@@ -61,7 +58,7 @@ final class HealthMonitor
     {
         isPollFailing = hasPollFailed;
         isEngineStuck = !engineProgress.isAlive(counter(CounterDescriptor.DUTY_CYCLES), nowNs);
-        isReceiving = !isPollFailing && !isEngineStuck && !isLagging();
+        isReceiving = !isPollFailing && !isEngineStuck && !mailboxes.pool.isSaturated();
 
         final List<String> problems = deliveryProblems();
         final EmbeddedEngine engine = ownedEngine.get();
@@ -84,7 +81,7 @@ final class HealthMonitor
     /** Returns true if messages currently reach the listeners that are not blocked. */
     boolean isReceiving()
     {
-        return isReceiving && client.isConnected();
+        return isReceiving && mailboxes.excess() < 0 && client.isConnected();
     }
 
     /** Returns true if the latest update has found a problem with delivery. */
@@ -112,24 +109,12 @@ final class HealthMonitor
         return engine == null ? client.counter(descriptor) : engine.counterReader().get(descriptor);
     }
 
-    private boolean isLagging()
-    {
-        return dispatcher.isLagging() || executors.isLagging();
-    }
-
     private List<String> deliveryProblems()
     {
-        final List<String> problems = new ArrayList<>();
-        problems.addAll(dispatcher.stalledListeners());
-        problems.addAll(executors.stalledListeners());
-        problems.replaceAll(listener -> listener + " has been blocked for more than a second");
-        if (isLagging())
+        final List<String> problems = new ArrayList<>(mailboxes.problems());
+        if (completions.isSaturated())
         {
-            problems.add("slow callbacks are delaying delivery by more than five seconds");
-        }
-        if (completer.isLagging())
-        {
-            problems.add("slow or blocked stages of futures have been delaying other stages for five seconds");
+            problems.add("blocked stages of futures occupy all threads, so no future can complete");
         }
         if (isEngineStuck)
         {

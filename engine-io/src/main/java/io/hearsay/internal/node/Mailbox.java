@@ -1,19 +1,319 @@
 package io.hearsay.internal.node;
 
-/** The queue of calls to one application listener. The calls run in order and one at a time. */
-interface Mailbox
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/**
+ * Runs the calls to one listener in order and one at a time, on the shared pool or on the listener's executor. The
+ * queue has no limit of its own, so its user must observe {@link #load()}. Thread-safe. The lock is never held during a
+ * call.
+ */
+final class Mailbox
 {
-    /**
-     * Queues a call whose payload occupies <code>length</code> bytes. The call may not start before the next
-     * {@link Dispatcher#flush()}.
-     */
-    void submit(int length, Runnable callback);
+    /** The estimated heap usage of one queued call in bytes, excluding its payload. */
+    static final int CALL_OVERHEAD = 128;
 
-    /** Returns true if the listener is blocked and has used up its share of memory, so that calls must be dropped. */
-    boolean isBacklogFull();
+    private static final int CALLS_PER_TURN = 256;
+    private static final long BLOCKED_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long LAG_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long SAMPLE_NS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final double SECOND_NS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Called when the subscription has ended, after which the queued calls no longer run application code. */
-    default void onUnsubscribed()
+    private final Mailboxes owner;
+    private final String description;
+    private final Executor executor;
+    private ArrayDeque<Call> calls = new ArrayDeque<>(0);
+    private volatile long queuedLength;
+    private Call running;
+
+    /** True from the submission of a turn until a turn finds no call. There is at most one turn at a time. */
+    private boolean isScheduled;
+    private boolean isActive;
+    private boolean isRejected;
+    private boolean isEnded;
+    private long processedLength;
+    private long progressNs;
+    private long sampleNs;
+    private long sampleLength;
+
+    /** The bytes per second of the latest sample, or 0 if there has been none since the mailbox was empty. */
+    private double sampledRate;
+
+    private record Call(int length, long submittedNs, Runnable callback)
     {
+    }
+
+    Mailbox(final Mailboxes owner, final String description, final Executor executor)
+    {
+        this.owner = owner;
+        this.description = description;
+        this.executor = executor;
+    }
+
+    /** Queues a call whose payload has a length in bytes. It may not start before the pool is flushed. */
+    synchronized void submit(final int length, final Runnable callback)
+    {
+        if (isEnded)
+        {
+            owner.pool.submit(callback);
+        }
+        else if (!owner.isClosed())
+        {
+            calls.add(new Call(CALL_OVERHEAD + length, owner.clockNs(), callback));
+            account(CALL_OVERHEAD + length);
+            if (!isScheduled)
+            {
+                schedule();
+            }
+        }
+    }
+
+    /** Returns the bytes of the queued calls as a fraction of this mailbox's share. */
+    double load()
+    {
+        return (double)queuedLength / Math.max(1, owner.share());
+    }
+
+    boolean isFull()
+    {
+        return load() >= 1;
+    }
+
+    /** Returns the total bytes of the calls that have returned. */
+    synchronized long processedLength()
+    {
+        return processedLength;
+    }
+
+    /** Returns the time for which the listener has had a call, but has not returned from any. */
+    synchronized long stalledNs()
+    {
+        return isScheduled ? owner.clockNs() - progressNs : 0;
+    }
+
+    /** Returns the time for which the oldest queued call has waited. */
+    synchronized long delayNs()
+    {
+        return calls.isEmpty() ? 0 : owner.clockNs() - calls.element().submittedNs;
+    }
+
+    /** Returns the estimated time until the queued calls will have returned. */
+    synchronized long backlogNs()
+    {
+        return calls.isEmpty() ? 0 : (long)(queuedLength * SECOND_NS / rate());
+    }
+
+    /** Returns the bytes per second that the listener processes, including the overhead of each call. */
+    synchronized double rate()
+    {
+        final Call current = running == null ? calls.peek() : running;
+        final int length = current == null ? CALL_OVERHEAD : current.length;
+        final double rate = sampledRate > 0 ? sampledRate :
+            (processedLength - sampleLength + length) * SECOND_NS / Math.max(1, owner.clockNs() - sampleNs);
+        return stalledNs() < SAMPLE_NS ? rate : Math.min(rate, length * SECOND_NS / stalledNs());
+    }
+
+    /** Removes and returns the newest queued call if it matches, and otherwise returns null. */
+    synchronized Runnable removeLastIf(final Predicate<Runnable> condition)
+    {
+        if (calls.isEmpty() || !condition.test(calls.getLast().callback))
+        {
+            return null;
+        }
+
+        account(-calls.getLast().length);
+        return calls.removeLast().callback;
+    }
+
+    /** Removes and returns the calls that have not started. */
+    synchronized List<Runnable> clear()
+    {
+        final List<Runnable> removed = calls.stream().map(Call::callback).toList();
+        calls = new ArrayDeque<>(0);
+        account(-queuedLength);
+        return removed;
+    }
+
+    /**
+     * Moves the remaining calls to the pool, because the application may shut its executor down next. They must no
+     * longer run application code.
+     */
+    synchronized void end()
+    {
+        isEnded = true;
+        final List<Runnable> remaining = clear();
+        if (!remaining.isEmpty())
+        {
+            owner.pool.submit(() -> remaining.forEach(Runnable::run));
+        }
+    }
+
+    synchronized boolean isEmpty()
+    {
+        return calls.isEmpty();
+    }
+
+    synchronized boolean isIdleOrBlocked()
+    {
+        return !isBusy() || stalledNs() > BLOCKED_NS;
+    }
+
+    /** Describes the listener if it is blocked or far behind, and otherwise returns null. */
+    synchronized String problem()
+    {
+        return !isBusy() ? null :
+            stalledNs() > BLOCKED_NS ? description + " has been blocked for more than a second" :
+            delayNs() > LAG_NS ? description + " is slow, and more than five seconds behind" : null;
+    }
+
+    /** Offers a rejected turn to the executor again. Returns false if the mailbox no longer needs the timer. */
+    synchronized boolean onTimer()
+    {
+        if (isRejected && !isEnded)
+        {
+            isRejected = false;
+            owner.pool.submit(() -> beginTurn(false));
+        }
+        isActive = isBusy();
+        calls = isActive ? calls : new ArrayDeque<>(0); // A deque never shrinks.
+        return isActive;
+    }
+
+    private boolean isBusy()
+    {
+        return running != null || !calls.isEmpty();
+    }
+
+    private void schedule()
+    {
+        owner.pool.submit(() -> beginTurn(true));
+        isScheduled = true;
+        progressNs = owner.clockNs();
+        sampleNs = progressNs;
+        sampleLength = processedLength;
+        sampledRate = 0;
+    }
+
+    /** Runs on the pool, because an executor is application code. */
+    private void beginTurn(final boolean reportsRejection)
+    {
+        if (executor == null)
+        {
+            runTurn();
+            return;
+        }
+
+        try
+        {
+            executor.execute(this::runTurn);
+        }
+        catch (final RuntimeException | Error ex)
+        {
+            if (onRejected() && reportsRejection)
+            {
+                owner.callbackErrors.onError(ex);
+            }
+        }
+    }
+
+    private synchronized boolean onRejected()
+    {
+        isRejected = true;
+        return !isEnded;
+    }
+
+    /** A turn ends at the next timer, so that the other listeners of an executor do not seem blocked. */
+    private void runTurn()
+    {
+        final int timerCount = owner.timerCount();
+        int count = 0;
+        for (Call call = next(true); call != null; call = next(++count < CALLS_PER_TURN &&
+            timerCount == owner.timerCount()))
+        {
+            invoke(call.callback);
+        }
+        if (owner.pool.waitingCount() > 0 && executor != null)
+        {
+            owner.pool.flush();
+        }
+    }
+
+    private void invoke(final Runnable callback)
+    {
+        try
+        {
+            callback.run();
+        }
+        catch (final Throwable ex)
+        {
+            try
+            {
+                owner.callbackErrors.onError(ex);
+            }
+            catch (final Throwable ignore)
+            {
+                // The remaining calls must run even if the failure cannot be reported.
+            }
+        }
+        if (executor == null)
+        {
+            Thread.interrupted();
+        }
+    }
+
+    /** Records that the previous call has returned, and returns the next call of this turn or null. */
+    private synchronized Call next(final boolean continuesTurn)
+    {
+        if (running != null)
+        {
+            onReturned(running.length);
+        }
+
+        running = continuesTurn ? calls.poll() : null;
+        if (running != null)
+        {
+            account(-running.length);
+        }
+        else if (calls.isEmpty())
+        {
+            isScheduled = false;
+        }
+        else
+        {
+            owner.pool.submit(() -> beginTurn(true));
+        }
+        return running;
+    }
+
+    private void onReturned(final int length)
+    {
+        processedLength += length;
+        progressNs = owner.clockNs();
+        if (progressNs - sampleNs >= SAMPLE_NS)
+        {
+            sampledRate = (processedLength - sampleLength) * SECOND_NS / (progressNs - sampleNs);
+            sampleNs = progressNs;
+            sampleLength = processedLength;
+        }
+    }
+
+    private void account(final long change)
+    {
+        queuedLength += change;
+        owner.account(change);
+        if (change > 0 && !isActive)
+        {
+            isActive = true;
+            owner.onActive(this);
+        }
+    }
+
+    @Override
+    public String toString()
+    {
+        return description;
     }
 }

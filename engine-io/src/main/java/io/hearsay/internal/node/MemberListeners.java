@@ -46,7 +46,7 @@ final class MemberListeners implements MemberHandler
                     submit(event, member);
                 }
             }
-            else if (!deferred.isEmpty() || registration.mailbox().isBacklogFull())
+            else if (!deferred.isEmpty() || registration.mailbox().isFull())
             {
                 deferred.putIfAbsent(member.nodeId(), event);
             }
@@ -58,7 +58,7 @@ final class MemberListeners implements MemberHandler
 
         void submitDeferred()
         {
-            if (!deferred.isEmpty() && !registration.mailbox().isBacklogFull())
+            if (!deferred.isEmpty() && !registration.mailbox().isFull())
             {
                 members.present().stream().filter(member -> deferred.containsKey(member.nodeId()))
                     .forEach(member -> submit(deferred.remove(member.nodeId()), member));

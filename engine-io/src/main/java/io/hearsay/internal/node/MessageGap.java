@@ -1,24 +1,36 @@
 package io.hearsay.internal.node;
 
+import java.util.Collections;
+import java.util.Set;
+import java.util.TreeSet;
+
 import io.hearsay.Gap;
 import io.hearsay.GapCause;
 
 /** Implements {@link Gap}. */
-record MessageGap(long nodeId, long count, GapCause cause) implements Gap
+record MessageGap(long nodeId, long count, GapCause cause, Set<String> topics) implements Gap
 {
+    private static final int MAX_TOPICS = 64;
+
     /** Returns one notification, with this gap's cause, that covers the lost messages of both gaps. */
     MessageGap merge(final MessageGap other)
     {
+        final Set<String> union = new TreeSet<>(topics);
+        union.addAll(other.topics);
+        final boolean areKnown = !topics.isEmpty() && !other.topics.isEmpty() && union.size() <= MAX_TOPICS;
         return new MessageGap(
             nodeId == other.nodeId ? nodeId : 0,
             count == 0 || other.count == 0 ? 0 : Math.max(0, count + other.count),
-            cause);
+            cause,
+            areKnown ? Collections.unmodifiableSet(union) : Set.of());
     }
 
     @Override
     public String toString()
     {
         return (count == 0 ? "an unknown number of" : "up to " + count) + " messages" +
-            (nodeId == 0 ? "" : " from node %016x".formatted(nodeId)) + " (" + cause + ": " + cause.explanation() + ")";
+            (nodeId == 0 ? "" : " from node %016x".formatted(nodeId)) +
+            (topics.isEmpty() ? "" : " on topic \"" + String.join("\", \"", topics) + "\"") +
+            " (" + cause + ": " + cause.explanation() + ")";
     }
 }

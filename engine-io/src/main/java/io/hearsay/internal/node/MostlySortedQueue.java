@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /**
  * A priority queue for elements that usually arrive in order. Those take constant time, and the others take logarithmic
@@ -43,6 +44,12 @@ final class MostlySortedQueue<E>
     E remove()
     {
         return head().remove();
+    }
+
+    /** Returns the elements in no particular order. */
+    Stream<E> stream()
+    {
+        return Stream.concat(ascending.stream(), late.stream());
     }
 
     private Queue<E> head()

@@ -180,21 +180,23 @@ public final class Node implements Hearsay
         return host;
     }
 
-    /** Returns true if the node is running and messages reach its listeners without much delay. Does not block. */
+    /** Returns true if the node is running and reads its messages without delay. Does not block. */
     public boolean isReceiving()
     {
         return client.isStarted() && conductor.monitor.isReceiving() && conductor.operations.isAccepting();
     }
 
     /**
-     * Publishes on a topic of this node. The future fails if the node is not running or applies back pressure.
+     * Publishes on a topic of this node, in the flow of the table writes. Never blocks. The future fails if the node is
+     * not running or applies back pressure.
      *
      * @param onFailure is called before the future fails, and must not block.
      */
-    public <T> CompletableFuture<Void> publishWithoutBlocking(
+    public <T> CompletableFuture<Void> publishInvalidation(
         final Topic<T> topic, final T value, final Consumer<Throwable> onFailure)
     {
-        final NodeFuture<Receipt> receipt = client.isStarted() ? ((NodeTopic<T>)topic).publishWithoutBlocking(value) :
+        final CompletableFuture<Receipt> receipt = client.isStarted() ?
+            ((NodeTopic<T>)topic).publishInvalidation(value) :
             conductor.operations.failed(new BackPressureException("The node has not been started."));
         return conductor.operations.onFailure(receipt, onFailure);
     }

@@ -26,7 +26,6 @@ public final class NodeBuilder implements HearsayBuilder
     private ErrorHandler errorHandler;
     private Path attachedDirectory;
     private boolean hasEngineOptions;
-    private boolean usesEngineThread;
     private boolean isUsed;
 
     NodeBuilder()
@@ -117,13 +116,6 @@ public final class NodeBuilder implements HearsayBuilder
     }
 
     @Override
-    public HearsayBuilder callbacksOnEngineThread(final boolean isEnabled)
-    {
-        usesEngineThread = isEnabled;
-        return this;
-    }
-
-    @Override
     public HearsayBuilder onError(final Consumer<? super Throwable> handler)
     {
         errorHandler = handler::accept;
@@ -152,7 +144,6 @@ public final class NodeBuilder implements HearsayBuilder
         }
         inputs.conclude();
         return new NodeOptions(host, inputs.settings(), inputs.errorHandler(), maxBlockNs,
-            usesEngineThread && host == Host.REAL,
             inputs.hasWarmUp() && host == Host.REAL ? new WarmUp(NodeBuilder::new, inputs.algorithm()) : null,
             inputs,
             null);
@@ -160,12 +151,12 @@ public final class NodeBuilder implements HearsayBuilder
 
     private NodeOptions attachedOptions()
     {
-        if (hasEngineOptions || usesEngineThread)
+        if (hasEngineOptions)
         {
             throw new IllegalArgumentException("Engine options have no effect on a node that attaches to the engine " +
                 "in " + attachedDirectory + ". Set them in the process that runs the engine.");
         }
-        return new NodeOptions(host, new Settings(), errorHandler, maxBlockNs, false, null, null, attachedDirectory);
+        return new NodeOptions(host, new Settings(), errorHandler, maxBlockNs, null, null, attachedDirectory);
     }
 
     private void requireUnused()

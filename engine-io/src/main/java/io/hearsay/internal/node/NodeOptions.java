@@ -19,7 +19,6 @@ record NodeOptions(
     Settings settings,
     ErrorHandler errorHandler,
     long maxBlockNs,
-    boolean usesEngineThread,
     WarmUp warmUp,
     EngineInputs engine,
     Path attachedDirectory)

@@ -76,7 +76,7 @@ final class NodeTable<V> implements Table<V>
     }
 
     @Override
-    public NodeFuture<Receipt> put(final String key, final V value)
+    public CompletableFuture<Receipt> put(final String key, final V value)
     {
         return write(key, encoding.encode(value), NodeTable::offerPut);
     }
@@ -142,22 +142,21 @@ final class NodeTable<V> implements Table<V>
         return table.remove(key, 0, key.capacity());
     }
 
-    private NodeFuture<Receipt> write(final String key, final byte[] value, final Write write)
+    private CompletableFuture<Receipt> write(final String key, final byte[] value, final Write write)
     {
-        final byte[] keyBytes = keyBytes(key);
-        return operations.publish(
-            action(keyBytes, value, write), () -> TableLimits.explain(keyBytes.length, value.length));
+        return operations.reporting(() -> start(key, value, write));
     }
 
     private void writeOrThrow(final String key, final byte[] value, final Write write)
     {
+        operations.onFailure(start(key, value, write), operations::report);
+    }
+
+    private CompletableFuture<Receipt> start(final String key, final byte[] value, final Write write)
+    {
         final byte[] keyBytes = keyBytes(key);
-        final long result = operations.offerWithFuture(action(keyBytes, value, write), Long.MAX_VALUE);
-        if (result < 0)
-        {
-            throw Operations.rejection(result, () -> TableLimits.explain(keyBytes.length, value.length));
-        }
-        operations.onFailure(operations.track(result), operations::report);
+        return operations.write(
+            action(keyBytes, value, write), Long.MAX_VALUE, () -> TableLimits.explain(keyBytes.length, value.length));
     }
 
     private static byte[] keyBytes(final String key)

@@ -6,12 +6,13 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 import io.hearsay.Codec;
+import io.hearsay.HearsayException;
 import io.hearsay.Member;
 import io.hearsay.Message;
 import io.hearsay.Receipt;
 import io.hearsay.Subscription;
+import io.hearsay.SubscriptionOptions;
 import io.hearsay.Topic;
-import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.TopicName;
 import io.hearsay.internal.client.EngineClient;
 import org.agrona.DirectBuffer;
@@ -52,28 +53,29 @@ final class NodeTopic<T> implements Topic<T>
     public CompletableFuture<Receipt> publish(final T value)
     {
         final DirectBuffer payload = encoding.encode(name, value);
-        return operations.publish(() -> offer(payload), () -> explainTooLong(payload));
+        return operations.reporting(() -> operations.publish(name, payload));
     }
 
-    /** Works like {@link #publish}, but neither waits for capacity nor reports a rejection to the error handler. */
-    NodeFuture<Receipt> publishWithoutBlocking(final T value)
+    /** Publishes in the flow of the table writes. Neither waits nor reports a rejection to the error handler. */
+    CompletableFuture<Receipt> publishInvalidation(final T value)
     {
         final DirectBuffer payload = encoding.encode(name, value);
-        final long result = operations.offerWithFuture(() -> offer(payload), 0);
-        return result > 0 ? operations.track(result) :
-            operations.failed(Operations.rejection(result, () -> explainTooLong(payload)));
+        try
+        {
+            return operations.write(
+                () -> client.offer(payload, 0, payload.capacity(), name.number()), 0,
+                () -> operations.explainTooLong(name, payload, 0));
+        }
+        catch (final HearsayException ex)
+        {
+            return operations.failed(ex);
+        }
     }
 
     @Override
     public boolean tryPublish(final T value)
     {
-        final DirectBuffer payload = encoding.encode(name, value);
-        final long result = operations.offer(() -> offer(payload), 0);
-        if (result > 0 || result == GossipClient.BACK_PRESSURED)
-        {
-            return result > 0;
-        }
-        throw Operations.rejection(result, () -> explainTooLong(payload));
+        return operations.tryPublish(name, encoding.encode(name, value));
     }
 
     @Override
@@ -81,42 +83,28 @@ final class NodeTopic<T> implements Topic<T>
     {
         final DirectBuffer payload = encoding.encode(name, value);
         gaps.onSending(member);
-        final long result = operations.offer(
-            () -> client.offerTo(member.nodeId(), payload, 0, payload.capacity(), name.number()),
-            Long.MAX_VALUE);
-        if (result < 0)
-        {
-            throw Operations.rejection(result, () -> explainTooLong(payload));
-        }
+        operations.send(member.nodeId(), name, payload);
     }
 
     @Override
     public Subscription subscribe(final Consumer<? super Message<T>> listener)
     {
-        return add(listener, null);
+        return subscribe(listener, SubscriptionOptions.defaults());
     }
 
     @Override
     public Subscription subscribe(final Consumer<? super Message<T>> listener, final Executor executor)
     {
-        return add(listener, Objects.requireNonNull(executor, "executor"));
+        return subscribe(listener, SubscriptionOptions.defaults().executor(executor));
     }
 
-    private Subscription add(final Consumer<? super Message<T>> listener, final Executor executor)
+    @Override
+    public Subscription subscribe(final Consumer<? super Message<T>> listener, final SubscriptionOptions options)
     {
         Objects.requireNonNull(listener, "listener");
         return subscriptions.subscribe(
-            name, executor, message -> listener.accept(ReceivedMessage.decode(message, encoding)));
-    }
-
-    private long offer(final DirectBuffer payload)
-    {
-        return client.offer(payload, 0, payload.capacity(), name.number());
-    }
-
-    private String explainTooLong(final DirectBuffer payload)
-    {
-        return operations.explainTooLong(payload.capacity() - name.prefixLength(), name.prefixLength());
+            name, Objects.requireNonNull(options, "options"),
+            message -> listener.accept(ReceivedMessage.decode(message, encoding)));
     }
 
     @Override

@@ -1,18 +1,16 @@
 package io.hearsay.internal.node;
 
 import java.util.Iterator;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.LongToIntFunction;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 
 import io.hearsay.BackPressureException;
 import io.hearsay.HearsayException;
@@ -22,173 +20,372 @@ import io.hearsay.Receipt;
 import io.hearsay.TableFullException;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.OfferResult;
+import io.hearsay.engine.TopicName;
 import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.ProtocolParameters;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Wait;
-import io.hearsay.internal.shm.ReceiptOutcome;
+import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
+
+import static io.hearsay.internal.shm.ClientFileDescriptor.MAIN_RING;
+import static io.hearsay.internal.shm.ClientFileDescriptor.POINT_TO_POINT_RING;
+import static io.hearsay.internal.shm.ClientFileDescriptor.TOPIC_RING;
 
 /**
  * Offers a node's messages and table writes to the engine, and tracks their receipts. Any thread may start an
  * operation. The {@link Conductor} thread detects whether each operation has succeeded or failed.
+ * <p>
+ * Table writes and cache invalidations go straight into the main ring, because a node reads its own writes from there.
+ * Topics and point-to-point messages each have a ring behind a {@link FairQueue}.
  */
 final class Operations
 {
+    /** A form of back pressure: a slow listener limits the topic. */
+    static final long PACED = -101;
+
+    /** A form of back pressure: the flow has too many incomplete futures. */
+    static final long TOO_MANY_FUTURES = -102;
+
+    /** A form of back pressure: the client is waiting for its engine. */
+    static final long DETACHED = -103;
+
     /**
-     * The time that a receipt's timeout allows for back pressure and for waiting in the client's publication ring. If a
-     * caller blocks for longer, the timeout is extended.
+     * The time that a receipt's timeout allows for back pressure and for waiting in the node's queues. If a caller
+     * blocks for longer, the timeout is extended.
      */
     private static final long QUEUEING_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
     private static final long REPORT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final String TABLE_FLOW = "the table writes and cache invalidations";
 
-    private static final String CLOSED =
-        "Delivery was not confirmed: the node closed before every member acknowledged the message.";
-    private static final String OTHER_BACK_PRESSURE =
-        ", too many receipts and requests are pending, or the node is not attached to its engine.";
-
+    final FutureLimit futureLimit;
     private final Host host;
     private final EngineClient client;
-
-    /** Returns the {@link ReceiptOutcome} of the message that ends at a position. */
-    private final LongToIntFunction outcomes;
-    private final FutureCompleter completer;
-    private final FutureLimit futureLimit;
+    private final CallbackPool completions;
+    private final TopicRates rates;
+    private final Diagnosis diagnosis;
     private final ErrorHandler errors;
+    private final FairQueue topics;
+    private final FairQueue destinations;
+    private final Receipts tableReceipts;
+    private final Receipts topicReceipts;
     private final long maxBlockNs;
     private final long receiptTimeoutNs;
-    /**
-     * Newly published messages that await delivery confirmation. Concurrent publishers can add entries out of order, so
-     * {@link #pollReceipts} sorts the entries by stream position.
-     */
-    private final Queue<PendingReceipt> added = new ConcurrentLinkedQueue<>();
-    private final MostlySortedQueue<PendingReceipt> receipts = new MostlySortedQueue<>(PendingReceipt::position);
     private final AtomicLong unreportedCount = new AtomicLong();
+    private final AtomicLong droppedCount = new AtomicLong();
     private volatile Throwable lastUnreported;
     private long reportDeadlineNs;
     private volatile boolean isAccepting = true;
-    private volatile boolean isClosed;
 
-    private record PendingReceipt(long position, long deadlineNs, NodeFuture<Receipt> future)
+    /** A message on a topic. It has no future if its receipt is null. */
+    private final class Broadcast implements FairQueue.Outgoing
     {
-    }
+        private final TopicName name;
+        private final DirectBuffer payload;
+        private Receipts.Pending receipt;
 
-    private record Confirmation(int memberCount) implements Receipt
-    {
-        @Override
-        public String toString()
+        Broadcast(final TopicName name, final DirectBuffer payload)
         {
-            return "confirmed by " + memberCount + (memberCount == 1 ? " member" : " members");
+            this.name = name;
+            this.payload = payload;
+        }
+
+        @Override
+        public long offer()
+        {
+            final long result = client.offer(TOPIC_RING, payload, name.number());
+            if (result > 0 && receipt != null)
+            {
+                receipt.onWritten(result);
+            }
+            return result;
+        }
+
+        @Override
+        public void onDropped(final long result)
+        {
+            droppedCount.incrementAndGet();
+            if (receipt != null)
+            {
+                receipt.fail(new NotConfirmedException("Delivery was not confirmed: the node closed or lost its " +
+                    "engine while the message was queued for topic \"" + name + "\"."));
+                client.wakePoller();
+            }
+        }
+
+        @Override
+        public boolean onExpired()
+        {
+            if (receipt != null)
+            {
+                receipt.fail(topicReceipts.timeoutFailure());
+            }
+            return true;
         }
     }
 
     Operations(
         final NodeOptions options,
         final EngineClient client,
-        final LongToIntFunction outcomes,
-        final FutureCompleter completer,
+        final CallbackPool completions,
         final FutureLimit futureLimit,
+        final TopicRates rates,
+        final Diagnosis diagnosis,
         final ErrorHandler errors)
     {
         this.client = client;
-        this.outcomes = outcomes;
-        this.completer = completer;
+        this.completions = completions;
         this.futureLimit = futureLimit;
+        this.rates = rates;
+        this.diagnosis = diagnosis;
         this.errors = errors;
         host = options.host();
         maxBlockNs = options.maxBlockNs();
         receiptTimeoutNs = options.settings().get(EngineOption.DELIVERY_TIMEOUT) +
             ProtocolParameters.GAP_TIMEOUT_NS + QUEUEING_TIMEOUT_NS;
         reportDeadlineNs = host.nanoTime();
+        topics = new FairQueue(host, new ClientRing(client, TOPIC_RING), client::wakePoller);
+        destinations = new FairQueue(host, new ClientRing(client, POINT_TO_POINT_RING), client::wakePoller);
+        tableReceipts = newReceipts(MAIN_RING);
+        topicReceipts = newReceipts(TOPIC_RING);
+    }
+
+    private Receipts newReceipts(final int ring)
+    {
+        return new Receipts(
+            position -> client.outcome(ring, position),
+            outcome -> diagnosis.explainUnconfirmed(outcome, receiptTimeoutNs),
+            completions,
+            futureLimit,
+            client::wakePoller);
     }
 
     /**
-     * Offers a message or table write, and returns the future of its receipt. A rejection fails the future, and is also
-     * reported, because callers often ignore the future.
-     *
-     * @param tooLong explains the length limit that the operation has exceeded.
+     * Runs an operation that throws if it is rejected. A rejection fails the future instead, and is also reported,
+     * because callers often ignore the future.
      */
-    NodeFuture<Receipt> publish(final LongSupplier action, final Supplier<String> tooLong)
+    CompletableFuture<Receipt> reporting(final Supplier<CompletableFuture<Receipt>> operation)
     {
-        final long startNs = host.nanoTime();
-        final long result = offerWithFuture(action, Long.MAX_VALUE);
-        if (result > 0)
+        try
         {
-            return track(result, startNs);
+            return operation.get();
         }
-
-        final HearsayException failure = rejection(result, tooLong);
-        report(failure);
-        return failed(failure);
+        catch (final HearsayException ex)
+        {
+            report(ex);
+            return failed(ex);
+        }
     }
 
-    /** Returns the future of an operation that was rejected. */
-    NodeFuture<Receipt> failed(final Throwable failure)
+    <T> CompletableFuture<T> failed(final Throwable failure)
     {
-        final NodeFuture<Receipt> future = new NodeFuture<>(host);
+        final CompletableFuture<T> future = host.newFuture();
         future.completeExceptionally(failure);
         return future;
     }
 
-    /** Returns the future of the receipt for an operation that has just been accepted. */
-    NodeFuture<Receipt> track(final long position)
+    /**
+     * Offers a table write or a cache invalidation, and returns the future of its receipt.
+     *
+     * @param tooLong explains the length limit that the operation has exceeded.
+     * @throws HearsayException if the operation is rejected.
+     */
+    CompletableFuture<Receipt> write(final LongSupplier action, final long timeoutNs, final Supplier<String> tooLong)
     {
-        return track(position, host.nanoTime());
+        final long startNs = host.nanoTime();
+        final CompletableFuture<Receipt> future = host.newFuture();
+        final long result = offer(() -> withPermit(TABLE_FLOW, 1, permit ->
+        {
+            final long position = action.getAsLong();
+            if (position > 0)
+            {
+                tableReceipts.create(future, receiptDeadlineNs(startNs), permit).onWritten(position);
+            }
+            return position;
+        }), timeoutNs);
+        if (result < 0)
+        {
+            throw rejection(result, TABLE_FLOW, tooLong);
+        }
+        return future;
     }
 
-    private NodeFuture<Receipt> track(final long position, final long startNs)
+    /** Returns the future of the receipt for a table write that the node itself has just made. */
+    CompletableFuture<Receipt> track(final long position)
     {
-        final long excessNs = Math.max(0, host.nanoTime() - startNs - QUEUEING_TIMEOUT_NS);
-        final PendingReceipt receipt =
-            new PendingReceipt(position, startNs + excessNs + receiptTimeoutNs, new NodeFuture<>(host));
-        futureLimit.onPending(1);
-        added.add(receipt);
-        if (outcomes.applyAsInt(position) != ReceiptOutcome.PENDING)
+        final CompletableFuture<Receipt> future = host.newFuture();
+        tableReceipts.create(future, receiptDeadlineNs(host.nanoTime()), futureLimit.acquire(1)).onWritten(position);
+        return future;
+    }
+
+    /**
+     * Publishes a message, and returns the future of its receipt.
+     *
+     * @throws HearsayException if the message is rejected.
+     */
+    CompletableFuture<Receipt> publish(final TopicName name, final DirectBuffer payload)
+    {
+        final long startNs = host.nanoTime();
+        final CompletableFuture<Receipt> future = host.newFuture();
+        final Broadcast message = new Broadcast(name, payload);
+        final long result = offer(() -> withPermit(name, 1, permit ->
         {
-            client.wakePoller(); // The engine's wake-up may have come before the receipt was added.
-        }
-        // Fail the future here, because a concurrent close() may have missed it when failing all pending futures.
-        if (isClosed)
+            message.receipt = topicReceipts.create(future, receiptDeadlineNs(startNs), permit);
+            return tryOffer(message, message.receipt.deadlineNs);
+        }), Long.MAX_VALUE);
+        if (result < 0)
         {
-            receipt.future.completeExceptionally(new NotConfirmedException(CLOSED));
+            throw rejection(result, name, () -> explainTooLong(name, payload, 0));
         }
-        return receipt.future;
+        return future;
+    }
+
+    /** Publishes a message without a receipt. Returns false during back pressure. */
+    boolean tryPublish(final TopicName name, final DirectBuffer payload)
+    {
+        final long result = offer(() -> tryOffer(new Broadcast(name, payload), noDeadlineNs()), 0);
+        if (result < 0 && !isBackPressure(result))
+        {
+            throw rejection(result, name, () -> explainTooLong(name, payload, 0));
+        }
+        return result >= 0;
+    }
+
+    private long tryOffer(final Broadcast message, final long deadlineNs)
+    {
+        final int length = message.payload.capacity();
+        final TopicPacer pacer = rates.pacer(message.name);
+        if (length > client.maxMessageLength())
+        {
+            return GossipClient.TOO_LONG;
+        }
+        if (pacer != null && !pacer.isOpen(host.nanoTime()))
+        {
+            return PACED;
+        }
+
+        final long result = topics.offer(message.name, length, deadlineNs, false, message);
+        if (pacer != null && result >= 0)
+        {
+            pacer.onAccepted(length);
+        }
+        return result;
+    }
+
+    /** Sends a one-way message. */
+    void send(final long nodeId, final TopicName name, final DirectBuffer payload)
+    {
+        final FairQueue.Outgoing message = new FairQueue.Outgoing()
+        {
+            @Override
+            public long offer()
+            {
+                return client.offerTo(nodeId, payload, 0, payload.capacity(), name.number());
+            }
+
+            @Override
+            public void onDropped(final long result)
+            {
+                droppedCount.incrementAndGet();
+            }
+        };
+        final long result = payload.capacity() > client.maxMessageLength() ? GossipClient.TOO_LONG :
+            offer(() -> offerTo(nodeId, payload.capacity(), noDeadlineNs(), false, message), Long.MAX_VALUE);
+        if (result < 0)
+        {
+            throw rejection(result, nodeId, () -> explainTooLong(name, payload, 0));
+        }
+    }
+
+    /** Makes one attempt to {@linkplain FairQueue#offer queue} a point-to-point message. */
+    long offerTo(
+        final long nodeId,
+        final int length,
+        final long deadlineNs,
+        final boolean isResponse,
+        final FairQueue.Outgoing message)
+    {
+        return destinations.offer(nodeId, length, deadlineNs, isResponse, message);
+    }
+
+    /** Returns true if the point-to-point messages to a member have filled their queue. */
+    boolean isQueueFull(final long nodeId)
+    {
+        return destinations.isFull(nodeId);
+    }
+
+    /** Returns a deadline that never passes. */
+    long noDeadlineNs()
+    {
+        return host.nanoTime() + Long.MAX_VALUE / 4;
+    }
+
+    /** Makes one attempt at an operation with a future. The operation keeps the permit unless it is rejected. */
+    long withPermit(final Object flow, final int weight, final ToLongFunction<FutureLimit.Permit> attempt)
+    {
+        final FutureLimit.Permit permit = futureLimit.tryAcquire(flow, weight);
+        long result = TOO_MANY_FUTURES;
+        try
+        {
+            result = permit == null ? result : attempt.applyAsLong(permit);
+            return result;
+        }
+        finally
+        {
+            if (result < 0 && permit != null)
+            {
+                futureLimit.release(permit);
+            }
+        }
+    }
+
+    private long receiptDeadlineNs(final long startNs)
+    {
+        return startNs + Math.max(0, host.nanoTime() - startNs - QUEUEING_TIMEOUT_NS) + receiptTimeoutNs;
     }
 
     /** Starts an operation for each item until one has failed. The result completes when all have succeeded. */
-    <T> CompletableFuture<Void> all(final Iterator<T> items, final Function<T, NodeFuture<?>> operation)
+    <T> CompletableFuture<Void> all(final Iterator<T> items, final Function<T, CompletableFuture<?>> operation)
     {
-        final NodeFuture<Void> result = new NodeFuture<>(host);
+        final CompletableFuture<Void> result = host.newFuture();
         final AtomicInteger openCount = new AtomicInteger(1);
-        final AtomicBoolean hasFailed = new AtomicBoolean();
-        final Consumer<Throwable> onDone = failure ->
+        final BiConsumer<Object, Throwable> onDone = (ignore, failure) ->
         {
-            if (failure == null ? openCount.decrementAndGet() == 0 : hasFailed.compareAndSet(false, true))
+            if (failure != null)
             {
-                completer.complete(result, null, failure);
+                result.completeExceptionally(failure);
+            }
+            else if (openCount.decrementAndGet() == 0)
+            {
+                result.complete(null);
             }
         };
-        while (items.hasNext() && !hasFailed.get())
+
+        while (items.hasNext() && !result.isDone())
         {
             openCount.incrementAndGet();
-            operation.apply(items.next()).whenDone(onDone);
+            operation.apply(items.next()).whenComplete(onDone);
         }
-        onDone.accept(null);
+        onDone.accept(null, null);
         return result;
     }
 
     /** Returns a future without the receipt's value. A failure is first passed to a handler that must not block. */
-    CompletableFuture<Void> onFailure(final NodeFuture<Receipt> receipt, final Consumer<Throwable> handler)
+    CompletableFuture<Void> onFailure(final CompletableFuture<Receipt> receipt, final Consumer<Throwable> handler)
     {
-        final NodeFuture<Void> result = new NodeFuture<>(host);
-        receipt.whenDone(failure ->
+        final CompletableFuture<Void> result = host.newFuture();
+        receipt.whenComplete((ignore, failure) ->
         {
-            if (failure != null)
+            if (failure == null)
+            {
+                result.complete(null);
+            }
+            else
             {
                 handler.accept(failure);
+                result.completeExceptionally(failure);
             }
-            completer.complete(result, null, failure);
         });
         return result;
     }
@@ -196,66 +393,78 @@ final class Operations
     /**
      * Returns the exception for a negative result code.
      *
+     * @param flow a topic's name, a destination's node ID, or a description.
      * @throws IllegalArgumentException with the supplied message if the operation was too long.
      */
-    static HearsayException rejection(final long result, final Supplier<String> tooLong)
+    HearsayException rejection(final long result, final Object flow, final Supplier<String> tooLong)
     {
         if (result == GossipClient.TOO_LONG)
         {
             throw new IllegalArgumentException(tooLong.get());
         }
-
-        final String message = "The operation was not accepted: " + OfferResult.of(result).explanation() +
-            (result == GossipClient.BACK_PRESSURED ? OTHER_BACK_PRESSURE : ".");
         if (result == GossipClient.NOT_CONNECTED)
         {
             return new NotConfirmedException(
                 "The node lost the connection to its engine, so the operation may or may not have been accepted.");
         }
-        return result == GossipClient.CLOSED ? new NodeClosedException("The node is closed.") :
-            result == GossipClient.TABLE_FULL ? new TableFullException(message) : new BackPressureException(message);
+        if (result == GossipClient.CLOSED)
+        {
+            return new NodeClosedException("The node is closed.");
+        }
+
+        final String prefix = "The operation was not accepted: ";
+        return result == GossipClient.TABLE_FULL ?
+            new TableFullException(prefix + OfferResult.TABLE_FULL.explanation() + ".") :
+            new BackPressureException(prefix + explainBackPressure(result, flow));
     }
 
-    /** Explains that a payload exceeds the client's limit, of which <code>overhead</code> bytes are not available. */
-    String explainTooLong(final int length, final int overhead)
+    private String explainBackPressure(final long result, final Object flow)
     {
-        return "The encoded value is too long: it has " + length + " bytes, but the limit is " +
-            (client.maxMessageLength() - overhead) + ". Increase hearsay.publicationRingLength.";
+        final TopicPacer pacer = result == PACED ? rates.pacer((TopicName)flow) : null;
+        return pacer != null ? diagnosis.explainPacing(pacer) :
+            result == DETACHED ? "the node is not attached to its engine. Check that the engine is running." :
+            result == TOO_MANY_FUTURES ? diagnosis.explainPendingFutures(flow) : diagnosis.explainFullQueue(flow);
+    }
+
+    static OfferResult offerResult(final long result)
+    {
+        return isBackPressure(result) ? OfferResult.BACK_PRESSURED : OfferResult.of(result);
+    }
+
+    private static boolean isBackPressure(final long result)
+    {
+        return result == GossipClient.BACK_PRESSURED || result <= PACED;
+    }
+
+    /** Explains that a payload exceeds the client's limit, of which a header takes the given number of bytes. */
+    String explainTooLong(final TopicName name, final DirectBuffer payload, final int headerLength)
+    {
+        return "The encoded value is too long: it has " + (payload.capacity() - name.prefixLength()) +
+            " bytes, but the limit is " + (client.maxMessageLength() - name.prefixLength() - headerLength) +
+            ". Increase hearsay.publicationRingLength.";
     }
 
     /**
-     * Offers a message, and retries during back pressure or a reattachment for the given time, but at most for the
-     * node's <code>maxBlockTime</code>.
+     * Makes an attempt, and repeats it during back pressure for the given time, but at most for the node's
+     * <code>maxBlockTime</code>.
      *
-     * @return a positive position or a result code. The code is {@link GossipClient#NOT_CONNECTED} only if the
-     *     connection was lost during the offer, in which case the engine may have accepted the message.
+     * @return a negative result code if the operation was rejected. The code is {@link GossipClient#NOT_CONNECTED} only
+     *     if the connection was lost during the attempt, in which case the engine may have accepted the message.
      */
-    long offer(final LongSupplier action, final long timeoutNs)
-    {
-        return offer(action, timeoutNs, false);
-    }
-
-    /** Works like {@link #offer}, but also treats too many incomplete futures as back pressure. */
-    long offerWithFuture(final LongSupplier action, final long timeoutNs)
-    {
-        return offer(action, timeoutNs, true);
-    }
-
-    private long offer(final LongSupplier action, final long timeoutNs, final boolean hasFuture)
+    long offer(final LongSupplier attempt, final long timeoutNs)
     {
         final long startNs = host.nanoTime();
         long token = Wait.FIRST;
         while (isAccepting)
         {
-            final boolean isLimited = hasFuture && futureLimit.isReached();
-            final long result =
-                client.isConnected() && !isLimited ? action.getAsLong() : GossipClient.BACK_PRESSURED;
-            if (result == GossipClient.BACK_PRESSURED)
+            final long result = client.isConnected() ? attempt.getAsLong() : DETACHED;
+            if (isBackPressure(result))
             {
-                final Wait wait = client.spaceWait();
-                token = (isLimited ? wait.polling() : wait).pause(token, startNs, Math.min(timeoutNs, maxBlockNs));
+                final Wait wait =
+                    result == PACED || result == TOO_MANY_FUTURES ? client.spaceWait().polling() : client.spaceWait();
+                token = wait.pause(token, startNs, Math.min(timeoutNs, maxBlockNs));
             }
-            if (result != GossipClient.BACK_PRESSURED || token == Wait.EXPIRED)
+            if (!isBackPressure(result) || token == Wait.EXPIRED)
             {
                 return result;
             }
@@ -284,87 +493,43 @@ final class Operations
             errors.onError(count == 1 ? last :
                 new IllegalStateException(count + " operations failed. The last failure was: " + last, last));
         }
+        reportDropped();
     }
 
-    boolean hasPending()
+    private void reportDropped()
     {
-        return hasPendingReceipts() || client.hasPendingRequests();
+        if (droppedCount.get() > 0)
+        {
+            errors.onError(new IllegalStateException("Dropped " + droppedCount.getAndSet(0) + " queued messages, " +
+                "because the node closed before other nodes acknowledged the earlier ones, or lost its engine. " +
+                "Wait for the receipts before closing, or increase hearsay.closeTimeout."));
+        }
     }
 
     boolean hasPendingReceipts()
     {
-        return !receipts.isEmpty();
+        return !tableReceipts.isEmpty() || !topicReceipts.isEmpty();
     }
 
-    /** Returns the time until the oldest receipt times out, or {@link Long#MAX_VALUE} if none is pending. */
+    /** Returns true if messages are waiting for space in a ring. */
+    boolean hasBacklog()
+    {
+        return topics.hasBacklog() || destinations.hasBacklog();
+    }
+
+    /** Returns the time until an operation may time out, or {@link Long#MAX_VALUE} if none is pending. */
     long idleNs(final long nowNs)
     {
-        return receipts.isEmpty() ? Long.MAX_VALUE : receipts.peek().deadlineNs - nowNs;
+        return Math.min(
+            Math.min(tableReceipts.idleNs(nowNs), topicReceipts.idleNs(nowNs)),
+            Math.min(topics.idleNs(nowNs), destinations.idleNs(nowNs)));
     }
 
-    /**
-     * Completes the futures of messages whose delivery confirmation has succeeded, failed or timed out. Consecutive
-     * futures with the same outcome share an exception, because a stack trace is much larger than a future.
-     */
-    int pollReceipts(final long nowNs)
+    /** Feeds the rings, and completes the futures of the receipts that have an outcome. */
+    int doWork(final long nowNs)
     {
-        for (PendingReceipt receipt = added.poll(); receipt != null; receipt = added.poll())
-        {
-            receipts.add(receipt);
-        }
-
-        int work = 0;
-        int failedOutcome = ReceiptOutcome.PENDING;
-        NotConfirmedException failure = null;
-        for (PendingReceipt receipt = receipts.peek(); receipt != null; receipt = receipts.peek())
-        {
-            final int outcome = outcomes.applyAsInt(receipt.position);
-            if (ReceiptOutcome.isConfirmed(outcome))
-            {
-                completer.submit(receipt.future, () -> new Confirmation(ReceiptOutcome.memberCount(outcome)), null);
-            }
-            else if (outcome != ReceiptOutcome.PENDING || nowNs - receipt.deadlineNs >= 0)
-            {
-                if (failure == null || outcome != failedOutcome)
-                {
-                    failure = new NotConfirmedException(explainUnconfirmed(outcome));
-                    failedOutcome = outcome;
-                }
-                completer.fail(receipt.future, failure);
-            }
-            else
-            {
-                break;
-            }
-            receipts.remove();
-            work++;
-        }
-        if (work > 0)
-        {
-            futureLimit.onSettled(work);
-        }
-        return work;
-    }
-
-    private String explainUnconfirmed(final int outcome)
-    {
-        if (outcome == ReceiptOutcome.PENDING)
-        {
-            return "Delivery was not confirmed within " + TimeUnit.NANOSECONDS.toMillis(receiptTimeoutNs) +
-                " ms. The message may still be delivered.";
-        }
-
-        final int memberCount = ReceiptOutcome.memberCount(outcome);
-        final int minMembers = client.minMembers();
-        if (memberCount > 0 && memberCount < minMembers)
-        {
-            return "Delivery was not confirmed: too few members acknowledged the message (" + memberCount +
-                " including this node, but hearsay.minMembers is " + minMembers +
-                "). Check that the other members are running and reachable.";
-        }
-
-        return "Delivery was not confirmed: no other member was reachable, a member did not acknowledge the " +
-            "message in time, a table had no space for a write, or the client was disconnected from the engine.";
+        return topics.doWork(nowNs) + destinations.doWork(nowNs) +
+            tableReceipts.poll(nowNs) + topicReceipts.poll(nowNs);
     }
 
     /** Rejects all further operations. Any thread may call this method. */
@@ -379,24 +544,30 @@ final class Operations
         return isAccepting;
     }
 
+    /** Moves as many queued messages to the rings as they can hold, now and from now on. */
+    void flush()
+    {
+        topics.flush();
+        destinations.flush();
+    }
+
     /** Closes the client and resolves every pending future. */
     void close()
     {
-        isClosed = true;
         try
         {
-            pollReceipts(host.nanoTime());
+            topics.close();
+            destinations.close();
+            reportDropped();
+            doWork(host.nanoTime());
             // Close the client before failing the pending requests, so that no request can be accepted afterwards.
             client.close();
         }
         finally
         {
             client.failPendingRequests();
-            final NotConfirmedException failure = new NotConfirmedException(CLOSED);
-            while (!receipts.isEmpty())
-            {
-                completer.fail(receipts.remove().future, failure);
-            }
+            tableReceipts.close();
+            topicReceipts.close();
         }
     }
 }

@@ -16,11 +16,10 @@ import io.hearsay.internal.host.Host;
 final class Registrations
 {
     private final Host host;
-    private final Dispatcher dispatcher;
-    private final ExecutorMailboxes executors;
-    private final FutureCompleter completer;
+    private final Mailboxes mailboxes;
+    private final CallbackPool completions;
     private final Runnable wakePoller;
-    private final Set<NodeFuture<Void>> unready = new LinkedHashSet<>();
+    private final Set<CompletableFuture<Void>> unready = new LinkedHashSet<>();
     private volatile boolean isClosed;
 
     /** The state that all kinds of subscriptions share. */
@@ -28,7 +27,7 @@ final class Registrations
     {
         private final Mailbox mailbox;
         private final AtomicBoolean isEnded = new AtomicBoolean();
-        private NodeFuture<Void> ready;
+        private CompletableFuture<Void> ready;
         private volatile Runnable remover;
 
         private Registration(final Mailbox mailbox)
@@ -57,7 +56,7 @@ final class Registrations
         /** Makes this subscription ready only once {@link #completeReady} is called. */
         Registration deferReady()
         {
-            ready = new NodeFuture<>(host);
+            ready = host.newFuture();
             synchronized (unready)
             {
                 requireOpen();
@@ -73,7 +72,8 @@ final class Registrations
             {
                 if (unready.remove(ready))
                 {
-                    completer.submit(ready, null, failure == null ? null : () -> failure);
+                    completions.submit(failure == null ?
+                        () -> ready.complete(null) : () -> ready.completeExceptionally(failure));
                 }
             }
             wakePoller();
@@ -109,7 +109,7 @@ final class Registrations
             {
                 remover.run();
                 remover = null;
-                mailbox.onUnsubscribed();
+                mailbox.end();
                 synchronized (unready)
                 {
                     unready.remove(ready);
@@ -121,36 +121,30 @@ final class Registrations
     }
 
     Registrations(
-        final Host host,
-        final Dispatcher dispatcher,
-        final ExecutorMailboxes executors,
-        final FutureCompleter completer,
-        final Runnable wakePoller)
+        final Host host, final Mailboxes mailboxes, final CallbackPool completions, final Runnable wakePoller)
     {
         this.wakePoller = wakePoller;
         this.host = host;
-        this.dispatcher = dispatcher;
-        this.executors = executors;
-        this.completer = completer;
+        this.mailboxes = mailboxes;
+        this.completions = completions;
     }
 
     /**
      * Creates a subscription, for which the caller must set {@link Registration#onClose}.
      *
      * @param description names the listener in health reports.
-     * @param executor    the listener's executor, or null for the callback thread.
+     * @param executor    the listener's executor, or null for the shared pool.
      */
     Registration create(final String description, final Executor executor)
     {
         requireOpen();
-        return new Registration(
-            executor == null ? dispatcher.newListener(description) : executors.newMailbox(description, executor));
+        return new Registration(mailboxes.create(description, executor));
     }
 
     /** Rejects further subscriptions, and uses the function to fail those that are not ready. */
-    void close(final BiConsumer<NodeFuture<Void>, Throwable> fail)
+    void close(final BiConsumer<CompletableFuture<Void>, Throwable> fail)
     {
-        final List<NodeFuture<Void>> futures;
+        final List<CompletableFuture<Void>> futures;
         synchronized (unready)
         {
             isClosed = true;

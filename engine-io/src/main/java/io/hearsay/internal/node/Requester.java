@@ -3,7 +3,6 @@ package io.hearsay.internal.node;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,8 +34,7 @@ final class Requester
     private final Host host;
     private final EngineClient client;
     private final Operations operations;
-    private final FutureCompleter completer;
-    private final FutureLimit futureLimit;
+    private final CallbackPool completions;
     private final EndpointDirectory directory;
     private final MemberListeners members;
 
@@ -48,20 +46,121 @@ final class Requester
     {
     }
 
+    /** One attempt to send a request to a member. */
+    private final class Call<R> implements FairQueue.Outgoing, ResponseHandler
+    {
+        private final CompletableFuture<R> future = host.newFuture();
+        private final Member member;
+        private final Request<R> request;
+        private FutureLimit.Permit permit;
+        private long queuedNs;
+
+        Call(final Member member, final Request<R> request)
+        {
+            this.member = member;
+            this.request = request;
+        }
+
+        long tryStart(final FutureLimit.Permit newPermit)
+        {
+            permit = newPermit;
+            return operations.offerTo(
+                member.nodeId(), request.payload.capacity(), request.startNs + request.timeoutNs, false, this);
+        }
+
+        @Override
+        public long offer()
+        {
+            final long remainingNs = remainingNs(request);
+            queuedNs = request.timeoutNs - remainingNs;
+            return client.request(
+                member.nodeId(), request.payload, 0, request.payload.capacity(), request.name.number(), remainingNs,
+                this);
+        }
+
+        @Override
+        public boolean onExpired()
+        {
+            queuedNs = request.timeoutNs;
+            fail(Outcome.TIMED_OUT, "");
+            return false;
+        }
+
+        @Override
+        public void onDropped(final long result)
+        {
+            fail(Outcome.DISCONNECTED, "");
+            client.wakePoller();
+        }
+
+        @Override
+        public void onResponse(final Outcome outcome, final DirectBuffer buffer, final int offset, final int length)
+        {
+            final byte[] bytes = Encoding.copy(buffer, offset, length);
+            if (outcome != Outcome.OK)
+            {
+                fail(outcome, new String(bytes, StandardCharsets.UTF_8));
+                return;
+            }
+
+            operations.futureLimit.release(permit);
+            completions.submit(() ->
+            {
+                try
+                {
+                    future.complete(request.responses.decode(bytes, member));
+                }
+                catch (final Throwable ex)
+                {
+                    future.completeExceptionally(ex);
+                }
+            });
+        }
+
+        /** Many requests can fail together, and capturing their stack traces here would stall the conductor. */
+        private void fail(final Outcome outcome, final String reason)
+        {
+            operations.futureLimit.release(permit);
+            completions.submit(() -> future.completeExceptionally(failure(outcome, reason)));
+        }
+
+        private Exception failure(final Outcome outcome, final String reason)
+        {
+            final String prefix = "Request to " + member + " on endpoint \"" + request.name + "\" failed: ";
+            return switch (outcome)
+            {
+                case TIMED_OUT -> new TimeoutException(prefix + explainTimeout());
+                case UNDELIVERABLE -> new MemberUnreachableException(prefix + "the member has left or is unreachable.");
+                case NO_RESPONDER -> new NoResponderException(
+                    prefix + (reason.isEmpty() ? "the member has no responder for this endpoint" : reason) + ".");
+                case DISCONNECTED -> operations.isAccepting() ?
+                    new MemberUnreachableException(prefix + "this node was disconnected from its engine.") :
+                    new NodeClosedException(prefix + "this node closed.");
+                default -> new RemoteFailureException(prefix + reason);
+            };
+        }
+
+        private String explainTimeout()
+        {
+            final long queuedMs = TimeUnit.NANOSECONDS.toMillis(queuedNs);
+            return "no response arrived within " + TimeUnit.NANOSECONDS.toMillis(request.timeoutNs) + " ms." +
+                (queuedMs == 0 || queuedNs < request.timeoutNs / 10 ? "" :
+                " The request spent " + queuedMs + " ms of that time on this node, before it could be sent.");
+        }
+    }
+
     Requester(
         final Host host,
         final EngineClient client,
         final Operations operations,
-        final FutureCompleter completer,
-        final FutureLimit futureLimit,
+        final CallbackPool completions,
         final EndpointDirectory directory,
         final MemberListeners members)
     {
         this.host = host;
         this.client = client;
         this.operations = operations;
-        this.completer = completer;
-        this.futureLimit = futureLimit;
+        this.completions = completions;
         this.directory = directory;
         this.members = members;
         random = new Random(host.random());
@@ -70,12 +169,11 @@ final class Requester
     <R> Request<R> prepare(
         final TopicName name, final DirectBuffer payload, final Encoding<R> responses, final Duration timeout)
     {
-        final int overhead = HEADER_LENGTH + name.prefixLength();
-        final int length = payload.capacity() - name.prefixLength();
-        if (length > client.maxMessageLength() - overhead)
+        if (payload.capacity() > client.maxMessageLength() - HEADER_LENGTH)
         {
-            throw new IllegalArgumentException(operations.explainTooLong(length, overhead));
+            throw new IllegalArgumentException(operations.explainTooLong(name, payload, HEADER_LENGTH));
         }
+
         // The limit keeps deadlines from overflowing.
         final long timeoutNs = Math.max(0, Math.min(Long.MAX_VALUE / 4, TimeUnit.NANOSECONDS.convert(timeout)));
         return new Request<>(name, payload, responses, host.nanoTime(), timeoutNs);
@@ -88,41 +186,19 @@ final class Requester
             .sorted(MemberSnapshot.OLDEST_FIRST).toList();
     }
 
-    <R> NodeFuture<R> send(final Member member, final Request<R> request)
+    <R> CompletableFuture<R> send(final Member member, final Request<R> request)
     {
-        final NodeFuture<R> future = new NodeFuture<>(host);
-        final ResponseHandler handler = (outcome, buffer, offset, length) ->
+        final Call<R> call = new Call<>(member, request);
+        final long result = operations.offer(
+            () -> operations.withPermit(member.nodeId(), FutureLimit.REQUEST_WEIGHT, call::tryStart),
+            remainingNs(request));
+        if (result < 0)
         {
-            futureLimit.onSettled(FutureLimit.REQUEST_WEIGHT);
-            final byte[] bytes = Encoding.copy(buffer, offset, length);
-            if (outcome == ResponseHandler.Outcome.OK)
-            {
-                completer.submit(future, () -> request.responses.decode(bytes, member), null);
-            }
-            else
-            {
-                // Many requests can fail together, and capturing their stack traces here would stall the conductor.
-                completer.submit(
-                    future, null, () -> failure(member, request, outcome, new String(bytes, StandardCharsets.UTF_8)));
-            }
-        };
-
-        final DirectBuffer payload = request.payload;
-        final long result = operations.offerWithFuture(
-            () -> client.request(
-                member.nodeId(), payload, 0, payload.capacity(), request.name.number(), remainingNs(request), handler),
-            completer.mayBlock() ? remainingNs(request) : 0);
-        if (result >= 0)
-        {
-            futureLimit.onPending(FutureLimit.REQUEST_WEIGHT);
+            call.future.completeExceptionally(result == GossipClient.NOT_CONNECTED ?
+                call.failure(ResponseHandler.Outcome.DISCONNECTED, "") :
+                operations.rejection(result, member.nodeId(), () -> "The request is too long for the new engine."));
         }
-        else
-        {
-            future.completeExceptionally(result == GossipClient.NOT_CONNECTED ?
-                failure(member, request, ResponseHandler.Outcome.DISCONNECTED, "") :
-                Operations.rejection(result, () -> "The request is too long for the restarted engine."));
-        }
-        return future;
+        return call.future;
     }
 
     <R> Map<Member, CompletableFuture<R>> sendToAll(final Request<R> request)
@@ -140,52 +216,57 @@ final class Requester
 
     <R> CompletableFuture<R> sendToAny(final Request<R> request)
     {
-        final NodeFuture<R> result = new NodeFuture<>(host);
-        sendToAny(request, new HashSet<>(), result);
+        final CompletableFuture<R> result = host.newFuture();
+        sendToAny(request, new LinkedHashMap<>(), result);
         return result;
     }
 
-    private <R> void sendToAny(final Request<R> request, final Set<Member> declined, final NodeFuture<R> result)
+    private <R> void sendToAny(
+        final Request<R> request, final Map<Member, Throwable> declined, final CompletableFuture<R> result)
     {
         try
         {
             // Read this first, so that a sync that finishes during the search cannot hide a server.
             final boolean isSynced = directory.isSynced();
-            final Member server = operations.isAccepting() ? select(request.name, declined) : null;
+            final Member server = operations.isAccepting() ? select(request.name, declined.keySet()) : null;
             if (server != null)
             {
-                final NodeFuture<R> attempt = send(server, request);
-                attempt.whenDone(failure ->
+                send(server, request).whenComplete((response, failure) ->
                 {
-                    if (failure instanceof NoResponderException && remainingNs(request) > 0)
+                    if (failure == null)
                     {
-                        declined.add(server);
+                        result.complete(response);
+                    }
+                    else if (failure instanceof NoResponderException && remainingNs(request) > 0)
+                    {
+                        declined.put(server, failure);
                         sendToAny(request, declined, result);
                     }
                     else
                     {
-                        completer.complete(result, attempt::join, failure);
+                        result.completeExceptionally(failure);
                     }
                 });
             }
             else if (!operations.isAccepting())
             {
-                completer.complete(result, null, new NodeClosedException("The node is closed."));
+                result.completeExceptionally(new NodeClosedException("The node is closed."));
             }
             else if (!isSynced && remainingNs(request) > 0)
             {
                 directory.whenSynced(request.startNs + request.timeoutNs)
-                    .whenDone(ignore -> sendToAny(request, declined, result));
+                    .thenRun(() -> sendToAny(request, declined, result));
             }
             else
             {
-                completer.complete(result, null, new NoResponderException("No responder is known for endpoint \"" +
-                    request.name + "\"" + (isSynced ? "." : ", and this node has not finished its initial sync.")));
+                result.completeExceptionally(declined.values().stream().reduce((first, last) -> last).orElseGet(() ->
+                    new NoResponderException("No responder is known for endpoint \"" + request.name + "\"" +
+                    (isSynced ? "." : ", and this node has not finished its initial sync."))));
             }
         }
         catch (final RuntimeException ex)
         {
-            completer.complete(result, null, ex);
+            result.completeExceptionally(ex);
         }
     }
 
@@ -202,22 +283,5 @@ final class Requester
     private long remainingNs(final Request<?> request)
     {
         return request.timeoutNs - (host.nanoTime() - request.startNs);
-    }
-
-    private Exception failure(
-        final Member member, final Request<?> request, final ResponseHandler.Outcome outcome, final String remoteReason)
-    {
-        final String prefix = "Request to " + member + " on endpoint \"" + request.name + "\" failed: ";
-        return switch (outcome)
-        {
-            case TIMED_OUT -> new TimeoutException(
-                prefix + "no response arrived within " + TimeUnit.NANOSECONDS.toMillis(request.timeoutNs) + " ms.");
-            case UNDELIVERABLE -> new MemberUnreachableException(prefix + "the member has left or is unreachable.");
-            case NO_RESPONDER -> new NoResponderException(prefix + "the member has no responder for this endpoint.");
-            case DISCONNECTED -> operations.isAccepting() ?
-                new MemberUnreachableException(prefix + "this node was disconnected from its engine.") :
-                new NodeClosedException(prefix + "this node closed.");
-            default -> new RemoteFailureException(prefix + remoteReason);
-        };
     }
 }

@@ -5,23 +5,22 @@ import java.util.Queue;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 
 import io.hearsay.Message;
 import io.hearsay.Subscription;
+import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.MessageHandler;
 import io.hearsay.engine.MessageHeader;
-import io.hearsay.engine.OfferResult;
 import io.hearsay.engine.TopicName;
 import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.node.Registrations.Registration;
 import org.agrona.DirectBuffer;
-import org.agrona.ErrorHandler;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -30,23 +29,34 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class Responders implements MessageHandler
 {
-    /** The number of failure responses that may wait to be sent. Beyond it, requesters get a timeout instead. */
-    private static final int MAX_UNSENT_FAILURES = 4096;
+    private static final int RESUMED_PER_CALL = 256;
+    private static final String OVERLOADED = "the member declined the request, because its handler is overloaded";
+    private static final String CONGESTED =
+        "the member declined the request, because this node is not receiving its responses fast enough";
 
     private final Host host;
     private final EngineClient client;
     private final Operations operations;
     private final Registrations registrations;
     private final EndpointDirectory directory;
-    private final ErrorHandler callbackErrors;
+    private final Mailboxes mailboxes;
     private final Map<String, Responder<?, ?>> responders = new ConcurrentHashMap<>();
-    private final Queue<LongSupplier> unsentFailures = new LinkedBlockingQueue<>(MAX_UNSENT_FAILURES);
 
+    /** The responders that have deferred requests, and no call queued that will resume them. */
+    private final Queue<Responder<?, ?>> deferring = new ConcurrentLinkedQueue<>();
+
+    private record Request(MessageHeader header, ReceivedMessage<byte[]> message, long deadlineNs)
+    {
+    }
+
+    /** The flag is set while the responder is in {@link #deferring}, or has a call queued that resumes it. */
     private record Responder<Q, R>(
         Registration registration,
         Encoding<Q> requests,
         Encoding<R> responses,
-        Function<? super Message<Q>, ? extends CompletionStage<? extends R>> handler)
+        Function<? super Message<Q>, ? extends CompletionStage<? extends R>> handler,
+        DeferredRequests<Request> deferred,
+        AtomicBoolean isDeferring)
     {
     }
 
@@ -56,14 +66,14 @@ final class Responders implements MessageHandler
         final Operations operations,
         final Registrations registrations,
         final EndpointDirectory directory,
-        final ErrorHandler callbackErrors)
+        final Mailboxes mailboxes)
     {
         this.host = host;
         this.client = client;
         this.operations = operations;
         this.registrations = registrations;
         this.directory = directory;
-        this.callbackErrors = callbackErrors;
+        this.mailboxes = mailboxes;
     }
 
     synchronized <Q, R> Subscription add(
@@ -81,7 +91,10 @@ final class Responders implements MessageHandler
 
         final Registration registration =
             registrations.create("the handler of endpoint \"" + name + "\"", executor).deferReady();
-        responders.put(name, new Responder<>(registration, requests, responses, handler));
+        final DeferredRequests<Request> deferred = new DeferredRequests<>(
+            operations::isQueueFull, request -> Mailbox.CALL_OVERHEAD + request.message.value().length);
+        responders.put(
+            name, new Responder<>(registration, requests, responses, handler, deferred, new AtomicBoolean()));
         directory.add(name, registration::completeReady);
         return registration.onClose(() -> remove(name));
     }
@@ -97,119 +110,189 @@ final class Responders implements MessageHandler
     {
         final TopicName name = TopicName.read(header.topic(), buffer, offset, length);
         final Responder<?, ?> responder = name == null ? null : responders.get(name.toString());
-        final MessageHeader request = header.copy();
         if (responder == null || directory.isStandby(name.toString()))
         {
-            decline(request);
+            decline(header.copy(), "");
         }
-        else if (responder.registration.mailbox().isBacklogFull())
+        else if (isOverloaded(responder.registration.mailbox(), header.requestTimeoutNs()))
         {
-            fail(request, "the handler is blocked and its backlog is full");
+            decline(header.copy(), OVERLOADED);
         }
         else
         {
-            final ReceivedMessage<byte[]> message = ReceivedMessage.copyOf(name, buffer, offset, length, header);
-            final long deadlineNs = host.nanoTime() + header.requestTimeoutNs();
-            responder.registration.mailbox().submit(length, () -> call(responder, request, message, deadlineNs));
+            final Request request = new Request(
+                header.copy(), ReceivedMessage.copyOf(name, buffer, offset, length, header),
+                host.nanoTime() + header.requestTimeoutNs());
+            responder.registration.mailbox().submit(length, () -> callOrDefer(responder, request));
         }
     }
 
-    int sendFailures()
+    /** Resumes the deferred requests whose members can take responses again. */
+    int doWork()
     {
         int work = 0;
-        while (!unsentFailures.isEmpty() && unsentFailures.element().getAsLong() > 0)
+        for (int i = deferring.isEmpty() ? 0 : deferring.size(); i > 0; i--)
         {
-            unsentFailures.remove();
-            work++;
+            final Responder<?, ?> responder = deferring.remove();
+            if (responder.deferred.hasReady() || responder.registration.isEnded())
+            {
+                responder.registration.mailbox().submit(0, () -> resume(responder));
+                work++;
+            }
+            else
+            {
+                deferring.add(responder);
+            }
         }
-
         return work;
     }
 
-    boolean hasUnsentFailures()
+    boolean hasDeferredRequests()
     {
-        return !unsentFailures.isEmpty();
+        return !deferring.isEmpty();
     }
 
     void clear()
     {
         responders.clear();
+        deferring.clear();
     }
 
-    private <Q, R> void call(
-        final Responder<Q, R> responder,
-        final MessageHeader request,
-        final ReceivedMessage<byte[]> message,
-        final long deadlineNs)
+    /** A burst or one slow call is not an overload, so the estimate counts only once requests really are delayed. */
+    private static boolean isOverloaded(final Mailbox mailbox, final long timeoutNs)
+    {
+        return mailbox.isFull() || mailbox.delayNs() > timeoutNs / 2 && mailbox.backlogNs() > timeoutNs;
+    }
+
+    private void callOrDefer(final Responder<?, ?> responder, final Request request)
+    {
+        final long requesterId = request.header.nodeId();
+        if (responder.registration.isEnded() || !responder.deferred.mustWait(requesterId))
+        {
+            call(responder, request);
+        }
+        else if (responder.deferred.offer(requesterId, request, mailboxes.share()))
+        {
+            awaitSpace(responder);
+        }
+        else
+        {
+            decline(request.header, CONGESTED);
+        }
+    }
+
+    private void awaitSpace(final Responder<?, ?> responder)
+    {
+        if (responder.isDeferring.compareAndSet(false, true))
+        {
+            deferring.add(responder);
+            client.wakePoller();
+        }
+    }
+
+    private void resume(final Responder<?, ?> responder)
     {
         if (responder.registration.isEnded())
         {
-            decline(request);
+            responder.deferred.clear().forEach(request -> decline(request.header, ""));
+        }
+
+        int count = 0;
+        for (Request request = responder.deferred.poll(); request != null;
+            request = ++count < RESUMED_PER_CALL ? responder.deferred.poll() : null)
+        {
+            call(responder, request);
+        }
+
+        responder.isDeferring.set(false);
+        if (!responder.deferred.isEmpty())
+        {
+            awaitSpace(responder);
+        }
+    }
+
+    private <Q, R> void call(final Responder<Q, R> responder, final Request request)
+    {
+        if (responder.registration.isEnded())
+        {
+            decline(request.header, "");
             return;
         }
-        if (host.nanoTime() - deadlineNs > 0)
+        if (host.nanoTime() - request.deadlineNs > 0)
         {
-            fail(request, "the request expired before its handler was called");
+            fail(request.header, "the request expired before its handler was called");
             return;
         }
 
         try
         {
             final CompletionStage<? extends R> stage =
-                responder.handler.apply(ReceivedMessage.decode(message, responder.requests));
+                responder.handler.apply(ReceivedMessage.decode(request.message, responder.requests));
             if (stage == null)
             {
-                fail(request, "the handler returned null");
+                fail(request.header, "the handler returned null");
                 return;
             }
-            stage.whenComplete(
-                (response, failure) -> onResult(request, responder.responses, response, failure, deadlineNs));
+            stage.whenComplete((response, failure) -> onResult(request, responder.responses, response, failure));
         }
         catch (final Throwable ex)
         {
-            onFailure(request, ex);
+            onFailure(request.header, ex);
         }
     }
 
     private <R> void onResult(
-        final MessageHeader request,
-        final Encoding<R> encoding,
-        final R response,
-        final Throwable failure,
-        final long deadlineNs)
+        final Request request, final Encoding<R> encoding, final R response, final Throwable failure)
     {
         try
         {
             if (failure != null)
             {
                 final boolean isWrapped = failure instanceof CompletionException && failure.getCause() != null;
-                onFailure(request, isWrapped ? failure.getCause() : failure);
+                onFailure(request.header, isWrapped ? failure.getCause() : failure);
             }
             else if (response == null)
             {
-                fail(request, "the handler returned null");
+                fail(request.header, "the handler returned null");
             }
             else
             {
-                respond(request, new UnsafeBuffer(encoding.encode(response)), deadlineNs);
+                // The response may be queued, and a codec may return an array that the application reuses.
+                respond(request, new UnsafeBuffer(encoding.encode(response).clone()));
             }
         }
         catch (final Throwable ex) // The stage would swallow the exception.
         {
-            onFailure(request, ex);
+            onFailure(request.header, ex);
         }
     }
 
-    private void respond(final MessageHeader request, final DirectBuffer bytes, final long deadlineNs)
+    private void respond(final Request request, final DirectBuffer bytes)
     {
+        final FairQueue.Outgoing response = new FairQueue.Outgoing()
+        {
+            @Override
+            public long offer()
+            {
+                return client.respond(request.header, bytes, 0, bytes.capacity());
+            }
+
+            @Override
+            public boolean onExpired()
+            {
+                return false;
+            }
+        };
+
         // An interrupted thread would not retry during back pressure.
         final boolean isInterrupted = Thread.interrupted();
-        final long result = operations.offer(
-            () -> client.respond(request, bytes, 0, bytes.capacity()), deadlineNs - host.nanoTime());
+        final long result = bytes.capacity() > client.maxResponseLength() ? GossipClient.TOO_LONG : operations.offer(
+            () -> operations.offerTo(request.header.nodeId(), bytes.capacity(), request.deadlineNs, true, response),
+            request.deadlineNs - host.nanoTime());
         if (result < 0)
         {
-            fail(request, "the response of " + bytes.capacity() + " bytes could not be sent: " +
-                OfferResult.of(result).explanation());
+            fail(request.header, "the response of " + bytes.capacity() + " bytes could not be sent: " +
+                Operations.offerResult(result).explanation());
         }
         if (isInterrupted)
         {
@@ -220,18 +303,22 @@ final class Responders implements MessageHandler
     private void onFailure(final MessageHeader request, final Throwable failure)
     {
         fail(request, "the handler failed with " + ErrorLogger.describe(failure));
-        callbackErrors.onError(failure);
+        mailboxes.callbackErrors.onError(failure);
     }
 
-    private void decline(final MessageHeader request)
+    private void decline(final MessageHeader request, final String reason)
     {
-        unsentFailures.offer(() -> client.declineRequest(request));
-        client.wakePoller();
+        sendFailure(request, reason, () -> client.declineRequest(request, reason));
     }
 
     private void fail(final MessageHeader request, final String reason)
     {
-        unsentFailures.offer(() -> client.failRequest(request, reason));
-        client.wakePoller();
+        sendFailure(request, reason, () -> client.failRequest(request, reason));
+    }
+
+    /** Never blocks. If the requester's queue is full, it gets a timeout instead. */
+    private void sendFailure(final MessageHeader request, final String reason, final FairQueue.Outgoing failure)
+    {
+        operations.offerTo(request.nodeId(), reason.length(), operations.noDeadlineNs(), true, failure);
     }
 }

@@ -53,7 +53,7 @@ final class StateListeners
         final Hearsay.State state = source.get();
         for (final Listener listener : listeners)
         {
-            if (listener.reported != state && !listener.registration.mailbox().isBacklogFull())
+            if (listener.reported != state && !listener.registration.mailbox().isFull())
             {
                 listener.reported = state;
                 listener.registration.submit(0, () -> listener.handler.accept(state));

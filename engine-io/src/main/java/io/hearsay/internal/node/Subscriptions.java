@@ -11,8 +11,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.hearsay.Change;
-import io.hearsay.GapCause;
 import io.hearsay.Subscription;
+import io.hearsay.SubscriptionOptions;
 import io.hearsay.engine.MessageHandler;
 import io.hearsay.engine.MessageHeader;
 import io.hearsay.engine.SharedTable;
@@ -26,41 +26,28 @@ import org.agrona.DirectBuffer;
  */
 final class Subscriptions implements MessageHandler
 {
+    private static final int CHANGES_PER_BATCH = 256;
+
     private final Registrations registrations;
-    private final GapListeners gaps;
+    private final TopicSubscription.Context context;
 
     /** The subscribers by topic number. The lists are immutable, and can contain subscribers to different names. */
-    private final Map<Integer, List<Subscriber>> subscribers = new ConcurrentHashMap<>();
+    private final Map<Integer, List<TopicSubscription>> subscribers = new ConcurrentHashMap<>();
     private final List<TableSubscription<?>> watchers = new CopyOnWriteArrayList<>();
-    private final List<Subscriber> overflowed = new ArrayList<>();
+    private final List<TopicSubscription> backlogged = new ArrayList<>();
 
-    private static final class Subscriber
-    {
-        private final TopicName name;
-        private final Registration registration;
-        private final Consumer<ReceivedMessage<byte[]>> handler;
-        private long droppedCount;
-
-        Subscriber(
-            final TopicName name, final Registration registration, final Consumer<ReceivedMessage<byte[]>> handler)
-        {
-            this.name = name;
-            this.registration = registration;
-            this.handler = handler;
-        }
-    }
-
-    Subscriptions(final Registrations registrations, final GapListeners gaps)
+    Subscriptions(final Registrations registrations, final TopicSubscription.Context context)
     {
         this.registrations = registrations;
-        this.gaps = gaps;
+        this.context = context;
     }
 
     Subscription subscribe(
-        final TopicName name, final Executor executor, final Consumer<ReceivedMessage<byte[]>> handler)
+        final TopicName name, final SubscriptionOptions options, final Consumer<ReceivedMessage<byte[]>> handler)
     {
-        final Registration registration = registrations.create("a listener for topic \"" + name + "\"", executor);
-        final Subscriber subscriber = new Subscriber(name, registration, handler);
+        final Registration registration =
+            registrations.create("a listener for topic \"" + name + "\"", options.executor());
+        final TopicSubscription subscriber = new TopicSubscription(name, registration, options, handler, context);
         subscribers.merge(
             name.number(), List.of(subscriber), (old, added) -> Stream.concat(old.stream(), added.stream()).toList());
         return registration.onClose(() -> subscribers.computeIfPresent(name.number(), (number, old) ->
@@ -84,37 +71,30 @@ final class Subscriptions implements MessageHandler
     @Override
     public void onMessage(final DirectBuffer buffer, final int offset, final int length, final MessageHeader header)
     {
-        for (final Subscriber subscriber : subscribers.getOrDefault(header.topic(), List.of()))
+        for (final TopicSubscription subscriber : subscribers.getOrDefault(header.topic(), List.of()))
         {
-            if (!subscriber.name.matches(header.topic(), buffer, offset, length))
+            if (subscriber.name.matches(header.topic(), buffer, offset, length) && subscriber.onMessage(
+                ReceivedMessage.copyOf(subscriber.name, buffer, offset, length, header), header.nodeId(), length))
             {
-                continue;
-            }
-            if (!subscriber.registration.mailbox().isBacklogFull())
-            {
-                endOverflow(subscriber);
-                final ReceivedMessage<byte[]> message =
-                    ReceivedMessage.copyOf(subscriber.name, buffer, offset, length, header);
-                subscriber.registration.submit(length, () -> subscriber.handler.accept(message));
-            }
-            else if (subscriber.droppedCount++ == 0)
-            {
-                // Report the first dropped message now, because the listener may stay blocked forever. If the listener
-                // resumes, a second report gives the number of dropped messages.
-                overflowed.add(subscriber);
-                gaps.onGap(new MessageGap(0, 0, GapCause.LISTENER_OVERFLOW));
+                backlogged.add(subscriber);
             }
         }
     }
 
-    int pollTables(final int limit)
+    /** Passes a gap whose topics are unknown to every subscription. */
+    void onGap(final MessageGap gap)
+    {
+        subscribers.values().forEach(list -> list.forEach(subscriber -> subscriber.onGap(gap)));
+    }
+
+    int pollTables()
     {
         int work = 0;
         if (!watchers.isEmpty())
         {
             for (final TableSubscription<?> watcher : watchers)
             {
-                work += watcher.poll(limit);
+                work += watcher.poll(CHANGES_PER_BATCH);
             }
         }
         return work;
@@ -125,31 +105,25 @@ final class Subscriptions implements MessageHandler
         return !watchers.isEmpty();
     }
 
-    void onTimer()
+    boolean hasBacklog()
     {
-        for (int i = overflowed.size() - 1; i >= 0; i--)
-        {
-            if (!overflowed.get(i).registration.mailbox().isBacklogFull())
-            {
-                endOverflow(overflowed.get(i));
-            }
-        }
+        return !backlogged.isEmpty();
+    }
+
+    /**
+     * Adjusts the rates of slow listeners.
+     *
+     * @param isNodeBlocked true if the mailboxes have closed the node's receive window.
+     */
+    void onTimer(final boolean isNodeBlocked)
+    {
+        backlogged.removeIf(subscriber -> !subscriber.onTimer(isNodeBlocked));
     }
 
     void clear()
     {
         subscribers.clear();
         watchers.clear();
-        overflowed.clear();
-    }
-
-    private void endOverflow(final Subscriber subscriber)
-    {
-        if (subscriber.droppedCount > 0)
-        {
-            gaps.onGap(new MessageGap(0, subscriber.droppedCount, GapCause.LISTENER_OVERFLOW));
-            subscriber.droppedCount = 0;
-            overflowed.remove(subscriber);
-        }
+        backlogged.clear();
     }
 }

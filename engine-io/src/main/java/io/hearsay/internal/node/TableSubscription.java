@@ -82,7 +82,7 @@ final class TableSubscription<V> implements ChangeHandler
         if (count == 0 && isSnapshotComplete)
         {
             isSnapshotComplete = false;
-            submit(0, () -> registration.completeReady(null));
+            submit(() -> registration.completeReady(null));
             return 1;
         }
         if (count > 0)
@@ -161,7 +161,7 @@ final class TableSubscription<V> implements ChangeHandler
     private void submitChange(
         final String key, final byte[] before, final byte[] after, final Change.Cause cause, final long writerId)
     {
-        submit(key.length() + (after == null ? 0 : after.length), () ->
+        submit(() ->
         {
             final byte[] old = lastDecodable.containsKey(key) ? lastDecodable.remove(key) : before;
             final V newValue;
@@ -186,10 +186,11 @@ final class TableSubscription<V> implements ChangeHandler
         return bytes == null ? null : encoding.decode(bytes.clone(), "key " + key);
     }
 
-    private void submit(final int length, final Runnable call)
+    /** The values do not count toward the mailbox's length, because this subscription retains them anyway. */
+    private void submit(final Runnable call)
     {
         queuedCount.incrementAndGet();
-        registration.submit(length, () ->
+        registration.submit(0, () ->
         {
             try
             {

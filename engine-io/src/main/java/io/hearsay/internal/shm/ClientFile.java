@@ -7,6 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 
 import io.hearsay.internal.host.Disk;
@@ -49,34 +51,27 @@ public final class ClientFile implements AutoCloseable
     private final Path path;
     private final ClientInfo info;
     private final Object key;
-    private final MappedByteBuffer head;
-    private final MappedByteBuffer tail;
+
+    /** A mapping of each publication ring with its header page, followed by a mapping of the delivery ring. */
+    private final List<MappedByteBuffer> mappings;
     private final UnsafeBuffer header;
-    private final ManyToOneRingBuffer publication;
+    private final List<PublicationMemory> publications;
     private final ManyToOneRingBuffer delivery;
-    private final ReceiptHistory receipts;
     private final WakeUpFlags awaited;
     private boolean isClosed;
 
-    private ClientFile(
-        final Path path,
-        final ClientInfo info,
-        final Object key,
-        final MappedByteBuffer head,
-        final MappedByteBuffer tail)
+    private ClientFile(final Path path, final ClientInfo info, final Object key, final List<MappedByteBuffer> mappings)
     {
         this.path = path;
         this.key = key;
-        this.head = head;
-        this.tail = tail;
+        this.mappings = mappings;
         this.info = info;
-        header = new UnsafeBuffer(head, 0, PageAlignment.PAGE_SIZE);
-        receipts = new ReceiptHistory(header);
+        header = new UnsafeBuffer(mappings.get(0), 0, PageAlignment.PAGE_SIZE);
         awaited = new WakeUpFlags(header, ClientFileDescriptor.AWAITED_EVENTS_OFFSET);
-        publication = new ManyToOneRingBuffer(new UnsafeBuffer(
-            head, PUBLICATION_RING_OFFSET, info.publicationRingLength() + RingBufferDescriptor.TRAILER_LENGTH));
+        publications = mappings.stream().limit(ringCount(info))
+            .map(mapped -> new PublicationMemory(mapped, info.publicationRingLength())).toList();
         delivery = new ManyToOneRingBuffer(new UnsafeBuffer(
-            tail, 0, info.deliveryRingLength() + RingBufferDescriptor.TRAILER_LENGTH));
+            mappings.get(ringCount(info)), 0, info.deliveryRingLength() + RingBufferDescriptor.TRAILER_LENGTH));
     }
 
     public static ClientFile create(final Path directory, final ClientInfo info) throws IOException
@@ -110,8 +105,8 @@ public final class ClientFile implements AutoCloseable
             }
 
             final ClientFile file = map(path, channel, validated(path, channel, clientId));
-            if (file.delivery.producerPosition() != 0 || file.delivery.consumerPosition() != 0 ||
-                file.publication.producerPosition() != 0 || file.publication.consumerPosition() != 0)
+            if (isUsed(file.delivery) || file.publications.stream().map(PublicationMemory::ring)
+                .anyMatch(ClientFile::isUsed))
             {
                 file.close();
                 throw new InvalidFileException(
@@ -120,6 +115,11 @@ public final class ClientFile implements AutoCloseable
 
             return file;
         }
+    }
+
+    private static boolean isUsed(final ManyToOneRingBuffer ring)
+    {
+        return ring.producerPosition() != 0 || ring.consumerPosition() != 0;
     }
 
     private static ClientInfo validated(final Path path, final FileChannel channel, final long clientId)
@@ -205,20 +205,20 @@ public final class ClientFile implements AutoCloseable
     private static ClientFile map(final Path path, final FileChannel channel, final ClientInfo info)
         throws IOException
     {
-        final long headLength = PUBLICATION_RING_OFFSET + paddedLength(info.publicationRingLength());
-        final MappedByteBuffer head = channel.map(READ_WRITE, 0, headLength);
+        final List<MappedByteBuffer> mappings = new ArrayList<>();
+        final long deliveryOffset = ringCount(info) * publicationLength(info);
         try
         {
-            return new ClientFile(
-                path,
-                info,
-                keyOf(path),
-                head,
-                channel.map(READ_WRITE, headLength, paddedLength(info.deliveryRingLength())));
+            for (long offset = 0; offset < deliveryOffset; offset += publicationLength(info))
+            {
+                mappings.add(channel.map(READ_WRITE, offset, publicationLength(info)));
+            }
+            mappings.add(channel.map(READ_WRITE, deliveryOffset, paddedLength(info.deliveryRingLength())));
+            return new ClientFile(path, info, keyOf(path), mappings);
         }
         catch (final IOException ex)
         {
-            IoUtil.unmap(head);
+            mappings.forEach(IoUtil::unmap);
             throw ex;
         }
     }
@@ -230,8 +230,17 @@ public final class ClientFile implements AutoCloseable
 
     private static long length(final ClientInfo info)
     {
-        return PUBLICATION_RING_OFFSET +
-            paddedLength(info.publicationRingLength()) + paddedLength(info.deliveryRingLength());
+        return ringCount(info) * publicationLength(info) + paddedLength(info.deliveryRingLength());
+    }
+
+    private static long publicationLength(final ClientInfo info)
+    {
+        return PUBLICATION_RING_OFFSET + paddedLength(info.publicationRingLength());
+    }
+
+    private static int ringCount(final ClientInfo info)
+    {
+        return (info.flags() & ClientFileDescriptor.FLAG_THREE_RINGS) == 0 ? 1 : 3;
     }
 
     public long id()
@@ -259,9 +268,15 @@ public final class ClientFile implements AutoCloseable
         return info.topics();
     }
 
+    /** Returns the main publication ring. */
     public ManyToOneRingBuffer publication()
     {
-        return publication;
+        return publications.get(ClientFileDescriptor.MAIN_RING).ring();
+    }
+
+    public List<PublicationMemory> publications()
+    {
+        return publications;
     }
 
     public ManyToOneRingBuffer delivery()
@@ -332,15 +347,27 @@ public final class ClientFile implements AutoCloseable
         header.putIntRelease(ClientFileDescriptor.READ_AHEAD_OFFSET, length);
     }
 
+    public long pacingMemberId()
+    {
+        return header.getLongVolatile(ClientFileDescriptor.PACING_MEMBER_OFFSET);
+    }
+
+    public int pacedTopic()
+    {
+        return header.getInt(ClientFileDescriptor.PACED_TOPIC_OFFSET);
+    }
+
+    /** Tells the engine that a member's listener limits a topic, or that none does if the node ID is 0. */
+    public void pacing(final long memberId, final int topic)
+    {
+        header.putInt(ClientFileDescriptor.PACED_TOPIC_OFFSET, topic);
+        header.putLongRelease(ClientFileDescriptor.PACING_MEMBER_OFFSET, memberId);
+    }
+
     /** Returns the {@link ClientEvents} for which the client is waiting. */
     public WakeUpFlags awaited()
     {
         return awaited;
-    }
-
-    public ReceiptHistory receipts()
-    {
-        return receipts;
     }
 
     public int minMembers()
@@ -386,8 +413,7 @@ public final class ClientFile implements AutoCloseable
         if (!isClosed)
         {
             isClosed = true;
-            IoUtil.unmap(head);
-            IoUtil.unmap(tail);
+            mappings.forEach(IoUtil::unmap);
         }
     }
 

@@ -18,7 +18,7 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  *  |                        layout version                         |
  *  +---------------------------------------------------------------+
  *  |          flags: 1 = local, 2 = retained, 4 = replays,         |
- *  |                  8 = observes, 16 = responds                  |
+ *  |           8 = skips, 16 = responds, 32 = three rings          |
  *  +---------------------------------------------------------------+
  *  |                           client ID                           |
  *  |                                                               |
@@ -57,6 +57,11 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  *  +---------------------------------------------------------------+
  *  |              bytes read ahead of the application              |
  *  +---------------------------------------------------------------+
+ *  |          topic that a slow listener limits, if any            |
+ *  +---------------------------------------------------------------+
+ *  |             node ID of that listener's member, or 0           |
+ *  |                                                               |
+ *  +---------------------------------------------------------------+
  *  |                              ...  to offset 640               |
  *  +---------------------------------------------------------------+
  *  |           confirmed position in the publication ring          |
@@ -86,18 +91,24 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  *  +---------------------------------------------------------------+
  *  |   publication ring and its trailer, padded to whole pages    ...
  *  +---------------------------------------------------------------+
+ *  |   with three rings: twice a ring header and a ring           ...
+ *  +---------------------------------------------------------------+
  *  |   delivery ring and its trailer, padded to whole pages       ...
  *  +---------------------------------------------------------------+
  * </pre>
  * The engine writes the fields from offset 128 to 255, the positions, minMembers and the {@link ReceiptHistory}. The
  * client writes all other fields. The system clock can jump, so the engine checks only whether the heartbeat timestamp
  * changes, not how old it is.
+ * <p>
+ * A ring header is a page that the engine writes. It has the ring's positions and receipt history at the same offsets
+ * as above. The header of the point-to-point ring also has the number of congested destinations at offset 896, and
+ * their node IDs from offset 1024.
  */
 public final class ClientFileDescriptor
 {
     /** The magic number that identifies a client's shared memory file: "HEARSAYC" in ASCII, as a big-endian long. */
     public static final long MAGIC = 0x4845_4152_5341_5943L;
-    public static final int LAYOUT_VERSION = 12;
+    public static final int LAYOUT_VERSION = 13;
     public static final int MAGIC_OFFSET = 0;
     public static final int VERSION_OFFSET = MAGIC_OFFSET + Long.BYTES;
     public static final int FLAGS_OFFSET = VERSION_OFFSET + Integer.BYTES;
@@ -113,6 +124,8 @@ public final class ClientFileDescriptor
     public static final int HEARTBEAT_OFFSET = 4 * BitUtil.CACHE_LINE_LENGTH;
     public static final int DROPPED_OFFSET = 6 * BitUtil.CACHE_LINE_LENGTH;
     public static final int READ_AHEAD_OFFSET = 8 * BitUtil.CACHE_LINE_LENGTH;
+    public static final int PACED_TOPIC_OFFSET = READ_AHEAD_OFFSET + Integer.BYTES;
+    public static final int PACING_MEMBER_OFFSET = PACED_TOPIC_OFFSET + Integer.BYTES;
     public static final int CONFIRMED_OFFSET = 10 * BitUtil.CACHE_LINE_LENGTH;
     public static final int UNCONFIRMED_OFFSET = CONFIRMED_OFFSET + Long.BYTES;
     public static final int RECEIPT_ENTRY_COUNT_OFFSET = UNCONFIRMED_OFFSET + Long.BYTES;
@@ -122,6 +135,13 @@ public final class ClientFileDescriptor
     public static final int TOPICS_OFFSET = 16 * BitUtil.CACHE_LINE_LENGTH;
     public static final int MAX_TOPICS = 256;
     public static final int RECEIPT_HISTORY_OFFSET = TOPICS_OFFSET + MAX_TOPICS * Integer.BYTES;
+    public static final int CONGESTED_COUNT_OFFSET = 14 * BitUtil.CACHE_LINE_LENGTH;
+    public static final int CONGESTED_OFFSET = TOPICS_OFFSET;
+
+    /** The index of the ring for table writes and cache invalidations, or for everything if there is only one ring. */
+    public static final int MAIN_RING = 0;
+    public static final int TOPIC_RING = 1;
+    public static final int POINT_TO_POINT_RING = 2;
 
     /** The sentinel value that a client stores in the topic count field to subscribe to all topics. */
     public static final int ALL_TOPICS = -1;
@@ -136,14 +156,14 @@ public final class ClientFileDescriptor
     /** The flag that is set if the client reads all broadcasts from the journal's files. */
     public static final int FLAG_REPLAYS = 4;
 
-    /**
-     * The flag that marks a client as an observer. The engine never waits for an observer, and may evict messages
-     * before the observer has read them.
-     */
-    public static final int FLAG_OBSERVES = 8;
+    /** The flag that a client sets if the engine may always evict messages before the client has read them. */
+    public static final int FLAG_SKIPS = 8;
 
     /** The flag that a client sets if it has a handler for incoming requests. */
     public static final int FLAG_RESPONDS = 16;
+
+    /** The flag that a client sets if it has separate publication rings for topics and point-to-point messages. */
+    public static final int FLAG_THREE_RINGS = 32;
 
     /** The state of a client whose attach command the engine has not yet processed. */
     public static final int STATE_NEW = 0;

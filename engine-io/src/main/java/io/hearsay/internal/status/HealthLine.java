@@ -32,6 +32,12 @@ public final class HealthLine
     public static String of(final EngineStatus status, final long nowMs)
     {
         final List<String> parts = problems(status::get);
+        final Limit limit = Limit.of(status);
+        if (limit != null)
+        {
+            parts.add(limit.summary());
+        }
+
         final long lostCount = status.get(CounterDescriptor.GAPS_DECLARED);
         parts.add(text(
             status.rows(CounterScope.MEMBER),

@@ -136,9 +136,9 @@ class NearCacheTest extends HearsayFixture
         final NearCache<String, String> writer = cache(a);
         final NearCache<String, String> reader = cache(join("b"));
         freeze();
-        Stream.of("x".repeat(1_000), "").forEach(value ->
-            assertTrue(IntStream.range(0, 100_000).anyMatch(i -> !a.topic("x").tryPublish(value))));
         reader.get("k", key -> "old");
+        Stream.of("x".repeat(1_000), "y").forEach(key ->
+            assertTrue(IntStream.range(0, 100_000).anyMatch(i -> writer.invalidate(key).isDone())));
 
         assertFails(BackPressureException.class, writer.invalidate("k"));
         if (isWriterClosed)

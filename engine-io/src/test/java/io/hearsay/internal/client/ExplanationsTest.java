@@ -37,9 +37,9 @@ class ExplanationsTest
     void shouldMapEveryGapCauseCode()
     {
         assertEquals(GapCause.LOST, DeliveryWalker.causeOf(DeliveryDescriptor.GAP_CAUSE_LOST));
-        assertEquals(GapCause.UNKNOWN, DeliveryWalker.causeOf(0));
+        assertEquals(GapCause.LOST, DeliveryWalker.causeOf(0));
         assertEquals(
-            GapCause.values().length - List.of(GapCause.DISCONNECTED, GapCause.LISTENER_OVERFLOW).size(),
+            GapCause.values().length - List.of(GapCause.DISCONNECTED).size(),
             IntStream.rangeClosed(0, DeliveryDescriptor.GAP_CAUSE_INCOMPLETE)
                 .mapToObj(DeliveryWalker::causeOf).distinct().count());
     }

@@ -221,7 +221,7 @@ class GossipClientTest
             final MessageClaim second = client.newClaim();
             assertTrue(client.tryClaim(10, first) > 0);
             assertTrue(client.tryClaim(10, second) > 0);
-            final RingReader engineEnd = new RingReader(engine.ports.get(0).publication());
+            final RingReader engineEnd = new RingReader(engine.ports.get(0).publications().get(0).publication());
             assertTrue(engineEnd.skipClaim() > 0);
             assertFalse(first.commit());
 
@@ -231,7 +231,7 @@ class GossipClientTest
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {ClientPort.CLOSED_TIMED_OUT, ClientPort.CLOSED_TOO_SLOW, ClientPort.CLOSED_BY_ENGINE})
+    @ValueSource(ints = {ClientPort.CLOSED_TIMED_OUT, ClientPort.CLOSED_BY_ENGINE})
     void shouldFailCommitAfterDisconnection(final int reason)
     {
         try (GossipClient client = connect(new ClientContext()))
@@ -265,7 +265,7 @@ class GossipClientTest
         {
             client.offer(message, 0, text("one"));
             invoker.invoke();
-            engine.disconnect(engine.ports.get(0), ClientPort.CLOSED_TOO_SLOW);
+            engine.disconnect(engine.ports.get(0), ClientPort.CLOSED_WITH_BACKLOG);
             invoker.invoke();
 
             assertEquals(GossipClient.CLOSED, client.offer(message, 0, 1));
@@ -409,7 +409,7 @@ class GossipClientTest
         for (final ClientContext context : List.of(
             new ClientContext().publishOnly(true).deliverLocal(true),
             new ClientContext().publishOnly(true).history(History.inMemory()),
-            new ClientContext().publishOnly(true).observer(true),
+            new ClientContext().publishOnly(true).skipWhenSlow(true),
             new ClientContext().publishOnly(true).requestHandler((buffer, offset, length, header) -> {}),
             new ClientContext().publishOnly(true).deliveryRingLength(1 << 20),
             new ClientContext().publishOnly(true).gapHandler((origin, first, last, cause) -> {})))
@@ -482,8 +482,8 @@ class GossipClientTest
             final ClientPort second = engine.ports.get(1);
             assertTrue(!first.deliversLocal() && !first.fromRetained());
             assertTrue(second.deliversLocal() && second.fromRetained());
-            assertEquals(64 * 1024, first.publication().capacity());
-            assertEquals(128 * 1024, second.publication().capacity());
+            assertEquals(64 * 1024, first.publications().get(0).publication().capacity());
+            assertEquals(128 * 1024, second.publications().get(0).publication().capacity());
             assertEquals(256 * 1024, second.delivery().capacity());
             assertTrue(plain.id() != all.id());
         }

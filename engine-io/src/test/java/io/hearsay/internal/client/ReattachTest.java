@@ -191,7 +191,7 @@ class ReattachTest
             .gapHandler((origin, first, last, cause) -> received.add(cause.name()))))
         {
             for (final int reason :
-                List.of(ClientPort.CLOSED_TOO_SLOW, ClientPort.CLOSED_TIMED_OUT, ClientPort.CLOSED_CORRUPT))
+                List.of(ClientPort.CLOSED_TIMED_OUT, ClientPort.CLOSED_CORRUPT))
             {
                 received.clear();
                 final long before = offer(client, "a");

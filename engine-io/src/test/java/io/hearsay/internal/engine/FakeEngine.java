@@ -164,7 +164,7 @@ public final class FakeEngine implements Agent
 
     private int drain(final ClientPort port)
     {
-        return port.publication().read(this::onMessage);
+        return port.publications().get(0).publication().read(this::onMessage);
     }
 
     private void onMessage(final int typeId, final MutableDirectBuffer buffer, final int index, final int length)

@@ -90,7 +90,7 @@ class SharedMemoryGoldenTest
         final ClientPort client = engine.ports.get(0);
         assertTrue(client.deliversLocal());
         assertArrayEquals(TOPICS, client.topics());
-        client.publication().buffer().putBytes(0, files.get(PUBLICATION));
+        client.publications().get(0).publication().buffer().putBytes(0, files.get(PUBLICATION));
         engine.doWork();
         assertEquals("hello", new String(engine.published.get(0), StandardCharsets.US_ASCII));
         assertEquals(4, engine.published.size(), "Expected one unfragmented message and three fragments.");

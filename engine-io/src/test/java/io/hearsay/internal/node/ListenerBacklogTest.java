@@ -1,79 +1,73 @@
 package io.hearsay.internal.node;
 
-import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 
 import io.hearsay.GapCause;
-import io.hearsay.HearsayFixture;
+import io.hearsay.GapException;
 import io.hearsay.internal.client.MemberMap;
 import io.hearsay.internal.client.MemberRecords;
-import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.host.Host;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_FAILED;
 import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_JOINED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/**
- * Tests blocked listeners whose backlog is full. Stall detection runs in virtual time.
- */
-class ListenerBacklogTest extends HearsayFixture
+/** Tests listeners whose mailboxes are full. The test runs the callbacks itself. */
+class ListenerBacklogTest
 {
-    private final Workers workers = new Workers(Host.REAL);
-    private final Dispatcher dispatcher = new Dispatcher("hearsay-callbacks", workers, 1, errors::add);
-    private final Registrations registrations = new Registrations(
-        Host.REAL, dispatcher, new ExecutorMailboxes(dispatcher, 1, 1), new FutureCompleter(workers, 0), () -> {});
-    private long nowNs;
-
-    @AfterEach
-    void closeDispatcher()
+    private final List<String> events = new ArrayList<>();
+    private final List<Throwable> errors = new ArrayList<>();
+    private final List<IntSupplier> threads = new ArrayList<>();
+    private final Host host = new Host()
     {
-        dispatcher.close();
-    }
+        @Override
+        public boolean tryRun(final IntSupplier cycle, final Runnable abort)
+        {
+            return threads.add(cycle);
+        }
+    };
+    private final CallbackPool pool = new CallbackPool("callbacks", 1, host, () -> {});
+
+    /** Each mailbox is full as soon as it holds one call. */
+    private final Registrations registrations =
+        new Registrations(host, new Mailboxes(pool, 1, errors::add), pool, () -> {});
 
     @Test
     void shouldNotMistakeProcessPauseForBlockedListener()
     {
-        dispatcher.newListener("listener").submit(0, this::block);
-        awaitBlocked();
+        final Mailboxes mailboxes = new Mailboxes(pool, 1 << 20, errors::add);
+        mailboxes.create("the listener", null).submit(0, () -> {});
 
-        dispatcher.checkProgress(0);
-        dispatcher.checkProgress(TimeUnit.HOURS.toNanos(1));
+        mailboxes.advanceClock(0);
+        mailboxes.advanceClock(TimeUnit.HOURS.toNanos(1));
+        assertEquals(List.of(), mailboxes.problems());
 
-        assertEquals(List.of(), dispatcher.stalledListeners());
+        IntStream.rangeClosed(1, 2).forEach(i -> mailboxes.advanceClock(TimeUnit.HOURS.toNanos(1) + i * 400_000_000L));
+        assertEquals(List.of("the listener has been blocked for more than a second"), mailboxes.problems());
     }
 
     @Test
-    void shouldShareBacklogCapacityAmongBlockedListeners()
+    void shouldGiveOneListenerAQuarterOfTheBudgetAndLeaveSpaceForMore()
     {
-        final int capacity = 1 << 20;
-        final Dispatcher shared = new Dispatcher("hearsay-callbacks", workers, capacity, errors::add);
-        int accepted = 0;
+        final Mailboxes mailboxes = new Mailboxes(pool, 1 << 20, errors::add);
         for (int i = 0; i < 6; i++)
         {
-            final Dispatcher.Listener listener = shared.newListener("listener");
-            listener.submit(0, this::block);
-            Await.until(() ->
+            final Mailbox mailbox = mailboxes.create("listener", null);
+            assertFalse(mailbox.isFull());
+            while (!mailbox.isFull())
             {
-                shared.checkProgress(nowNs += Dispatcher.STALL_TIMEOUT_NS);
-                return listener.isStalled();
-            }, "the stall");
-            while (!listener.isBacklogFull())
-            {
-                listener.submit(10_000, () -> {});
-                accepted += 10_000;
-                shared.flush();
-                Await.until(shared::isIdle, "the call to reach the backlog");
+                mailbox.submit(1_000, () -> {});
             }
+            assertEquals(-Math.pow(0.75, i + 1), (double)mailboxes.excess() / mailboxes.budget(), 0.01);
         }
-        shared.close();
-
-        assertEquals(capacity, accepted, capacity / 4.0);
     }
 
     @Test
@@ -84,9 +78,9 @@ class ListenerBacklogTest extends HearsayFixture
         final MemberRecords engine = new MemberRecords(members);
         listeners[0] = new MemberListeners(registrations, members);
         engine.apply(MEMBER_JOINED, 1);
-        listeners[0].add((event, member) -> record(event + " " + member.nodeId()));
+        listeners[0].add((event, member) -> events.add(event + " " + member.nodeId()));
+        runCallbacks();
         engine.apply(MEMBER_JOINED, 2);
-        stall();
 
         engine.apply(MEMBER_JOINED, 3);
         engine.apply(MEMBER_FAILED, 3);
@@ -94,80 +88,54 @@ class ListenerBacklogTest extends HearsayFixture
         engine.apply(MEMBER_JOINED, 4);
         engine.apply(MEMBER_JOINED, 4, "renamed");
         engine.apply(MEMBER_JOINED, 2, "updated");
-        resume(listeners[0]::submitDeferred);
+        runCallbacks();
+        listeners[0].submitDeferred();
+        runCallbacks();
 
-        assertEquals(List.of("JOINED 1", "JOINED 2", "FAILED 1", "UPDATED 2", "JOINED 4"), List.copyOf(events));
+        assertEquals(List.of("JOINED 1", "JOINED 2", "FAILED 1", "UPDATED 2", "JOINED 4"), events);
     }
 
     @Test
     void shouldMergeGapsForListenerAndErrorHandler()
     {
-        final GapListeners gaps = new GapListeners(registrations, errors::add, 0);
-        gaps.add(gap -> record(gap.nodeId() + ":" + gap.count()));
+        final GapListeners gaps = new GapListeners(registrations, gap -> {}, errors::add, 0);
+        gaps.add(gap -> events.add(gap.nodeId() + ":" + gap.count()));
         gaps.onGap(7, 1, 1, GapCause.LOST);
-        gaps.onGap(7, 2, 3, GapCause.LOST);
         gaps.onTimer(0);
-        stall();
 
         gaps.onGap(7, 4, 6, GapCause.LOST);
         gaps.onGap(8, 1, 4, GapCause.LOST);
         gaps.onGap(9, 1, 100, GapCause.UNDELIVERABLE);
-        resume(() -> gaps.onTimer(1));
+        runCallbacks();
+        gaps.onTimer(1);
+        runCallbacks();
 
-        assertEquals(List.of("7:1", "7:2", "0:7"), List.copyOf(events));
+        assertEquals(List.of("7:1", "0:7"), events);
         assertEquals(1, errors.size());
         gaps.close();
-        awaitError("up to 7 messages");
+        assertEquals(7, assertInstanceOf(GapException.class, errors.get(1)).gap().count());
     }
 
     @Test
-    void shouldCountErrorsThatExceedTheQueue()
+    void shouldCountErrorsThatExceedTheMailbox()
     {
-        final ErrorQueue queue = new ErrorQueue(error -> record(error.getMessage()), Host.REAL, workers);
-        IntStream.range(0, 5_000).forEach(i -> queue.onError(new IOException("failure")));
-        release.countDown();
-        Await.until(queue::isIdle, "the queued errors");
+        final Reporter reporter = new Reporter(error -> events.add(error.getMessage()), host, pool);
+        IntStream.range(0, 5_000).forEach(i -> reporter.onError(new IllegalStateException("failure")));
+        runCallbacks();
         final int discarded = 5_000 - events.size();
 
-        queue.checkProgress(0);
-        Await.until(queue::isIdle, "the summary");
-        queue.close();
+        reporter.onTimer();
+        runCallbacks();
 
-        assertTrue(
-            events.contains(
-                "Discarded " + discarded +
-                " errors because the error handler was too slow. Avoid blocking in the handler."));
+        assertTrue(events.get(events.size() - 1).startsWith("Discarded " + discarded + " errors"), events::toString);
     }
 
-    private void record(final String event)
+    private void runCallbacks()
     {
-        block();
-        events.add(event);
-    }
-
-    private void awaitBlocked()
-    {
-        dispatcher.flush();
-        Await.until(() -> blocked.get() == 1, "the listener to block");
-    }
-
-    private void stall()
-    {
-        awaitBlocked();
-        while (dispatcher.stalledListeners().isEmpty())
+        while (!pool.isIdle())
         {
-            nowNs += Dispatcher.STALL_TIMEOUT_NS;
-            dispatcher.checkProgress(nowNs);
+            pool.flush();
+            threads.forEach(IntSupplier::getAsInt);
         }
-        Await.until(dispatcher::isIdle, "the backlog to fill");
-    }
-
-    private void resume(final Runnable timer)
-    {
-        release.countDown();
-        Await.until(() -> dispatcher.stalledListeners().isEmpty(), "the listener to return");
-        timer.run();
-        dispatcher.flush();
-        Await.until(dispatcher::isIdle, "the backlog to drain");
     }
 }

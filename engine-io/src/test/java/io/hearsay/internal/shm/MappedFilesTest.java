@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 class MappedFilesTest
 {
     private static final ClientInfo CLIENT = new ClientInfo(7, 99, 64 * 1024, 128 * 1024,
-        ClientFileDescriptor.FLAG_OBSERVES | ClientFileDescriptor.FLAG_RETAINED, null);
+        ClientFileDescriptor.FLAG_SKIPS | ClientFileDescriptor.FLAG_RETAINED, null);
     private static final EngineInfo ENGINE =
         new EngineInfo(99, 1_000, 42, 1_000_000, 64 * 1024, 128 * 1024, 4, 2);
 
@@ -45,7 +45,7 @@ class MappedFilesTest
             assertEquals(7, file.id());
             assertEquals(64 * 1024, file.publication().capacity());
             assertEquals(128 * 1024, file.delivery().capacity());
-            assertTrue(file.has(ClientFileDescriptor.FLAG_OBSERVES));
+            assertTrue(file.has(ClientFileDescriptor.FLAG_SKIPS));
             assertTrue(file.has(ClientFileDescriptor.FLAG_RETAINED));
             assertEquals(false, file.has(ClientFileDescriptor.FLAG_LOCAL));
         }

@@ -11,6 +11,7 @@ import io.hearsay.Codec;
 import io.hearsay.GapCause;
 import io.hearsay.Hearsay;
 import io.hearsay.HearsayBuilder;
+import io.hearsay.SubscriptionOptions;
 import io.hearsay.Topic;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.testing.Seeded;
@@ -31,7 +32,7 @@ class ListenerBackPressureTest
     private static final int DIVISOR = Seeded.count(32, 1);
 
     @Test
-    void shouldDropOnlyTheMessagesOfTheSlowSubscription()
+    void shouldDropOnlyTheMessagesOfTheSubscriptionThatSkips()
     {
         TestCluster.test(1, cluster ->
         {
@@ -44,12 +45,14 @@ class ListenerBackPressureTest
             b.onGap(gap -> gaps.add(gap.cause()));
             topic.subscribe(message -> received.incrementAndGet());
             // No third member joins, so each call takes 100 ms.
-            topic.subscribe(message -> b.awaitMembers(3, Duration.ofMillis(100)), cluster.executor("b"));
+            topic.subscribe(
+                message -> b.awaitMembers(3, Duration.ofMillis(100)),
+                SubscriptionOptions.defaults().executor(cluster.executor("b")).skipWhenSlow(true));
 
             flood(cluster, a.topic("x", Codec.bytes()), COUNT);
             cluster.run(Duration.ofSeconds(2));
 
-            assertEquals(Set.of(GapCause.LISTENER_OVERFLOW), gaps);
+            assertEquals(Set.of(GapCause.SLOW_CONSUMER), gaps);
             assertEquals(COUNT, received.get());
         });
     }

@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 
 import io.hearsay.Hearsay;
+import io.hearsay.SubscriptionOptions;
 import io.hearsay.internal.sim.DefaultTestCluster;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -190,8 +191,8 @@ class TestClusterSettingsTest
         {
             final Hearsay sender = nodes.get("a");
             final List<String> events = new ArrayList<>();
-            nodes.get("b").topic("y").subscribe(message -> events.add(message.value()));
-            nodes.get("b").onGap(gap -> events.add("gap"));
+            nodes.get("b").topic("y").subscribe(
+                message -> events.add(message.value()), SubscriptionOptions.defaults().onGap(gap -> events.add("gap")));
             cluster.delay("b", "a", ofMillis(50));
             for (final String value : List.of("first", "lost", "held back"))
             {

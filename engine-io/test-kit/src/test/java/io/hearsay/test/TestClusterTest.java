@@ -264,8 +264,8 @@ class TestClusterTest
             IntStream.range(0, 50).forEach(i -> a.topic("x").publish(""));
 
             cluster.run(Duration.ofSeconds(7));
-            assertEquals(
-                List.of("slow callbacks are delaying delivery by more than five seconds"), a.health().problems());
+            final String problem = "a listener for topic \"x\" is slow, and more than five seconds behind";
+            assertEquals(List.of(problem), a.health().problems());
 
             cluster.run(Duration.ofSeconds(7));
             assertEquals(Hearsay.State.RUNNING, a.state());

@@ -58,8 +58,6 @@ public final class Baselines
         return switch (system)
         {
             case HEARSAY -> new TypedHearsayProduct(spec, Hearsay.builder(), handler);
-            case "hearsay-engine-thread" ->
-                new TypedHearsayProduct(spec, Hearsay.builder().callbacksOnEngineThread(true), handler);
             case "hearsay-no-warm-up" ->
                 new TypedHearsayProduct(spec, Hearsay.builder().option("hearsay.warmUp", "false"), handler);
             case "hearsay-polling" -> new HearsayProduct(spec, handler);
@@ -69,7 +67,7 @@ public final class Baselines
             case NIO -> new BlockingNioProduct(spec, handler);
             default -> throw new IllegalArgumentException(
                 "Unknown system " + system +
-                ". Use hearsay, hearsay-engine-thread, hearsay-no-warm-up, hazelcast, jgroups or nio.");
+                ". Use hearsay, hearsay-no-warm-up, hazelcast, jgroups or nio.");
         };
     }
 

@@ -30,8 +30,8 @@ import org.agrona.CloseHelper;
  * </ol>
  * The options and their defaults are <code>systems</code> (hearsay,hazelcast,jgroups,nio), <code>rounds</code> (5),
  * <code>seconds</code> (3) for each measurement, and <code>warmup</code> (4) seconds for each warm-up.
- * <code>load=false</code> omits the last two steps. The system <code>hearsay-engine-thread</code> runs callbacks on the
- * engine's thread, and <code>hearsay-no-warm-up</code> omits Hearsay's built-in warm-up.
+ * <code>load=false</code> omits the last two steps. The system <code>hearsay-no-warm-up</code> omits Hearsay's
+ * built-in warm-up.
  */
 public final class DefaultsRig implements Rig
 {

@@ -41,7 +41,7 @@ final class DrivenAgent
         CounterDescriptor.MESSAGES_REJECTED,
         CounterDescriptor.REJECTED_MISDIRECTED,
         CounterDescriptor.SEND_FAILED,
-        CounterDescriptor.SLOW_CLIENTS_DISCONNECTED);
+        CounterDescriptor.CLIENT_STALLS);
 
     private final EngineCounters counters = TestCounters.create(STATUS_ROWS);
     private final RingClient client = new RingClient(MESSAGE_LENGTH);

@@ -92,14 +92,14 @@ public final class ConnectionLifecycleStress
             boolean isPublished = false;
             while (connection.enter())
             {
-                final long index = connection.claim(SMALL, 0, GossipClient.RELIABLE);
+                final long index = connection.main.claim(SMALL, 0, GossipClient.RELIABLE);
                 if (index < 0)
                 {
                     connection.exit();
                     continue;
                 }
 
-                connection.wrap(claim, (int)index, SMALL);
+                connection.main.wrap(claim, (int)index, SMALL);
                 claim.buffer().setMemory(0, SMALL, (byte)1);
                 isPublished = !isPublished;
                 if (isPublished)
@@ -262,8 +262,8 @@ public final class ConnectionLifecycleStress
         {
             if (connection.enter())
             {
-                final long index = connection.claim(SMALL, 0, GossipClient.RELIABLE);
-                connection.wrap(claim, (int)index, SMALL);
+                final long index = connection.main.claim(SMALL, 0, GossipClient.RELIABLE);
+                connection.main.wrap(claim, (int)index, SMALL);
             }
         }
 

@@ -53,7 +53,7 @@ final class StressedConnection implements ControlledMessageHandler
                 NEXT_ID.getAndIncrement(), ProcessHandle.current().pid(), RING_LENGTH, RING_LENGTH, 0, null));
             engineEnd = ClientFile.open(DIRECTORY, file.id());
             connection = new ClientConnection(
-                new Connector(DIRECTORY, new ClientContext(), new MemberMap(null), Host.REAL, true),
+                new Connector(DIRECTORY, new ClientContext(), new MemberMap(null), Host.REAL, true, false),
                 file, EngineFile.open(DIRECTORY), null);
         }
         catch (final IOException ex)
@@ -116,8 +116,7 @@ final class StressedConnection implements ControlledMessageHandler
 
         try
         {
-            final long index = connection.claim(message.capacity(), 0, GossipClient.RELIABLE);
-            return index < 0 ? index : connection.putAndCommit((int)index, message, 0, message.capacity());
+            return connection.main.offer(message, 0, message.capacity(), 0, GossipClient.RELIABLE);
         }
         finally
         {

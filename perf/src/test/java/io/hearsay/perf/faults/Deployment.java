@@ -72,18 +72,27 @@ final class Deployment implements AutoCloseable
 
     void startAll() throws IOException
     {
-        KeyFile.generate(directory.resolve("cluster.key"));
+        prepare();
         for (int host = 0; host < SIZE; host++)
         {
-            network.host(host).run("mount -t tmpfs -o size=50% none /dev/shm");
             start(host);
         }
     }
 
-    /** Starts a process on a host that has none. With certificates, the process gets a new certificate. */
-    NodeProcess start(final int host) throws IOException
+    /** Prepares the hosts without starting any process. */
+    void prepare() throws IOException
     {
-        final List<String> properties = new ArrayList<>();
+        KeyFile.generate(directory.resolve("cluster.key"));
+        for (int host = 0; host < SIZE; host++)
+        {
+            network.host(host).run("mount -t tmpfs -o size=50% none /dev/shm");
+        }
+    }
+
+    /** Starts a process on a host that has none. With certificates, the process gets a new certificate. */
+    NodeProcess start(final int host, final String... options) throws IOException
+    {
+        final List<String> properties = new ArrayList<>(List.of(options));
         if (hasCertificates)
         {
             properties.add("-Dhearsay.certificates=" + renewCertificate(host));

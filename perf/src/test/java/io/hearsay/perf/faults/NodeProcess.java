@@ -101,6 +101,18 @@ final class NodeProcess
         return period;
     }
 
+    /** Lets the process run for only 4 ms of every 200 ms, until the returned fault is closed. */
+    Faults.Active limitCpu() throws IOException
+    {
+        final Process limiter = new ProcessBuilder("sh", "-c", "while kill -STOP " + process.pid() +
+            "; do sleep 0.196; kill -CONT " + process.pid() + "; sleep 0.004; done").start();
+        return () ->
+        {
+            limiter.destroyForcibly().onExit().join();
+            signal("CONT");
+        };
+    }
+
     void kill()
     {
         if (!process.isAlive())

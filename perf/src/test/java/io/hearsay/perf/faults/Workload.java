@@ -22,6 +22,7 @@ import java.util.stream.Collectors;
 
 import io.hearsay.Hearsay;
 import io.hearsay.Member;
+import io.hearsay.SubscriptionOptions;
 import io.hearsay.Table;
 import io.hearsay.Topic;
 import io.hearsay.engine.GossipEngine;
@@ -53,6 +54,7 @@ final class Workload
     private final EventLog log;
     private final Random random;
     private final Hearsay hearsay;
+    private final IsolationProbe probe;
     private final Topic<String> topic;
     private final Table<String> table;
     private final Map<String, String> watched = new ConcurrentHashMap<>();
@@ -69,14 +71,17 @@ final class Workload
         log = new EventLog(logFile);
         random = new Random(name.hashCode());
         hearsay = Hearsay.builder().seeds(seed).onError(log::addError).build();
+        probe = new IsolationProbe(hearsay);
         topic = hearsay.topic(Subscriber.EVENTS);
         table = hearsay.table("values");
 
         hearsay.onMember((event, member) -> log.add(EventLog.Type.MEMBER, event, member.nodeId()));
-        hearsay.onGap(gap -> log.add(EventLog.Type.GAP, gap.nodeId(), gap.count(), gap.cause()));
-        topic.subscribe(message -> log.add(
-            EventLog.Type.DELIVERY, Payloads.nameOf(message.value()), message.sender().nodeId(),
-            !hasCertificates || !message.sender().identity().isEmpty()));
+        topic.subscribe(
+            message -> log.add(
+                EventLog.Type.DELIVERY, Payloads.nameOf(message.value()), message.sender().nodeId(),
+                !hasCertificates || !message.sender().identity().isEmpty()),
+            SubscriptionOptions.defaults()
+                .onGap(gap -> log.add(EventLog.Type.GAP, gap.nodeId(), gap.count(), gap.cause())));
         table.watch(change -> watched.compute(
             change.key(), (key, previous) -> change.newValue() == null ? null : Payloads.nameOf(change.newValue())));
         hearsay.endpoint(Responder.ECHO.name()).serveSync(request ->
@@ -144,6 +149,7 @@ final class Workload
     {
         return switch (words[0])
         {
+            case "probe" -> probe.execute(List.of(words).subList(1, words.length));
             case "members" -> hearsay.members().size();
             case "unfinished" -> unfinished.get();
             case "queued" -> tasks.size();

@@ -2,15 +2,18 @@ package io.hearsay.internal.core.clients;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.counters.ReceiptFailure;
+import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.push.Admission;
 import io.hearsay.internal.core.push.FragmentedPublication;
 import io.hearsay.internal.core.push.Publisher;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.rings.RingReader;
-import io.hearsay.internal.core.spi.ClientPort;
+import io.hearsay.internal.core.spi.PublicationPort;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.FragmentFlyweight;
 import org.agrona.MutableDirectBuffer;
@@ -30,10 +33,15 @@ final class ClientPublication implements ControlledMessageHandler
     private final Topology topology;
     private final EngineCounters counters;
     private final Publisher publisher;
-    private final ClientPort port;
+    private final CycleClock clock;
+    private final long clientId;
+    private final OpenClaim claim;
     private final RingReader reader;
     private final ReceiptMarks receipts;
     private final FragmentedPublication fragmented;
+
+    /** Is null unless the client avoids congested destinations. */
+    private final CongestedDestinations congested;
 
     /** Destination node ID of the current message, if it is point-to-point. */
     private long destination;
@@ -46,22 +54,33 @@ final class ClientPublication implements ControlledMessageHandler
     private boolean isTableWrite;
     private boolean isReceiptFailed;
 
+    /** One read takes either table writes or other messages, so that a refused write fails no other receipt. */
+    private boolean areTableWrites;
+    private boolean hasRead;
+    private boolean isKindChanged;
+
+    /** True once the client is known to have left a record incomplete. Later records are then ignored. */
+    private boolean isAbandoned;
+    private long abandonedEnd;
+
     ClientPublication(
         final Env env,
         final LocalNode localNode,
         final Topology topology,
         final Publisher publisher,
-        final ClientPort port,
-        final RingReader reader,
-        final ReceiptMarks receipts)
+        final long clientId,
+        final PublicationPort port)
     {
         this.localNode = localNode;
         this.topology = topology;
         counters = env.counters();
         this.publisher = publisher;
-        this.port = port;
-        this.reader = reader;
-        this.receipts = receipts;
+        this.clientId = clientId;
+        clock = env.clock();
+        reader = new RingReader(port.publication());
+        claim = new OpenClaim(clock, reader);
+        receipts = new ReceiptMarks(publisher.streams().broadcast(), port);
+        congested = port.avoidsCongestion() ? new CongestedDestinations(publisher, port) : null;
         fragmented = publisher.newFragmentedPublication(() -> reader.unread() == 0 || reader.isClaimOpen());
     }
 
@@ -76,18 +95,115 @@ final class ClientPublication implements ControlledMessageHandler
      */
     int drain()
     {
-        final long before = fragmented.numberBefore();
-        isReceiptFailed = false;
-        final int count = reader.read(this, PUBLISH_LIMIT);
-        if (count > 0)
+        int total = 0;
+        do
         {
+            final long before = fragmented.numberBefore();
+            isReceiptFailed = false;
+            hasRead = false;
+            isKindChanged = false;
+            final int count = reader.read(this, PUBLISH_LIMIT - total);
+            if (count <= 0)
+            {
+                return count == RingReader.CORRUPT ? count : total;
+            }
+
+            total += count;
             receipts.add(
-                isReceiptFailed ? ReceiptMarks.UNCONFIRMED : before,
-                publisher.lastNumber(),
-                reader.position());
+                isReceiptFailed ? ReceiptMarks.UNCONFIRMED : before, publisher.lastNumber(), reader.position(),
+                areTableWrites);
+        }
+        while (isKindChanged && total < PUBLISH_LIMIT);
+
+        return total;
+    }
+
+    /** Reports settled receipts and changes of congestion to the client. */
+    void report()
+    {
+        receipts.onCycle();
+        if (congested != null)
+        {
+            congested.update();
+        }
+    }
+
+    boolean hasPendingReceipts()
+    {
+        return receipts.hasPending();
+    }
+
+    /** Returns the time at which the ring must be read, unless the client wakes the agent earlier. */
+    long deadlineNs()
+    {
+        if (reader.isEmpty())
+        {
+            return CycleClock.NEVER;
+        }
+        if (reader.isAborted())
+        {
+            return clock.retryNs();
+        }
+        return reader.isRecordCommitted() ? clock.nowNs() : claim.nextCheckNs();
+    }
+
+    /** Returns true if the engine has read everything that it will read from a detaching client. */
+    boolean isDrained()
+    {
+        return reader.unread() == 0 || isAbandoned && reader.position() - abandonedEnd >= 0;
+    }
+
+    void restartClaimTimeout()
+    {
+        claim.reset();
+    }
+
+    /** Stops waiting for records that the client has claimed but not committed, and for any that it writes later. */
+    void abandon()
+    {
+        if (!isAbandoned)
+        {
+            isAbandoned = true;
+            abandonedEnd = reader.position() + reader.unread();
+        }
+    }
+
+    /**
+     * Skips the next record of a detaching client if it has not been committed in time. Returns the number of skipped
+     * records, or {@link RingReader#CORRUPT}.
+     */
+    int skipExpiredClaim(final long timeoutNs)
+    {
+        if (isDrained() || !reader.isClaimOpen() || !isAbandoned && claim.onOpen() < timeoutNs)
+        {
+            return 0;
         }
 
-        return count;
+        abandon();
+        final int skipped = reader.skipClaim();
+        if (skipped == RingReader.CORRUPT)
+        {
+            return skipped;
+        }
+
+        counters.add(CounterDescriptor.PUBLICATIONS_ABANDONED, skipped);
+        return 1;
+    }
+
+    /** Counts what remains unpublished. A read stops at the end of the buffer, so it may take two reads. */
+    void countAbandoned(final boolean isEngineClosing)
+    {
+        final int unread = reader.unread();
+        counters.add(CounterDescriptor.PUBLICATIONS_ABANDONED, unread);
+        final ControlledMessageHandler handler = (msgTypeId, buffer, index, length) ->
+        {
+            counters.increment(CounterDescriptor.CLOSE_ABANDONED);
+            return Action.CONTINUE;
+        };
+        if (isEngineClosing && unread > 0 && reader.read(handler, Integer.MAX_VALUE) > 0)
+        {
+            reader.read(handler, Integer.MAX_VALUE);
+        }
     }
 
     @Override
@@ -113,6 +229,14 @@ final class ClientPublication implements ControlledMessageHandler
             return reject();
         }
 
+        if (hasRead && areTableWrites != (topic == BatchFlyweight.TABLE_TOPIC))
+        {
+            isKindChanged = true;
+            return Action.ABORT;
+        }
+
+        hasRead = true;
+        areTableWrites = topic == BatchFlyweight.TABLE_TOPIC;
         destination = isPointToPoint ? buffer.getLong(payload - PublicationDescriptor.TO_LENGTH) : localNode.id();
         if ((flags & PublicationDescriptor.FRAGMENT) != 0)
         {
@@ -128,7 +252,7 @@ final class ClientPublication implements ControlledMessageHandler
             isPointToPoint && !isAbsent ? publisher.streamTo(localNode.id(), destination) : localNode.origin();
         if (isAbsent || isPointToPoint && publisher.isBlockedByFailedPeer(stream))
         {
-            return publisher.reportUndeliverable(port.id(), destination) ? skip() : onBackPressure(false);
+            return publisher.reportUndeliverable(clientId, destination) ? skip() : onBackPressure(false);
         }
 
         final boolean isBestEffort = !isPointToPoint && (flags & PublicationDescriptor.BEST_EFFORT) != 0;
@@ -193,7 +317,7 @@ final class ClientPublication implements ControlledMessageHandler
         if (fragmented.isUndeliverable() || isPointToPoint &&
             (offset == 0 && topology.isAbsent(destination) || publisher.isBlockedByFailedPeer(fragmented.stream())))
         {
-            if (!fragmented.isUndeliverable() && !publisher.reportUndeliverable(port.id(), destination))
+            if (!fragmented.isUndeliverable() && !publisher.reportUndeliverable(clientId, destination))
             {
                 return onBackPressure(false);
             }
@@ -218,8 +342,16 @@ final class ClientPublication implements ControlledMessageHandler
         final int payloadLength,
         final boolean isBestEffort)
     {
+        final boolean isScheduled = congested != null && stream != null && stream.isPointToPoint();
+        if (isScheduled)
+        {
+            congested.onUsed(destination);
+        }
+
+        final Admission admission =
+            isScheduled ? Admission.SCHEDULED : isBestEffort ? Admission.BEST_EFFORT : Admission.RELIABLE;
         final boolean isAppended = stream != null &&
-            publisher.append(stream, port.id(), topic, isBestEffort, buffer, payload, payloadLength);
+            publisher.append(stream, clientId, topic, admission, buffer, payload, payloadLength);
         isTableWrite = isAppended && topic == BatchFlyweight.TABLE_TOPIC;
         return isAppended;
     }
@@ -268,6 +400,7 @@ final class ClientPublication implements ControlledMessageHandler
     {
         counters.increment(CounterDescriptor.PUBLICATIONS_REJECTED);
         isReceiptFailed = true;
+        ReceiptFailure.INVALID.record(counters, 0);
         return Action.CONTINUE;
     }
 }

@@ -14,27 +14,24 @@ import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.node.Topology;
-import io.hearsay.internal.core.push.FragmentedPublication;
 import io.hearsay.internal.core.push.Publisher;
 import io.hearsay.internal.core.reliability.BroadcastStream;
 import io.hearsay.internal.core.rings.RingReader;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.spi.MessageJournal;
 import org.agrona.ErrorHandler;
-import org.agrona.concurrent.ControlledMessageHandler;
-import org.agrona.concurrent.ControlledMessageHandler.Action;
 
 /**
- * Manages one attached client. The session publishes the client's messages through a {@link ClientPublication} and
- * delivers incoming messages. A client is disconnected if its unread messages keep the message log full for too long.
+ * Manages one attached client. The session publishes the client's messages through {@link ClientPublication}s and
+ * delivers incoming messages. A client skips messages if its unread ones keep the message log full for too long.
  * Data written by the client is untrusted, and the work per duty cycle is bounded.
  */
 final class ClientSession
 {
     private static final int RECORDS_PER_CYCLE = 256;
     private static final int OPEN = -1;
-    private static final String TOO_SLOW_ERROR = "Disconnected a client that polled too slowly, because its unread " +
-        "messages kept the log full for hearsay.clientLivenessTimeout. Poll more often, or attach as an observer.";
+    private static final String STALL_ERROR = "A client has kept the log full for 5 s, so it now skips messages " +
+        "instead of slowing the publishers down. Poll more often, or move slow work out of the handler.";
 
     /** Time that a client gets at engine shutdown to commit a ring buffer record that it is still writing. */
     private static final long SHUTDOWN_CLAIM_TIMEOUT_NS = 10 * CycleClock.MS_NS;
@@ -53,10 +50,9 @@ final class ClientSession
     private final EngineCounters counters;
     private final ErrorHandler errorHandler;
     private final ClientPort port;
-    private final RingReader reader;
-    private final OpenClaim claim;
-    private final ReceiptMarks receipts;
-    private final ClientPublication publication;
+
+    /** The publication rings, of which the one that has waited longest for its turn is the first. */
+    private final ArrayList<ClientPublication> publications = new ArrayList<>();
     private final JournalCursor journalCursor;
     private final StallDetector stall;
     private final ArrayList<ClientSession> predecessors = new ArrayList<>();
@@ -75,11 +71,12 @@ final class ClientSession
     private long claimTimeoutNs;
     private boolean isDetaching;
     private int detachReason;
-    private boolean isAbandoned;
-    private long abandonedEnd;
     private int closeReason = OPEN;
     private int row = CounterTable.NO_ROW;
     private long delivered;
+
+    /** The bytes of the log that the client has read, which excludes those that were evicted first. */
+    private long readLength;
 
     ClientSession(
         final Env env,
@@ -100,12 +97,10 @@ final class ClientSession
         this.port = port;
         this.journalCursor = journalCursor;
         claimTimeoutNs = env.settings().get(EngineOption.CLIENT_LIVENESS_TIMEOUT);
-        stall = new StallDetector(claimTimeoutNs, log.capacity());
-        reader = new RingReader(port.publication());
-        claim = new OpenClaim(env.clock(), reader);
+        stall = new StallDetector(log.capacity());
         broadcast = publisher.streams().broadcast();
-        receipts = new ReceiptMarks(broadcast, port);
-        publication = new ClientPublication(env, localNode, topology, publisher, port, reader, receipts);
+        port.publications().forEach((publication) ->
+            publications.add(new ClientPublication(env, localNode, topology, publisher, port.id(), publication)));
         final TopicFilter topics = new TopicFilter(port.topics());
         followsJournal = port.replays() && !topics.isEmpty();
         ring = topics.isEmpty() ? null : new DeliveryRing(port.delivery());
@@ -117,9 +112,10 @@ final class ClientSession
         return port.id();
     }
 
-    FragmentedPublication fragmented()
+    /** Ends the fragmented messages of a session that is being removed, so that other clients can publish theirs. */
+    void closeFragments()
     {
-        return publication.fragmented();
+        publications.forEach((publication) -> publication.fragmented().close());
     }
 
     /** Returns the reason code for closing this client session, or -1 if the session should stay open. */
@@ -131,8 +127,7 @@ final class ClientSession
     /** Returns true if the engine has disconnected the client, which may reattach while this session is draining. */
     boolean isEvicted()
     {
-        return isDetaching &&
-            (detachReason == ClientPort.CLOSED_TOO_SLOW || detachReason == ClientPort.CLOSED_TIMED_OUT);
+        return isDetaching && detachReason == ClientPort.CLOSED_TIMED_OUT;
     }
 
     /** Delays publishing until the given sessions have closed. */
@@ -141,7 +136,7 @@ final class ClientSession
         predecessors.addAll(sessions);
     }
 
-    /** Publishes messages from the client's publication ring. Returns the amount of work done. */
+    /** Publishes messages from the client's publication rings. Returns the amount of work done. */
     int drain()
     {
         if (!predecessors.isEmpty())
@@ -153,23 +148,42 @@ final class ClientSession
             return 0;
         }
 
-        final int count = publication.drain();
-        if (count == RingReader.CORRUPT)
+        int work = 0;
+        for (int i = 0, next = 0; i < publications.size(); i++)
         {
-            onCorrupt();
-            return 0;
+            final int count = publications.get(next).drain();
+            final int skipped = count >= 0 && isDetaching ? publications.get(next).skipExpiredClaim(claimTimeoutNs) : 0;
+            if (count == RingReader.CORRUPT || skipped == RingReader.CORRUPT)
+            {
+                onCorrupt();
+                return 0;
+            }
+
+            work += count + skipped;
+            if (count > 0)
+            {
+                publications.add(publications.remove(next));
+            }
+            else
+            {
+                next++;
+            }
         }
 
-        return isDetaching ? count + finish() : count;
+        if (isDetaching)
+        {
+            finish();
+        }
+        return work;
     }
 
-    /**
-     * Delivers messages to the client and returns the work done. Also marks the session for closing if the client's
-     * unread messages have kept the log full for too long.
-     */
+    /** Delivers messages to the client and returns the work done. */
     int deliver()
     {
-        receipts.onCycle();
+        for (int i = 0; i < publications.size(); i++)
+        {
+            publications.get(i).report();
+        }
         final long end = journalCursor == null ? log.head() : journalCursor.deliveryLimit();
         if (finalDelivery != null && !finalDelivery.onCycle())
         {
@@ -189,7 +203,8 @@ final class ClientSession
         }
         final long position = delivery.cursor().position();
         final int count = delivery.onCycle(RECORDS_PER_CYCLE, end);
-        checkProgress(Math.max(end, delivery.cursor().position()));
+        readLength += delivery.cursor().position() - position;
+        applyStallRule(end);
         if (ring.isCorrupt())
         {
             onCorrupt();
@@ -220,15 +235,12 @@ final class ClientSession
 
     private long publicationDeadlineNs()
     {
-        if (reader.isEmpty())
+        long deadlineNs = CycleClock.NEVER;
+        for (int i = 0; i < publications.size(); i++)
         {
-            return CycleClock.NEVER;
+            deadlineNs = Math.min(deadlineNs, publications.get(i).deadlineNs());
         }
-        if (reader.isAborted() || !predecessors.isEmpty())
-        {
-            return clock.retryNs();
-        }
-        return reader.isRecordCommitted() ? clock.nowNs() : claim.nextCheckNs();
+        return deadlineNs == CycleClock.NEVER || predecessors.isEmpty() ? deadlineNs : clock.retryNs();
     }
 
     private long deliveryDeadlineNs()
@@ -251,7 +263,7 @@ final class ClientSession
         {
             isDetaching = true;
             detachReason = reason;
-            claim.reset();
+            publications.forEach(ClientPublication::restartClaimTimeout);
             if (delivery != null)
             {
                 delivery.close();
@@ -271,7 +283,7 @@ final class ClientSession
         if (!isDetaching)
         {
             port.onClosing(ClientPort.CLOSED_BY_ENGINE);
-            if (journal == null || ring == null || followsJournal || port.isObserver())
+            if (journal == null || ring == null || followsJournal || port.skipsWhenSlow())
             {
                 detach(ClientPort.CLOSED_BY_ENGINE);
             }
@@ -283,7 +295,7 @@ final class ClientSession
             }
         }
         claimTimeoutNs = SHUTDOWN_CLAIM_TIMEOUT_NS;
-        claim.reset();
+        publications.forEach(ClientPublication::restartClaimTimeout);
     }
 
     /** Returns true if the session remains open only to deliver messages during the shutdown. */
@@ -294,7 +306,13 @@ final class ClientSession
 
     int readAheadLength()
     {
-        return isDetaching || ring == null || port.isObserver() ? 0 : Math.max(0, port.readAheadLength());
+        return isDetaching || ring == null || !delivery.cursor().preventsEviction() ?
+            0 : Math.max(0, port.readAheadLength());
+    }
+
+    ClientPort port()
+    {
+        return port;
     }
 
     boolean hasFinalBacklog()
@@ -313,7 +331,7 @@ final class ClientSession
             counters.increment(CounterDescriptor.CLIENT_TIMEOUTS);
         }
         detach(ClientPort.CLOSED_TIMED_OUT);
-        skipOpenClaims();
+        publications.forEach(ClientPublication::abandon);
     }
 
     private void onCorrupt()
@@ -365,12 +383,7 @@ final class ClientSession
         {
             port.onClosing(reason);
             detach(reason);
-            final int unread = reader.unread();
-            counters.add(CounterDescriptor.PUBLICATIONS_ABANDONED, unread);
-            if (reason == ClientPort.CLOSED_BY_ENGINE && unread > 0)
-            {
-                abandonMessages();
-            }
+            publications.forEach((publication) -> publication.countAbandoned(reason == ClientPort.CLOSED_BY_ENGINE));
             counters.table(CounterScope.CLIENT).free(row);
         }
         finally
@@ -379,83 +392,39 @@ final class ClientSession
         }
     }
 
-    /**
-     * Counts the messages that remain unpublished in the client's ring buffer at shutdown. A read stops at the end of
-     * the buffer, so a second read is needed if the messages wrap around.
-     */
-    private void abandonMessages()
+    /** A client that has processed everything up to {@code end} is not slow. */
+    private void applyStallRule(final long end)
     {
-        final ControlledMessageHandler handler = (msgTypeId, buffer, index, length) ->
-        {
-            counters.increment(CounterDescriptor.CLOSE_ABANDONED);
-            return Action.CONTINUE;
-        };
-        if (reader.read(handler, Integer.MAX_VALUE) > 0)
-        {
-            reader.read(handler, Integer.MAX_VALUE);
-        }
-    }
-
-    /** Disconnects a slow client. A client that has read everything up to {@code end} is not slow. */
-    private void checkProgress(final long end)
-    {
-        final int readAhead = readAheadLength();
-        final long position = delivery.cursor().position() - readAhead;
+        final int readAhead = Math.max(0, port.readAheadLength());
         final boolean isBlocking = store.isBlockedBy(delivery.cursor()) ||
-            store.isShort() && readAhead > log.capacity() / 4;
-        if (stall.onCycle(isBlocking, position, end, clock.nowNs()))
+            store.isShort() && readAheadLength() > log.capacity() / 4;
+        final boolean isCaughtUp = delivery.cursor().position() >= end && readAhead == 0;
+        if (stall.onCycle(isBlocking, readLength - readAhead, isCaughtUp, clock.nowNs()))
         {
-            // The messages that the client has already offered are still published.
-            port.onClosing(ClientPort.CLOSED_TOO_SLOW);
-            detach(ClientPort.CLOSED_TOO_SLOW);
-            counters.increment(CounterDescriptor.SLOW_CLIENTS_DISCONNECTED);
-            errorHandler.onError(new IllegalStateException(TOO_SLOW_ERROR));
+            counters.increment(CounterDescriptor.CLIENT_STALLS);
+            errorHandler.onError(new IllegalStateException(STALL_ERROR));
         }
+        delivery.cursor().preventsEviction(!stall.isStalled() && !port.skipsWhenSlow());
     }
 
-    /**
-     * Stops waiting for ring buffer records that the client reserved but never finished writing. The client's session
-     * will close once the engine has read the data that is in the ring buffer now, even if the client writes more.
-     */
-    private void skipOpenClaims()
+    /** Marks the session of a detaching client as ready to close, once the engine has read all of its messages. */
+    private void finish()
     {
-        if (!isAbandoned)
+        boolean hasPendingReceipts = false;
+        for (int i = 0; i < publications.size(); i++)
         {
-            isAbandoned = true;
-            abandonedEnd = reader.position() + reader.unread();
-        }
-    }
-
-    /**
-     * Marks the session of a detaching client as ready to close, once the engine has read all of the client's queued
-     * messages. Skips any message that the client started writing but did not commit before the timeout.
-     */
-    private int finish()
-    {
-        if (reader.unread() == 0 || isAbandoned && reader.position() - abandonedEnd >= 0)
-        {
-            // If the engine is shutting down, delay closing this client for as long as peers may still acknowledge the
-            // client's messages.
-            final boolean isWaiting = detachReason == ClientPort.CLOSED_BY_ENGINE && receipts.hasPending() &&
-                !broadcast.members().isEmpty();
-            isPublished = !isWaiting;
-            closeReason = isWaiting || finalDelivery != null ? OPEN : detachReason;
-            return 0;
-        }
-        if (!reader.isClaimOpen() || !isAbandoned && claim.onOpen() < claimTimeoutNs)
-        {
-            return 0;
+            if (!publications.get(i).isDrained())
+            {
+                return;
+            }
+            hasPendingReceipts |= publications.get(i).hasPendingReceipts();
         }
 
-        skipOpenClaims();
-        final int skipped = reader.skipClaim();
-        if (skipped == RingReader.CORRUPT)
-        {
-            onCorrupt();
-            return 0;
-        }
-
-        counters.add(CounterDescriptor.PUBLICATIONS_ABANDONED, skipped);
-        return 1;
+        // If the engine is shutting down, delay closing this client for as long as peers may still acknowledge the
+        // client's messages.
+        final boolean isWaiting =
+            detachReason == ClientPort.CLOSED_BY_ENGINE && hasPendingReceipts && !broadcast.members().isEmpty();
+        isPublished = !isWaiting;
+        closeReason = isWaiting || finalDelivery != null ? OPEN : detachReason;
     }
 }

@@ -163,7 +163,7 @@ public final class ClientSessions
             if (session.closeReason() >= 0)
             {
                 sessions.remove(i);
-                session.fragmented().close();
+                session.closeFragments();
                 session.close(session.closeReason());
             }
         }
@@ -192,6 +192,15 @@ public final class ClientSessions
             statusIndex = statusIndex + 1 < sessions.size() ? statusIndex + 1 : 0;
             sessions.get(statusIndex).updateStatus();
         }
+
+        long memberId = 0;
+        int topic = 0;
+        for (int i = 0; i < sessions.size() && memberId == 0; i++)
+        {
+            memberId = sessions.get(i).port().pacingMemberId();
+            topic = sessions.get(i).port().pacedTopic();
+        }
+        publisher.streams().monitor().onPaced(memberId, topic);
     }
 
     /** Starts a graceful shutdown. Clients can no longer send or receive, but their queued messages are published. */

@@ -63,7 +63,8 @@ final class Delivery
         start = port.fromRetained() && !followsJournal ? log.tail() : attachedAt;
         missed = new MissedMessages(env.counters(), ring);
         latency = new DeliveryLatency(env, log);
-        cursor = port.isObserver() ? new LogCursor(this::onUnreadEvicted) : new LogCursor();
+        cursor = new LogCursor(this::onUnreadEvicted);
+        cursor.preventsEviction(!port.skipsWhenSlow());
         log.add(cursor, start);
         writeSnapshot(); // The client's first poll returns the members.
     }

@@ -1,6 +1,5 @@
 package io.hearsay.internal.core.clients;
 
-import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.log.LogCursor;
@@ -57,7 +56,7 @@ public final class JournalCursor
         this.log = store.log();
         this.journal = store.journal();
         counters = env.counters();
-        stall = new StallDetector(env.settings().get(EngineOption.CLIENT_LIVENESS_TIMEOUT), log.capacity());
+        stall = new StallDetector(log.capacity());
         skippedStreams = new SkippedStreams(journal, ORIGIN_TOMBSTONES);
         log.add(cursor, log.head());
     }
@@ -70,6 +69,10 @@ public final class JournalCursor
         {
             stalledFromNs = CycleClock.NEVER;
             isStalled = false;
+        }
+        else if (journal.isDiskFull())
+        {
+            isStalled = true;
         }
         else if (stalledFromNs == CycleClock.NEVER)
         {
@@ -97,10 +100,12 @@ public final class JournalCursor
 
         final int work = append();
         final boolean isBlocking = store.isBlockedBy(cursor);
+        stall.onCycle(isBlocking, cursor.position(), lag() == 0, clock.nowNs());
         // Suspend journaling only if the log is still full because of messages that are waiting to be journaled. Check
         // this separately, because the stall detector can still report a stall after the journal has started to catch
         // up.
-        if (stall.onCycle(isBlocking, cursor.position(), log.head(), clock.nowNs()) && isBlocking)
+        // On a full disk, the journal never holds anybody back.
+        if (stall.isStalled() && isBlocking || isStalled && journal.isDiskFull() && lag() > log.capacity() / 4)
         {
             isSuspended = true;
             return work + skip();

@@ -5,12 +5,10 @@ import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 
 /**
- * Counts the messages that an observer missed, and reports the total to the observer before its next message. An
- * observer is a client that never causes back pressure, so the engine may discard messages that the observer has not
- * read.
+ * Counts the messages that were evicted before a slow client read them, and reports the total before its next message.
  * <p>
- * The report is delayed until half of the observer's incoming ring buffer is free. Without this delay, a slow observer
- * would receive mostly loss reports instead of messages.
+ * The report is delayed until half of the client's delivery ring is free. Without this delay, a slow client would
+ * receive mostly gaps instead of messages.
  */
 final class MissedMessages
 {
@@ -29,7 +27,7 @@ final class MissedMessages
     void add(final long missedCount)
     {
         count += missedCount;
-        counters.add(CounterDescriptor.OBSERVERS_MISSED, missedCount);
+        counters.add(CounterDescriptor.MESSAGES_SKIPPED, missedCount);
     }
 
     boolean isReported()

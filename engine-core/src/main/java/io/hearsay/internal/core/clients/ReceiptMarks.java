@@ -1,7 +1,7 @@
 package io.hearsay.internal.core.clients;
 
 import io.hearsay.internal.core.reliability.BroadcastStream;
-import io.hearsay.internal.core.spi.ClientPort;
+import io.hearsay.internal.core.spi.PublicationPort;
 
 /**
  * Reports to a client how far the delivery of its published messages has been confirmed. Progress is expressed as a
@@ -25,7 +25,7 @@ final class ReceiptMarks
     private static final int MIN_MARKS_PER_BACKLOG = 16;
 
     private final BroadcastStream receipts;
-    private final ClientPort port;
+    private final PublicationPort port;
 
     /**
      * The ranges of messages that await delivery confirmation, stored in three parallel arrays. Range {@code i} covers
@@ -35,12 +35,13 @@ final class ReceiptMarks
     private final long[] before = new long[MAX_MARKS];
     private final long[] last = new long[MAX_MARKS];
     private final long[] positions = new long[MAX_MARKS];
+    private final boolean[] hasTableWrites = new boolean[MAX_MARKS];
     private int openCount;
     private int next;
     private long confirmed;
     private long unconfirmed;
 
-    ReceiptMarks(final BroadcastStream receipts, final ClientPort port)
+    ReceiptMarks(final BroadcastStream receipts, final PublicationPort port)
     {
         this.receipts = receipts;
         this.port = port;
@@ -55,8 +56,9 @@ final class ReceiptMarks
      * @param beforeNumber the message number at which the range starts, exclusive.
      * @param lastNumber the message number at which the range ends, inclusive.
      * @param position the position in the client's ring buffer after the last message of the range.
+     * @param areTableWrites true if the receipts also fail when a member refuses a table write.
      */
-    void add(final long beforeNumber, final long lastNumber, final long position)
+    void add(final long beforeNumber, final long lastNumber, final long position, final boolean areTableWrites)
     {
         if (openCount == MAX_MARKS &&
             span(next - 1, 1) > (lastNumber - last[next - openCount & MASK]) / MIN_MARKS_PER_BACKLOG)
@@ -66,12 +68,14 @@ final class ReceiptMarks
         if (openCount < MAX_MARKS)
         {
             before[next & MASK] = Long.MAX_VALUE;
+            hasTableWrites[next & MASK] = false;
             openCount++;
             next++;
         }
         before[next - 1 & MASK] = Math.min(before[next - 1 & MASK], beforeNumber);
         last[next - 1 & MASK] = lastNumber;
         positions[next - 1 & MASK] = position;
+        hasTableWrites[next - 1 & MASK] |= areTableWrites;
     }
 
     /** Returns the number of messages in the {@code count} marks that end with the given mark. */
@@ -90,11 +94,13 @@ final class ReceiptMarks
             merged = span(mark, 2) < span(merged, 2) ? mark : merged;
         }
         before[merged & MASK] = Math.min(before[merged & MASK], before[merged - 1 & MASK]);
+        hasTableWrites[merged & MASK] |= hasTableWrites[merged - 1 & MASK];
         for (int mark = merged - 1; mark != oldest; mark--)
         {
             before[mark & MASK] = before[mark - 1 & MASK];
             last[mark & MASK] = last[mark - 1 & MASK];
             positions[mark & MASK] = positions[mark - 1 & MASK];
+            hasTableWrites[mark & MASK] = hasTableWrites[mark - 1 & MASK];
         }
         openCount--;
     }
@@ -115,7 +121,7 @@ final class ReceiptMarks
             {
                 return;
             }
-            if (before[i] < receipts.lastUnconfirmed())
+            if (before[i] < receipts.lastUnconfirmed() || hasTableWrites[i] && before[i] < receipts.lastRefused())
             {
                 unconfirmed = positions[i];
             }

@@ -3,70 +3,78 @@ package io.hearsay.internal.core.clients;
 import io.hearsay.internal.core.node.CycleClock;
 
 /**
- * Detects whether a reader consumes the message log too slowly. A timer starts when the reader's unread records prevent
- * the log from accepting new messages. The reader is too slow if it then fails to consume a quarter of the log within
- * {@code clientLivenessTimeout}.
+ * Applies the stall rule to one reader of the log. A timer starts when the reader's unread records prevent the log from
+ * accepting new messages. The reader has <em>stalled</em> if it then fails to make progress within the timeout, and
+ * remains so until it does. Progress means catching up, or reading a quarter of the log.
  */
 final class StallDetector
 {
-    private static final long NOT_STALLED = Long.MIN_VALUE;
+    static final long TIMEOUT_NS = 5_000 * CycleClock.MS_NS;
 
-    private final long timeoutNs;
+    private static final long NOT_BLOCKING = Long.MIN_VALUE;
+
     private final long minProgressLength;
-    private long sinceNs = NOT_STALLED;
+    private long sinceNs = NOT_BLOCKING;
     private long lastNs;
-    private long startPosition;
+    private long startLength;
+    private boolean isStalled;
 
-    StallDetector(final long timeoutNs, final int capacity)
+    StallDetector(final int capacity)
     {
-        this.timeoutNs = timeoutNs;
         minProgressLength = capacity / 4;
     }
 
     /**
-     * Tracks how long a reader has prevented the log from accepting messages. Returns true if the reader is too slow,
-     * meaning that it has not read a quarter of the log within the timeout.
+     * Updates the state, and returns true if the reader has stalled in this cycle.
      *
      * @param isBlocking true if the reader causes the log to reject messages in this cycle.
-     * @param position the reader's position in the log.
-     * @param head the end of the log. A reader that has reached it is not stalled.
+     * @param readLength the total bytes of the log that the reader has consumed.
      */
-    boolean onCycle(final boolean isBlocking, final long position, final long head, final long nowNs)
+    boolean onCycle(final boolean isBlocking, final long readLength, final boolean isCaughtUp, final long nowNs)
     {
         if (isBlocking)
         {
             lastNs = nowNs;
-            if (sinceNs == NOT_STALLED)
+            if (sinceNs == NOT_BLOCKING)
             {
                 sinceNs = nowNs;
-                startPosition = position;
+                startLength = readLength;
             }
         }
-        if (sinceNs == NOT_STALLED)
+        if (sinceNs == NOT_BLOCKING)
         {
             return false;
         }
-        if (position == head || position - startPosition >= minProgressLength || nowNs - lastNs > timeoutNs)
+        if (isCaughtUp || readLength - startLength >= minProgressLength || !isStalled && nowNs - lastNs > TIMEOUT_NS)
         {
-            sinceNs = NOT_STALLED;
+            sinceNs = NOT_BLOCKING;
+            isStalled = false;
+            return false;
+        }
+        if (isStalled || nowNs - sinceNs < TIMEOUT_NS)
+        {
             return false;
         }
 
-        return nowNs - sinceNs >= timeoutNs;
+        isStalled = true;
+        startLength = readLength;
+        return true;
     }
 
-    /** Returns the time at which the current stall times out, or {@link CycleClock#NEVER}. */
+    boolean isStalled()
+    {
+        return isStalled;
+    }
+
+    /** Returns the time at which the reader will stall unless it makes progress, or {@link CycleClock#NEVER}. */
     long deadlineNs()
     {
-        return sinceNs == NOT_STALLED ? CycleClock.NEVER : sinceNs + timeoutNs;
+        return sinceNs == NOT_BLOCKING || isStalled ? CycleClock.NEVER : sinceNs + TIMEOUT_NS;
     }
 
-    /**
-     * Returns how long the reader has been stalled, in nanoseconds, or 0 if it is not stalled. A stall begins when the
-     * reader's unread records prevent the log from accepting new messages.
-     */
+    /** Returns for how many nanoseconds the reader has been blocking the log, or 0 if it is not. */
     long durationNs(final long nowNs)
     {
-        return sinceNs == NOT_STALLED ? 0 : nowNs - sinceNs;
+        return sinceNs == NOT_BLOCKING || isStalled ? 0 : nowNs - sinceNs;
     }
 }

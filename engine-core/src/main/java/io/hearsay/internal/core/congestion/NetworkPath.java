@@ -23,6 +23,10 @@ public final class NetworkPath
     private static final int ACKS_PER_WINDOW = 4;
     private static final int MAX_CONTROL_PACKETS = 4;
     private static final int QUEUEING_VALIDITY_FACTOR = 64;
+    private static final int RESPONSES_PER_PUSH = 2;
+
+    /** A waiting push is retried every millisecond, so an older record of it is obsolete. */
+    private static final long PUSH_WAIT_NS = 2_000_000;
     private static final int NONE = SentPackets.NONE;
 
     private final RttEstimator rtt = new RttEstimator();
@@ -40,6 +44,8 @@ public final class NetworkPath
     private long reorderLimitedNs;
     private long waitingSinceNs;
     private long ackedNs;
+    private long pushWaitingNs = Long.MIN_VALUE / 2;
+    private int responseCount;
     private boolean isResponsive = true;
 
     /** The total length of the packets that are no longer in flight. */
@@ -116,7 +122,28 @@ public final class NetworkPath
     /** Returns true if a packet with requested messages may be sent now. */
     public boolean canRespond(final long nowNs)
     {
-        return canSend(receiveWindow, nowNs);
+        return canSend(receiveWindow, nowNs) &&
+            (responseCount < RESPONSES_PER_PUSH || nowNs - pushWaitingNs > PUSH_WAIT_NS);
+    }
+
+    /**
+     * Records that a push is waiting for responses on this or another path. A push needs space on all of its paths at
+     * once, which it would never find if responses took each window as soon as it opened.
+     */
+    public void onPushWaiting(final long nowNs)
+    {
+        pushWaitingNs = nowNs;
+    }
+
+    /** Records that a push has been sent, so that it is the turn of the responses. */
+    public void onPushed()
+    {
+        responseCount = 0;
+    }
+
+    public void onResponded()
+    {
+        responseCount = Math.min(RESPONSES_PER_PUSH, responseCount + 1);
     }
 
     /**

@@ -93,8 +93,18 @@ public enum CounterDescriptor
     MESSAGES_CONFIRMED(47, "messages-confirmed", "messages",
         "Locally published reliable messages that the required peers have acknowledged. Counts each fragment and " +
         "internal member or table record."),
-    SLOW_CLIENTS_DISCONNECTED(48, "slow-clients-disconnected", "clients",
-        "Clients disconnected because they read too slowly and blocked the message log."),
+    CLIENT_STALLS(48, "client-stalls", "stalls",
+        "Times that a client blocked the message log for 5 s, and then had to skip messages."),
+    LIMIT_CAUSE(GAUGE, 600, "limit-cause", "enum",
+        "What has been limiting this node's publishing for several seconds: 0 = nothing, 1 = a listener, 2 = another " +
+        "reader, 3 = a link, 4 = a CPU, 5 = a silent member."),
+    LIMIT_MEMBER(GAUGE, 601, "limit-member", "id", "Node ID of the member that limits this node's publishing."),
+    LIMIT_TOPIC(GAUGE, 602, "limit-topic", "id", "Number of the busiest topic while publishing is limited."),
+    RECEIPT_FAILURE_CAUSE(GAUGE, 603, "receipt-failure-cause", "enum",
+        "Cause of the latest failed receipt: 1 = no member, 2 = timeout, 3 = loss, 4 = table write refused, " +
+        "5 = rejected locally, 6 = node ID changed."),
+    RECEIPT_FAILURE_MEMBER(GAUGE, 604, "receipt-failure-member", "id",
+        "Node ID of the member that caused the latest failed receipt, or 0."),
     PAYLOAD_COPIES(50, "payload-copies", "messages",
         "Messages received in pushes and pull responses, including duplicates."),
     PUBLICATIONS_REJECTED(51, "publications-rejected", "messages",
@@ -181,8 +191,8 @@ public enum CounterDescriptor
     JOURNAL_DAMAGED(163, "journal-damaged", "records", "Corrupt or truncated journal records and files found."),
     JOURNAL_POSITION(GAUGE, 145, "journal-position", "bytes",
         "Write position of the journal, counted from its creation."),
-    OBSERVERS_MISSED(58, "observers-missed", "messages",
-        "Messages and gap reports evicted from the log before an observer client, such as tail, read them."),
+    MESSAGES_SKIPPED(58, "messages-skipped", "messages",
+        "Messages and gap reports evicted from the log before a slow client read them."),
     JOURNAL_FAILED(GAUGE, 168, "journal-failed", "boolean",
         "1 if the journal thread has failed, otherwise 0. Journaling resumes only after a restart."),
     DIRECTORY_LOST(GAUGE, 190, "directory-lost", "boolean",
@@ -228,7 +238,7 @@ public enum CounterDescriptor
     private static final Set<CounterDescriptor> SUPPORTED = EnumSet.of(
         BYTES_RECEIVED, BYTES_SENT, REJECTED_UNKNOWN_KEY, REJECTED_NOT_AUTHENTIC, REJECTED_STALE, MESSAGES_PUBLISHED,
         MESSAGES_DELIVERED, MESSAGES_UNDELIVERABLE, GAPS_DECLARED, DELIVERY_GAPS, DELIVERY_PROBLEMS,
-        DELIVERY_TIMEOUTS, PUBLISH_BACK_PRESSURED, PEER_LIMITING_TIME, BEST_EFFORT_DROPPED, SLOW_CLIENTS_DISCONNECTED,
+        DELIVERY_TIMEOUTS, PUBLISH_BACK_PRESSURED, PEER_LIMITING_TIME, BEST_EFFORT_DROPPED, CLIENT_STALLS,
         CERTIFICATE_EXPIRY, DISCOVERY_FAILURES, MEMBERS, LOG_LENGTH, UNACKED_BYTES, TABLE_USED, TABLE_CAPACITY,
         TABLE_DEGRADED, JOURNAL_LENGTH, JOURNAL_DISK_FULL, JOURNAL_FAILED, JOURNAL_SKIPPED, JOURNAL_DAMAGED,
         DIRECTORY_LOST, THREADS_FAILED, PEER_RTT, MEMBER_STATE, MEMBER_UNREACHABLE_MEMBERS, CLIENT_LAG);

@@ -77,6 +77,12 @@ public final class TopicTable
         slotCount = isComplete ? Math.min(rowCount, MAX_TOPICS) : 0;
     }
 
+    /** Returns the label of a topic, or an empty string if it is not one of the application's recent topics. */
+    public static String labelOf(final long number, final List<Row> rows)
+    {
+        return rows.stream().filter(row -> row.number == number).map(Row::label).findFirst().orElse("");
+    }
+
     static int length(final int rowCount)
     {
         return Math.min(rowCount, MAX_TOPICS) * (HEADER_LENGTH + TopicPrefix.MAX_NAME_LENGTH);

@@ -164,12 +164,13 @@ public final class Members
         return identity == null ? MemberEntry.UNKNOWN : MemberEntry.UNKNOWN.with(MemberEntry.IDENTITY, identity);
     }
 
-    /** Returns the name and address of a peer for use in a log message. */
-    public String describe(final Peer peer)
+    /** Returns the name and address of a member for the log. */
+    public String describe(final long nodeId)
     {
-        final String name = entryOf(peer.id()).name();
-        final String address = transport.describe(peer.address());
-        return name.isEmpty() || name.equals(address) ? address : name + " at " + address;
+        final Peer peer = peers.find(nodeId);
+        final String name = entryOf(nodeId).name();
+        final String address = peer == null ? Long.toHexString(nodeId) : transport.describe(peer.address());
+        return name.isEmpty() ? address : peer == null || name.equals(address) ? name : name + " at " + address;
     }
 
     private void pollDescription()

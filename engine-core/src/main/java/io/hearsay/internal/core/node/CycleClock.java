@@ -28,6 +28,7 @@ public final class CycleClock
 
     /** A longer interval between two duty cycles is a pause. A shorter one is comparable to network delay. */
     private static final long MIN_PAUSE_NS = 10 * MS_NS;
+    private static final long OVERLOAD_NS = 500 * MS_NS;
 
     private final NanoClock source;
     private final long offsetNs;
@@ -39,6 +40,10 @@ public final class CycleClock
     private long receiveDelayNs;
     private long lengthSincePause;
     private long sleepEndNs;
+    private boolean hasUnreadDatagrams;
+
+    /** A leaky bucket that fills while the node is short of CPU time for more than a quarter of the time. */
+    private long overloadNs;
     private LongLongConsumer listener = (monotonicNs, epochUs) -> {};
 
     public CycleClock(final NanoClock source)
@@ -67,8 +72,11 @@ public final class CycleClock
             receiveDelayNs = monotonicNs - nowNs;
             lengthSincePause = 0;
         }
-        sleepEndNs = 0;
         elapsedNs = monotonicNs - nowNs;
+        final long lateNs = monotonicNs - Math.max(nowNs, sleepEndNs);
+        final long busyNs = nowNs != 0 && (hasUnreadDatagrams || lateNs > MIN_PAUSE_NS) ? Math.max(0, lateNs) : 0;
+        overloadNs = Math.max(0, Math.min(2 * OVERLOAD_NS, overloadNs + 4 * busyNs - elapsedNs));
+        sleepEndNs = 0;
         nowNs = monotonicNs;
         nowUs = epochUs;
         nowMs = epochUs / 1_000;
@@ -99,6 +107,7 @@ public final class CycleClock
             update(receivedNs, nowUs + receivedNs / 1_000 - nowNs / 1_000);
         }
         lengthSincePause += length;
+        hasUnreadDatagrams = true;
     }
 
     /**
@@ -120,6 +129,13 @@ public final class CycleClock
     public void onReceiveQueueDrained()
     {
         receiveDelayNs = 0;
+        hasUnreadDatagrams = false;
+    }
+
+    /** Returns true if the node has recently been paused or behind its socket for much of the time. */
+    public boolean isOverloaded()
+    {
+        return overloadNs > OVERLOAD_NS;
     }
 
     /**

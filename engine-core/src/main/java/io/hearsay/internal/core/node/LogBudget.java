@@ -58,6 +58,12 @@ public final class LogBudget
                 broadcast < Math.max(pinnable / 2, catchUpLimit));
     }
 
+    /** Returns true if the point-to-point streams have not used up their common share. */
+    public boolean admitsAnyDestination()
+    {
+        return unpinned() > 0 && pointToPoint < pinnable / 4;
+    }
+
     /** Returns the footprint of the local messages that are retained for other members. */
     public long outbound()
     {

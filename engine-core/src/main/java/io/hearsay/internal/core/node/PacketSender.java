@@ -327,6 +327,13 @@ public final class PacketSender
         return seal(type, id, bodyLength, 0, requestsAck ? PacketFlyweight.ACK_NOW : 0, nowUs);
     }
 
+    /** Seals a PushAck. */
+    public void sealAck(final int bodyLength, final boolean isOverloaded, final long nowUs)
+    {
+        final long id = packet.getLong(PacketFlyweight.BODY_OFFSET, BIG_ENDIAN);
+        seal(PacketFlyweight.PUSH_ACK, id, bodyLength, 0, isOverloaded ? PacketFlyweight.OVERLOADED : 0, nowUs);
+    }
+
     /**
      * Builds and encrypts a probe, and returns its packet number.
      *

@@ -26,6 +26,7 @@ public final class ReceiveWindow
     private long highest;
     private long highestSkipped;
     private long highestNotStored;
+    private long highestRefused;
     private long acceptedCount;
     private long lostCount;
 
@@ -57,6 +58,7 @@ public final class ReceiveWindow
         highest = newBase;
         highestSkipped = newBase;
         highestNotStored = 0;
+        highestRefused = 0;
         acceptedCount = 0;
         lostCount = 0;
     }
@@ -102,10 +104,21 @@ public final class ReceiveWindow
         highestNotStored = Math.max(highestNotStored, sequence);
     }
 
-    /** Returns the highest sequence number whose receipt must fail, because it was skipped or not stored. */
-    public long highestRefused()
+    /** Returns the highest sequence number whose receipt must fail, because it was skipped or is incomplete. */
+    public long highestMissed()
     {
         return Math.max(highestSkipped, highestNotStored);
+    }
+
+    /** Records a message whose table entry could not be stored. */
+    public void onRefused(final long sequence)
+    {
+        highestRefused = Math.max(highestRefused, sequence);
+    }
+
+    public long highestRefused()
+    {
+        return highestRefused;
     }
 
     public boolean hasHoles()

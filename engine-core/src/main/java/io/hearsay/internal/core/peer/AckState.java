@@ -23,6 +23,7 @@ public final class AckState
     private boolean isPending;
     private boolean isUrgent;
     private boolean isWindowClosed;
+    private boolean isPeerOverloaded;
 
     /** Records a packet that must be acknowledged. The length is 0 unless the packet carries messages. */
     public void onPacket(final long number, final int length, final boolean requestsAck, final long nowNs)
@@ -140,5 +141,16 @@ public final class AckState
     public void isQueued(final boolean value)
     {
         isQueued = value;
+    }
+
+    /** Returns true if the peer's latest ACK reported a shortage of CPU time. */
+    public boolean isPeerOverloaded()
+    {
+        return isPeerOverloaded;
+    }
+
+    public void isPeerOverloaded(final boolean isOverloaded)
+    {
+        isPeerOverloaded = isOverloaded;
     }
 }

@@ -15,6 +15,7 @@ public final class PeerProgress
     private long start = UNKNOWN;
     private long acked = UNKNOWN;
     private long highestSkipped;
+    private long highestRefused;
     private long waitingSinceNs;
     private boolean needsStart = true;
     private boolean isCatchingUp;
@@ -29,6 +30,7 @@ public final class PeerProgress
         start = UNKNOWN;
         acked = UNKNOWN;
         highestSkipped = 0;
+        highestRefused = 0;
         received = 0;
         needsStart = true;
         isCatchingUp = false;
@@ -134,6 +136,17 @@ public final class PeerProgress
     public long highestSkipped()
     {
         return highestSkipped;
+    }
+
+    /** Records the highest broadcast with a table entry that the member could not store. */
+    public void onRefused(final long sequence)
+    {
+        highestRefused = Math.max(highestRefused, sequence);
+    }
+
+    public long highestRefused()
+    {
+        return highestRefused;
     }
 
     /** Returns the time since which the member has been behind without making progress. */

@@ -109,6 +109,7 @@ final class ResponseWriter
             unlistedDueNs = clock.nowNs() - savedNs + length * UNLISTED_NS_PER_BYTE;
         }
         sender.sendTo(peer.address(), clock.nowNs());
+        peer.path().onResponded();
         peer.path().onSent(packetNumber, length, requestsAck, clock.nowNs());
         length = 0;
     }

@@ -62,6 +62,11 @@ final class LocalBatch
         return stream;
     }
 
+    int length()
+    {
+        return length;
+    }
+
     boolean isBestEffort()
     {
         return (flags & RecordDescriptor.BEST_EFFORT) != 0;

@@ -164,7 +164,7 @@ public final class Outbox
         final int message = tail + PREFIX_LENGTH;
         final boolean isAppended = length > maxPayloadLength ?
             appendFragment(stream, message, length) :
-            publisher.append(stream, CLIENT_ID, topic, true, queue, message, length);
+            publisher.append(stream, CLIENT_ID, topic, Admission.BEST_EFFORT, queue, message, length);
         if (isAppended && fragmentOffset == 0)
         {
             tail = message + length;
@@ -185,7 +185,8 @@ public final class Outbox
         final int bytesLength = Math.min(FragmentFlyweight.BYTES_LENGTH, length - fragmentOffset);
         publisher.prepareFragment(topic);
         if (!publisher.append(
-            stream, CLIENT_ID, topic, true, queue, fragment, FragmentFlyweight.HEADER_LENGTH + bytesLength))
+            stream, CLIENT_ID, topic, Admission.BEST_EFFORT, queue, fragment,
+            FragmentFlyweight.HEADER_LENGTH + bytesLength))
         {
             return false;
         }

@@ -110,6 +110,14 @@ public final class Publisher
         return isCongested;
     }
 
+    /** Returns true if a live member's point-to-point stream has a full queue or has used up its share of the log. */
+    public boolean isCongested(final long destination)
+    {
+        final Origin stream = store.origins().findPointToPoint(localNode.id(), destination);
+        return stream != null && stream.isOutbound() && stream.sendWindow() != null && streams.isLive(destination) &&
+            (isQueueFull(streams.of(stream), 1) || !store.budget().admits(stream));
+    }
+
     /**
      * Returns the point-to-point stream to a node, creating the stream if necessary. Returns null if no more streams
      * can be tracked.
@@ -152,18 +160,17 @@ public final class Publisher
     /**
      * Appends a message to the broadcast stream ({@link LocalNode#origin()}) or a point-to-point stream ({@link
      * #streamTo}). Returns false if the stream cannot accept it now.
-     *
-     * @param isBestEffort true if the message needs no receipt.
      */
     public boolean append(
         final Origin stream,
         final long clientId,
         final int topic,
-        final boolean isBestEffort,
+        final Admission admission,
         final DirectBuffer buffer,
         final int offset,
         final int length)
     {
+        final boolean isBestEffort = admission == Admission.BEST_EFFORT;
         final boolean isToSelf = stream.isPointToPoint() && !stream.isOutbound();
         final int flags = (isToSelf ? 0 : RecordDescriptor.LOCAL) | (isBestEffort ? RecordDescriptor.BEST_EFFORT : 0);
         final int entryLength = BatchFlyweight.ENTRY_HEADER_LENGTH + length;
@@ -171,9 +178,10 @@ public final class Publisher
         {
             publish();
             outbound = isToSelf ? null : streams.of(stream);
-            final boolean isQueueFull = outbound != null && isQueueFull(outbound, 1);
+            final boolean isQueueFull = outbound != null && admission != Admission.SCHEDULED &&
+                isQueueFull(outbound, 1);
             isCongested = isQueueFull && !hasClosedWindow(outbound);
-            if (isQueueFull || outbound != null && !hasCapacity(outbound, isBestEffort) ||
+            if (isQueueFull || outbound != null && !hasCapacity(outbound, admission) ||
                 !batch.open(stream, clientId, topic, flags, entryLength))
             {
                 return false;
@@ -227,12 +235,13 @@ public final class Publisher
         return false;
     }
 
-    private boolean hasCapacity(final OutboundStream stream, final boolean isBestEffort)
+    private boolean hasCapacity(final OutboundStream stream, final Admission admission)
     {
-        final boolean isAdmitted = store.budget().admits(stream.origin());
+        final boolean isAdmitted = admission == Admission.SCHEDULED ?
+            store.budget().admitsAnyDestination() : store.budget().admits(stream.origin());
         if (!isAdmitted && stream.slowest() != null)
         {
-            monitor.onLimited(stream.slowest(), !isBestEffort);
+            monitor.onLimited(stream.slowest(), admission != Admission.BEST_EFFORT);
         }
         return isAdmitted;
     }
@@ -285,6 +294,10 @@ public final class Publisher
         {
             counters.add(batch.stream().isPointToPoint() ?
                 CounterDescriptor.MESSAGES_POINT_TO_POINT : CounterDescriptor.MESSAGES_PUBLISHED, count);
+        }
+        if (count > 0)
+        {
+            monitor.onPublished(batch.topic(), batch.length());
         }
         batch.publish();
         if (count > 0 && outbound != null)

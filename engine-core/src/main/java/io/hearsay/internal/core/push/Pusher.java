@@ -120,11 +120,35 @@ public final class Pusher
                 if (!stream.origin().isPointToPoint())
                 {
                     relayControl.checkBacklog();
+                    holdResponses(stream, member);
                 }
                 return false;
             }
         }
+        for (int i = 0; i < stream.members().size() && !stream.origin().isPointToPoint(); i++)
+        {
+            stream.members().get(i).path().onPushed();
+        }
         return true;
+    }
+
+    /** Pushes precede responses in each cycle, so they have to compete only if several members are pulling. */
+    private void holdResponses(final OutboundStream stream, final Peer blocking)
+    {
+        if (blocking.responseSlot() == Peer.NONE || blocking.path().pushWindow() == 0)
+        {
+            return;
+        }
+
+        for (int i = 0; i < stream.members().size(); i++)
+        {
+            final Peer other = stream.members().get(i);
+            if (other != blocking && other.responseSlot() != Peer.NONE)
+            {
+                blocking.path().onPushWaiting(clock.nowNs());
+                other.path().onPushWaiting(clock.nowNs());
+            }
+        }
     }
 
     private boolean isRelayed(final Origin origin)

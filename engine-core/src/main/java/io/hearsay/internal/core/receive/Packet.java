@@ -27,6 +27,7 @@ final class Packet
     long number;
     long sentAtUs;
     boolean isLeaving;
+    boolean isOverloaded;
     private byte flags;
 
     /** Offset of the packet body in the buffer. */
@@ -61,6 +62,7 @@ final class Packet
         sentAtUs = PacketFlyweight.sentAtUs(datagram, offset);
         flags = PacketFlyweight.flags(datagram, offset);
         isLeaving = PacketFlyweight.isLeaving(datagram, offset);
+        isOverloaded = (PacketFlyweight.flags(datagram, offset) & PacketFlyweight.OVERLOADED) != 0;
         body = offset + PacketFlyweight.BODY_OFFSET;
         bodyLength = paddedLength - PacketFlyweight.padding(datagram, offset);
         peer = null;

@@ -203,8 +203,8 @@ public final class AckSender
         putStream(body + AckFlyweight.BROADCAST_OFFSET, broadcast, peer.id());
         putStream(body + AckFlyweight.POINT_TO_POINT_OFFSET, pointToPoint,
             OriginTable.pointToPointId(peer.id(), localNode.id()));
-        final long outOfOrder = broadcast == null ? 0 : broadcast.window.heldCount();
-        send(peer.address(), AckFlyweight.putOutOfOrder(sender.packet(), body, outOfOrder));
+        send(peer.address(), broadcast == null ? AckFlyweight.LENGTH : AckFlyweight.putOptional(
+            sender.packet(), body, broadcast.window.heldCount(), broadcast.window.highestRefused()));
         acks.onSent(pushWindow == 0, QUICK_ACK_COUNT, ACK_DELAY_NS, clock.nowNs());
     }
 
@@ -221,9 +221,11 @@ public final class AckSender
         final int window = shares.equalShare(receiveSpace());
         AckFlyweight.putHeader(sender.packet(), body, publisherId, AckFlyweight.NONE);
         AckFlyweight.putPath(sender.packet(), body, 0, 0, window, window);
-        putStream(body + AckFlyweight.BROADCAST_OFFSET, origins.find(publisherId), publisherId);
+        final Origin origin = origins.find(publisherId);
+        putStream(body + AckFlyweight.BROADCAST_OFFSET, origin, publisherId);
         AckFlyweight.putStream(sender.packet(), body + AckFlyweight.POINT_TO_POINT_OFFSET, AckFlyweight.NONE, 0);
-        send(address, AckFlyweight.LENGTH);
+        send(address, AckFlyweight.putOptional(sender.packet(), body, 0, origin == null ? 0 :
+            origin.window.highestRefused()));
         return 1;
     }
 
@@ -236,7 +238,7 @@ public final class AckSender
     {
         if (origin != null && origin.window.isStarted())
         {
-            AckFlyweight.putStream(sender.packet(), offset, origin.window.released(), origin.window.highestRefused());
+            AckFlyweight.putStream(sender.packet(), offset, origin.window.released(), origin.window.highestMissed());
         }
         else
         {
@@ -279,7 +281,7 @@ public final class AckSender
 
     private void send(final int address, final int bodyLength)
     {
-        sender.seal(PacketFlyweight.PUSH_ACK, bodyLength, clock.nowUs());
+        sender.sealAck(bodyLength, clock.isOverloaded(), clock.nowUs());
         sender.sendTo(address, clock.nowNs());
     }
 }

@@ -3,6 +3,7 @@ package io.hearsay.internal.core.reliability;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.counters.ReceiptFailure;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.MessageStore;
@@ -37,6 +38,7 @@ public final class BroadcastStream extends OutboundStream
     /** The number of messages that this node broadcast under its previous IDs. */
     private long formerCount;
     private long lastUnconfirmed;
+    private long lastRefused;
 
     /** The number of messages that settled without any member since a member last confirmed a message. */
     private long isolatedCount;
@@ -69,6 +71,12 @@ public final class BroadcastStream extends OutboundStream
     public long lastUnconfirmed()
     {
         return lastUnconfirmed;
+    }
+
+    /** Returns the receipt number of the last table write that a member may have refused, or 0. */
+    public long lastRefused()
+    {
+        return lastRefused;
     }
 
     /**
@@ -135,7 +143,11 @@ public final class BroadcastStream extends OutboundStream
     void renew(final Origin newOrigin)
     {
         formerCount += origin().window.highest();
-        lastUnconfirmed = hasUnsettled() ? formerCount : lastUnconfirmed;
+        if (hasUnsettled())
+        {
+            lastUnconfirmed = formerCount;
+            ReceiptFailure.ID_CHANGED.record(counters, 0);
+        }
         isolatedCount = 0;
         end();
         begin(newOrigin);
@@ -172,19 +184,29 @@ public final class BroadcastStream extends OutboundStream
         final long count = last - settled();
         int memberCount = 1;
         boolean isAcked = false;
+        Peer refusing = null;
         for (int i = 0; i < members().size(); i++)
         {
             final PeerProgress progress = members().get(i).broadcastProgress();
             isAcked |= progress.acked() >= last;
             memberCount += progress.acked() >= last && progress.highestSkipped() <= settled() ? 1 : 0;
+            refusing = progress.highestRefused() > settled() ? members().get(i) : refusing;
         }
         memberCounts.add(numberOf(last), memberCount);
+        if (isConfirmed && memberCount >= minMembers && refusing != null && mayBeTableWrite(settled() + 1))
+        {
+            lastRefused = numberOf(last);
+            counters.add(CounterDescriptor.DELIVERY_TIMEOUTS, count);
+            ReceiptFailure.TABLE_REFUSED.record(counters, refusing.id());
+            return true;
+        }
         if (isConfirmed && memberCount >= minMembers)
         {
             counters.add(CounterDescriptor.MESSAGES_CONFIRMED, count);
             return true;
         }
         lastUnconfirmed = numberOf(last);
+        recordFailure(last);
         counters.add(CounterDescriptor.DELIVERY_TIMEOUTS, isConfirmed ? 0 : count);
         if (!isConfirmed && !isAcked)
         {
@@ -197,5 +219,27 @@ public final class BroadcastStream extends OutboundStream
             lastIsolated = last;
         }
         return true;
+    }
+
+    private boolean mayBeTableWrite(final long sequence)
+    {
+        final int record = store.index().get(origin().index(), sequence);
+        return record < 0 || BatchFlyweight.topic(store.log().buffer(), record + RecordDescriptor.BODY_OFFSET) ==
+            BatchFlyweight.TABLE_TOPIC;
+    }
+
+    private void recordFailure(final long last)
+    {
+        for (int i = 0; i < members().size(); i++)
+        {
+            final PeerProgress progress = members().get(i).broadcastProgress();
+            if (progress.position() < last || progress.highestSkipped() > settled())
+            {
+                (progress.position() < last ? ReceiptFailure.TIMEOUT : ReceiptFailure.LOSS)
+                    .record(counters, members().get(i).id());
+                return;
+            }
+        }
+        ReceiptFailure.NO_MEMBER.record(counters, 0);
     }
 }

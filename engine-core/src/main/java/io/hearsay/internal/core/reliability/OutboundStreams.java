@@ -61,7 +61,7 @@ public final class OutboundStreams implements PeerHandler
         this.peers = peers;
         this.sender = sender;
         counters = env.counters();
-        monitor = new SlowMemberMonitor(env);
+        monitor = new SlowMemberMonitor(env, localNode, peers);
         broadcast = new BroadcastStream(env, store, peers);
         broadcast.begin(localNode.origin());
         streams.add(broadcast);
@@ -156,6 +156,8 @@ public final class OutboundStreams implements PeerHandler
         {
             peer.broadcastProgress().onReceived(contiguous + outOfOrder, clock.nowNs());
         }
+        peer.broadcastProgress().onRefused(
+            Math.min(AckFlyweight.refused(buffer, body, length), localNode.origin().window.highest()));
         broadcast.onAck(peer.broadcastProgress().acked());
         final int at = body + AckFlyweight.POINT_TO_POINT_OFFSET;
         if (AckFlyweight.contiguous(buffer, at) > peer.pointToPointProgress().acked())

@@ -1,23 +1,36 @@
 package io.hearsay.internal.core.reliability;
 
-import java.util.function.Function;
+import java.util.ArrayList;
+import java.util.function.LongFunction;
 
+import io.hearsay.internal.core.congestion.RttEstimator;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.counters.LimitCause;
+import io.hearsay.internal.core.counters.TopicTable;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.Env;
+import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.Timer;
 import io.hearsay.internal.core.node.TimerId;
+import io.hearsay.internal.core.peer.MemberState;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
 import org.agrona.ErrorHandler;
 
 /**
  * Attributes the time for which publishing has to wait to the member that causes the wait. All such time is added to
- * the member's {@code limiting-time} metric. A member that is short of capacity or has stopped acknowledging is also
- * named in the log.
+ * the member's {@code limiting-time} metric. A wait that lasts for seconds is a <em>limit</em>, whose member, topic and
+ * cause are logged and shown in the counters.
+ * <p>
+ * The member and the topic are each elected by the majority vote of Boyer and Moore, weighted by time and by length.
  */
 public final class SlowMemberMonitor
 {
-    private static final long REPORT_AFTER_NS = 1_000 * CycleClock.MS_NS;
+    private static final long REPORT_AFTER_NS = 3_000 * CycleClock.MS_NS;
     private static final long REPORT_INTERVAL_NS = 60_000 * CycleClock.MS_NS;
+    private static final long MAX_LEAD_NS = 500 * CycleClock.MS_NS;
+    private static final long MAX_LEAD_LENGTH = 128 * 1024;
 
     /** The longest duty cycle that is counted in full. A longer cycle is a pause of this node. */
     private static final long MAX_CYCLE_NS = 20 * CycleClock.MS_NS;
@@ -25,27 +38,39 @@ public final class SlowMemberMonitor
     private final CycleClock clock;
     private final Timer timer;
     private final ErrorHandler errorHandler;
-    private Function<Peer, String> describer = (peer) -> Long.toHexString(peer.id());
+    private final EngineCounters counters;
+    private final LocalNode localNode;
+    private final PeerTable peers;
+    private LongFunction<String> describer = Long::toHexString;
     private Peer limiting;
     private boolean isBackPressure;
 
-    /**
-     * The member that has recently caused most of the back pressure, and the time by which it leads all other causes.
-     */
+    /** The time by which the recent waits exceed the time without any. */
+    private long waitedNs;
     private Peer suspect;
+    private Peer closed;
+    private long closedNs;
     private long leadNs;
-    private Peer reported;
+    private int topic;
+    private long leadLength;
+    private long pacingMemberId;
+    private int pacedTopic;
+    private LimitCause reportedCause = LimitCause.NONE;
+    private long reportedMemberId;
     private long reportedNs;
 
-    public SlowMemberMonitor(final Env env)
+    public SlowMemberMonitor(final Env env, final LocalNode localNode, final PeerTable peers)
     {
         clock = env.clock();
         timer = env.timer(TimerId.SLOW_MEMBER).handler(this::onCycle);
         errorHandler = env.errorHandler();
+        counters = env.counters();
+        this.localNode = localNode;
+        this.peers = peers;
     }
 
-    /** Sets the function that provides a member's name and address for the log. */
-    public void describer(final Function<Peer, String> newDescriber)
+    /** Sets the function that provides a member's name and address for the log, given its node ID. */
+    public void describer(final LongFunction<String> newDescriber)
     {
         describer = newDescriber;
     }
@@ -66,38 +91,110 @@ public final class SlowMemberMonitor
         }
     }
 
+    public void onPublished(final int batchTopic, final int length)
+    {
+        topic = leadLength == 0 ? batchTopic : topic;
+        leadLength = Math.max(0, Math.min(MAX_LEAD_LENGTH, leadLength + (batchTopic == topic ? length : -length)));
+    }
+
+    /** Records the member whose listener has been slowing a client's topic down for seconds, or 0 for none. */
+    public void onPaced(final long memberId, final int topicNumber)
+    {
+        if (memberId != 0 || pacingMemberId != 0)
+        {
+            // The value comes from shared memory.
+            pacingMemberId = memberId == localNode.id() || peers.find(memberId) != null ? memberId : 0;
+            pacedTopic = topicNumber;
+            update();
+        }
+    }
+
     int onCycle()
     {
         final long elapsedNs = Math.min(MAX_CYCLE_NS, clock.elapsedNs());
         if (limiting != null)
         {
             limiting.onLimiting(elapsedNs);
+            suspect = leadNs == 0 ? limiting : suspect;
+            if (limiting == suspect && limiting.path().isResponsive() && !limiting.path().isOpen())
+            {
+                closed = limiting; // The window of a slow reader keeps opening a little.
+                closedNs = clock.nowNs();
+            }
+            leadNs = Math.max(0, Math.min(MAX_LEAD_NS, leadNs + (limiting == suspect ? elapsedNs : -elapsedNs)));
         }
-        suspect = leadNs == 0 && isBackPressure ? limiting : suspect;
-        leadNs = Math.max(0, leadNs + (isBackPressure && limiting == suspect ? elapsedNs : -elapsedNs));
-        if (leadNs >= REPORT_AFTER_NS)
-        {
-            leadNs = 0;
-            report();
-        }
+
+        // The margin above the threshold keeps a short break from ending a limit.
+        waitedNs = limiting == null ? Math.max(0, waitedNs - clock.elapsedNs()) :
+            Math.min(REPORT_AFTER_NS + MAX_LEAD_NS, waitedNs + elapsedNs);
+        leadNs = waitedNs == 0 ? 0 : leadNs;
+        update();
         limiting = null;
         isBackPressure = false;
-        if (leadNs > 0)
+        if (waitedNs > 0)
         {
             timer.armDeferrable(0);
         }
         return 0;
     }
 
-    private void report()
+    private void update()
     {
-        if (suspect != null && (suspect != reported || clock.nowNs() - reportedNs >= REPORT_INTERVAL_NS))
+        if (waitedNs < REPORT_AFTER_NS)
         {
-            reported = suspect;
+            show(pacingMemberId == 0 ? LimitCause.NONE : LimitCause.LISTENER, pacingMemberId, pacedTopic);
+        }
+        else if (MemberState.of(suspect, clock.nowNs()) == MemberState.SUSPENDED)
+        {
+            show(LimitCause.SILENT, suspect.id(), topic);
+        }
+        else if (closed == suspect && clock.nowNs() - closedNs < REPORT_AFTER_NS)
+        {
+            show(LimitCause.READER, suspect.id(), topic);
+        }
+        else if (suspect.acks().isPeerOverloaded() || clock.isOverloaded())
+        {
+            show(LimitCause.CPU, suspect.acks().isPeerOverloaded() ? suspect.id() : localNode.id(), topic);
+        }
+        else
+        {
+            show(LimitCause.LINK, isQueueShared() ? localNode.id() : suspect.id(), topic);
+        }
+    }
+
+    /** Returns true if there are several paths and all have a similar queue, which must then be on the local link. */
+    private boolean isQueueShared()
+    {
+        final ArrayList<Peer> members = peers.ring().all();
+        for (int i = 0; i < members.size(); i++)
+        {
+            if (2 * queueingNs(members.get(i)) < queueingNs(suspect))
+            {
+                return false;
+            }
+        }
+        return members.size() > 1 && queueingNs(suspect) > RttEstimator.GRANULARITY_NS;
+    }
+
+    private static long queueingNs(final Peer member)
+    {
+        return member.path().rtt().smoothedNs() - member.path().rtt().minNs();
+    }
+
+    private void show(final LimitCause cause, final long memberId, final int topicNumber)
+    {
+        counters.set(CounterDescriptor.LIMIT_MEMBER, memberId);
+        counters.set(CounterDescriptor.LIMIT_TOPIC, cause == LimitCause.NONE ? 0 : topicNumber);
+        counters.set(CounterDescriptor.LIMIT_CAUSE, cause.ordinal());
+        final boolean isNew = cause != reportedCause || memberId != reportedMemberId;
+        if (cause != LimitCause.NONE && clock.nowNs() - reportedNs >= (isNew ? REPORT_AFTER_NS : REPORT_INTERVAL_NS))
+        {
+            reportedCause = cause;
+            reportedMemberId = memberId;
             reportedNs = clock.nowNs();
             errorHandler.onError(new IllegalStateException(
-                "Publishing is slowed down by member " + describer.apply(suspect) + ", which is not accepting " +
-                "messages fast enough. Check that member's clients, journal and network connection."));
+                cause.explain(TopicTable.labelOf(topicNumber, counters.topics().read()), describer.apply(memberId)) +
+                "."));
         }
     }
 }

@@ -43,7 +43,7 @@ public final class EntryReceiver
         reader.read(stream.id(), first, count, buffer, at);
         if (hasRejected)
         {
-            stream.window.onNotStored(first + count - 1);
+            stream.window.onRefused(first + count - 1);
         }
     }
 
@@ -62,7 +62,7 @@ public final class EntryReceiver
         final Origin stream = origins.find(streamId);
         if (stream != null)
         {
-            stream.window.onNotStored(last + 1);
+            stream.window.onRefused(last + 1);
         }
         health.onMalformed();
     }

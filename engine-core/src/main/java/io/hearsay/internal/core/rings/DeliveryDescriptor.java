@@ -54,30 +54,14 @@ public final class DeliveryDescriptor
     public static final int GAP_CAUSE_LOST = 1;
 
     /**
-     * The cause code for messages that are missing from the journal because the disk was full. Only the number of lost
-     * messages, n, is known. The record that reports the loss therefore uses the placeholder publisher ID 0 and the
-     * sequence numbers 1 to n.
+     * The cause code for messages that the journal has skipped, deleted or cannot read. The origin is 0, the first
+     * sequence number is 1, and the last is the number of messages, or 0 if that is unknown.
      */
-    public static final int GAP_CAUSE_JOURNAL_FULL = 3;
+    public static final int GAP_CAUSE_NOT_IN_JOURNAL = 3;
 
     /**
-     * The cause code for messages that were deleted from the journal before the client read them. In a loss
-     * notification with this cause, the origin (publisher ID) field is 0, and the range consists of journal positions
-     * instead of sequence numbers.
-     */
-    public static final int GAP_CAUSE_JOURNAL_REMOVED = 4;
-
-    /**
-     * The cause code for messages that were lost because a section of the journal is corrupt. In a loss notification
-     * with this cause, the origin (publisher ID) field is 0, and the range consists of journal positions instead of
-     * sequence numbers.
-     */
-    public static final int GAP_CAUSE_JOURNAL_CORRUPT = 5;
-
-    /**
-     * The gap cause for messages that were evicted from the log before an observer read them. An observer is a client
-     * that never causes back pressure. In the gap record, the origin is 0, the first sequence number is 1, and the last
-     * sequence number is the count of missed messages.
+     * The gap cause for messages that were evicted from the log before a slow client read them. The origin is 0, the
+     * first sequence number is 1, and the last is the number of messages.
      */
     public static final int GAP_CAUSE_SLOW_CONSUMER = 6;
 

@@ -1,20 +1,16 @@
 package io.hearsay.internal.core.spi;
 
+import java.util.List;
+
 import org.agrona.concurrent.ringbuffer.RingBuffer;
 
 /**
- * The engine's interface to one client. It exposes the client's options and the two ring buffers that carry messages to
+ * The engine's interface to one client. It exposes the client's options and the ring buffers that carry messages to
  * and from the client. Only the engine's agent thread calls these methods. The engine reads the options once, when the
  * client attaches.
  */
 public interface ClientPort
 {
-    /**
-     * Close reason: the client read messages so slowly that the engine's log filled up and the engine had to reject new
-     * messages.
-     */
-    int CLOSED_TOO_SLOW = 1;
-
     /** The reason code for a client that was closed because one of its ring buffers is corrupt. */
     int CLOSED_CORRUPT = 2;
 
@@ -31,8 +27,7 @@ public interface ClientPort
     int CLOSED_TIMED_OUT = 5;
 
     /**
-     * Close reason: the engine shut down before the client had read all journaled messages. Unlike after
-     * {@link #CLOSED_TOO_SLOW}, the client cannot reattach to the same engine.
+     * Close reason: the engine shut down before the client had read all journaled messages.
      */
     int CLOSED_WITH_BACKLOG = 6;
 
@@ -45,11 +40,8 @@ public interface ClientPort
         return "";
     }
 
-    /**
-     * Returns the ring from which the engine reads the client's messages. See
-     * {@link io.hearsay.internal.core.rings.PublicationDescriptor}.
-     */
-    RingBuffer publication();
+    /** Returns the client's publication rings. The engine reads each in order, and serves them round-robin. */
+    List<PublicationPort> publications();
 
     /**
      * Returns the ring to which the engine writes messages for the client. See
@@ -75,11 +67,8 @@ public interface ClientPort
         return false;
     }
 
-    /**
-     * Returns true if the client is an observer, which never causes back pressure. A slow observer misses messages
-     * instead, and is notified of the loss.
-     */
-    default boolean isObserver()
+    /** Returns true if the client never causes back pressure, and skips messages with a gap instead. */
+    default boolean skipsWhenSlow()
     {
         return false;
     }
@@ -101,23 +90,6 @@ public interface ClientPort
     default int[] topics()
     {
         return null;
-    }
-
-    /**
-     * Notifies the client of whether its published messages have reached all live nodes. The positions refer to the
-     * ring buffer to which the client writes its messages.
-     * <p>
-     * The engine calls this method in position order, once for each range of consecutive messages that have the same
-     * outcome and member count. Each call therefore advances exactly one of the two positions.
-     *
-     * @param confirmed the end position of the latest message that every live node has received. All earlier messages
-     *     were also received, unless they were reported as unconfirmed.
-     * @param unconfirmed the end position of the latest message for which confirmation failed. A live node may have
-     *     missed that message.
-     * @param memberCount the number of members, including the publisher, that have the messages settled by this call.
-     */
-    default void onSettled(final long confirmed, final long unconfirmed, final int memberCount)
-    {
     }
 
     /**
@@ -144,6 +116,18 @@ public interface ClientPort
      * if they were still in the log, but local publishers can use their space. The value is not trusted.
      */
     default int readAheadLength()
+    {
+        return 0;
+    }
+
+    /** Returns the member whose listener has been slowing one of the client's topics down for seconds, or 0. */
+    default long pacingMemberId()
+    {
+        return 0;
+    }
+
+    /** Returns the number of the topic to which {@link #pacingMemberId()} refers. */
+    default int pacedTopic()
     {
         return 0;
     }

@@ -82,6 +82,12 @@ public interface MessageJournal
         return false;
     }
 
+    /** Returns true while the journal cannot grow, so that waiting for it is futile. */
+    default boolean isDiskFull()
+    {
+        return false;
+    }
+
     /** Returns the position after the last appended or restored record. */
     long position();
 

@@ -15,9 +15,10 @@ import static java.nio.ByteOrder.BIG_ENDIAN;
  *      20       4  ACK delay in microseconds
  *      24       4  receive window in bytes
  *      28       4  push window in bytes
- *      32      16  broadcast stream: contiguous (8), highest sequence not received or not stored (8)
+ *      32      16  broadcast stream: contiguous (8), highest sequence not received (8)
  *      48      16  point-to-point stream: the same two fields
- *     64       8  optional: the number of broadcasts above contiguous that have been received
+ *      64       8  optional: the number of broadcasts above contiguous that have been received
+ *      72       8  optional: the highest broadcast with a table entry that was not stored
  * </pre>
  */
 public final class AckFlyweight
@@ -34,6 +35,8 @@ public final class AckFlyweight
     public static final int LENGTH = POINT_TO_POINT_OFFSET + 2 * Long.BYTES;
     public static final int OUT_OF_ORDER_OFFSET = LENGTH;
     public static final int EXTENDED_LENGTH = OUT_OF_ORDER_OFFSET + Long.BYTES;
+    public static final int REFUSED_OFFSET = EXTENDED_LENGTH;
+    public static final int MAX_LENGTH = REFUSED_OFFSET + Long.BYTES;
 
     /** The packet number or contiguous sequence number of a node that has nothing to acknowledge yet. */
     public static final long NONE = -1;
@@ -111,20 +114,22 @@ public final class AckFlyweight
         return buffer.getLong(streamOffset + Long.BYTES, BIG_ENDIAN);
     }
 
-    /** Appends the number of broadcasts that arrived out of order, unless it is 0. Returns the length of the body. */
-    public static int putOutOfOrder(final MutableDirectBuffer buffer, final int offset, final long count)
+    /** Appends the optional fields up to the last that is not 0. Returns the length of the body. */
+    public static int putOptional(
+        final MutableDirectBuffer buffer, final int offset, final long outOfOrder, final long refused)
     {
-        if (count == 0)
-        {
-            return LENGTH;
-        }
-        buffer.putLong(offset + OUT_OF_ORDER_OFFSET, count, BIG_ENDIAN);
-
-        return EXTENDED_LENGTH;
+        buffer.putLong(offset + OUT_OF_ORDER_OFFSET, outOfOrder, BIG_ENDIAN);
+        buffer.putLong(offset + REFUSED_OFFSET, refused, BIG_ENDIAN);
+        return refused != 0 ? MAX_LENGTH : outOfOrder != 0 ? EXTENDED_LENGTH : LENGTH;
     }
 
     public static long outOfOrder(final DirectBuffer buffer, final int offset, final int length)
     {
-        return length == EXTENDED_LENGTH ? buffer.getLong(offset + OUT_OF_ORDER_OFFSET, BIG_ENDIAN) : 0;
+        return length >= EXTENDED_LENGTH ? buffer.getLong(offset + OUT_OF_ORDER_OFFSET, BIG_ENDIAN) : 0;
+    }
+
+    public static long refused(final DirectBuffer buffer, final int offset, final int length)
+    {
+        return length == MAX_LENGTH ? buffer.getLong(offset + REFUSED_OFFSET, BIG_ENDIAN) : 0;
     }
 }

@@ -74,6 +74,9 @@ public final class PacketFlyweight
      */
     public static final byte ACK_NOW = 4;
 
+    /** The flag that marks a PushAck whose sender is short of CPU time. It serves only for diagnosis. */
+    public static final byte OVERLOADED = 8;
+
     /** The flag that marks a multicast packet whose authentication tag is followed by one pairwise MAC per receiver. */
     public static final byte HAS_MACS = 0x10;
 

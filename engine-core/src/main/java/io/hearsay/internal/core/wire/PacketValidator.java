@@ -69,7 +69,7 @@ public final class PacketValidator
 
             case PacketFlyweight.PUSH_ACK:
                 return length == AckFlyweight.PROBE_LENGTH || length == AckFlyweight.LENGTH ||
-                    length == AckFlyweight.EXTENDED_LENGTH;
+                    length == AckFlyweight.EXTENDED_LENGTH || length == AckFlyweight.MAX_LENGTH;
 
             case PacketFlyweight.PULL_SYNC:
                 return isSyncValid(buffer, offset, length);

@@ -34,7 +34,7 @@ final class FuzzedNode
     /** Prefixes of the errors that an agent may legitimately log while it is under attack. */
     private static final List<String> EXPECTED_ERRORS =
         List.of("No other node ", "Rejected packet from ", "Node ID changed to", "Publishing is slowed down by ",
-            "Disconnected a client that polled too slowly");
+            "A client has kept the log full");
 
     private static final CounterDescriptor[] COPY_OUTCOMES = {
         CounterDescriptor.MESSAGES_BY_PUSH, CounterDescriptor.MESSAGES_BY_PULL, CounterDescriptor.DUPLICATES_DROPPED,
@@ -97,7 +97,9 @@ final class FuzzedNode
 
         for (final CounterDescriptor counter : CounterDescriptor.of(CounterScope.ENGINE))
         {
-            assertTrue(counters.get(counter) >= 0, () -> counter + " is negative: " + counters.get(counter));
+            assertTrue(
+                counters.get(counter) >= 0 || "id".equals(counter.unit()),
+                () -> counter + " is negative: " + counters.get(counter));
         }
         long copies = 0;
         for (final CounterDescriptor counter : COPY_OUTCOMES)

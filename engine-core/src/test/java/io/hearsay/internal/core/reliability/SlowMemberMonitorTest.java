@@ -5,6 +5,8 @@ import java.util.List;
 
 import io.hearsay.internal.core.agent.ComponentFixture;
 import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.LimitCause;
 import io.hearsay.internal.core.peer.Peer;
 import org.junit.jupiter.api.Test;
 
@@ -17,56 +19,55 @@ class SlowMemberMonitorTest
 {
     private final ComponentFixture fixture = new ComponentFixture(new Settings());
     private final List<Throwable> errors = new ArrayList<>();
-    private final SlowMemberMonitor monitor = new SlowMemberMonitor(fixture.envReportingTo(errors::add));
+    private final SlowMemberMonitor monitor =
+        new SlowMemberMonitor(fixture.envReportingTo(errors::add), fixture.node.localNode, fixture.node.peers);
     private final Peer slow = fixture.addPeer(3);
     private final Peer other = fixture.addPeer(4);
 
     SlowMemberMonitorTest()
     {
-        monitor.describer((peer) -> "node-" + peer.id());
+        monitor.describer((nodeId) -> "node-" + nodeId);
         monitor.onCycle();
     }
 
     @Test
-    void shouldNameFullMemberAfterOneSecondAndThenOncePerMinute()
+    void shouldNameMemberAfterThreeSecondsAndThenOncePerMinute()
     {
-        limit(slow, true, 999);
+        limit(slow, false, 2_999);
         assertEquals(0, errors.size());
-        limit(slow, true, 1);
-        assertTrue(errors.get(0).getMessage().contains("node-3"));
 
-        limit(slow, true, 59_999);
+        limit(slow, false, 1);
+        assertTrue(errors.get(0).getMessage().contains("node-3. Its network link"));
+
+        limit(slow, false, 59_999);
         assertEquals(1, errors.size());
-        limit(slow, true, 1);
+        limit(slow, false, 1);
         assertEquals(2, errors.size());
-        limit(other, true, 1_000);
+
+        limit(other, false, 3_000);
         assertTrue(errors.get(2).getMessage().contains("node-4"));
     }
 
     @Test
-    void shouldNotLogSlowPath()
+    void shouldShowTheCauseOnlyWhileItLasts()
     {
-        limit(slow, false, 5_000);
+        slow.acks().isPeerOverloaded(true);
+        limit(slow, false, 4_000);
+        assertEquals(LimitCause.CPU, LimitCause.of(fixture.count(CounterDescriptor.LIMIT_CAUSE)));
 
-        assertEquals(List.of(), errors);
-    }
+        slow.path().onWindowUpdate(0, 0, fixture.nowNs());
+        limit(slow, true, 1);
+        assertEquals(LimitCause.READER, LimitCause.of(fixture.count(CounterDescriptor.LIMIT_CAUSE)));
 
-    @Test
-    void shouldNotLogMembersThatLimitEqually()
-    {
-        for (int i = 0; i < 20; i++)
-        {
-            limit(slow, true, 500);
-            limit(other, true, 500);
-        }
-
-        assertEquals(List.of(), errors);
+        fixture.advance(1_000 * MS_NS);
+        monitor.onCycle();
+        assertEquals(LimitCause.NONE, LimitCause.of(fixture.count(CounterDescriptor.LIMIT_CAUSE)));
     }
 
     @Test
     void shouldBlameFullMemberRatherThanSlowPathInSameCycle()
     {
-        for (int i = 0; i < 1_000; i++)
+        for (int i = 0; i < 3_000; i++)
         {
             monitor.onLimited(slow, true);
             limit(other, false, 1);

@@ -1,7 +1,10 @@
 package io.hearsay.internal.core.testing;
 
+import java.util.List;
+
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.spi.ClientPort;
+import io.hearsay.internal.core.spi.PublicationPort;
 import org.agrona.BufferUtil;
 import org.agrona.concurrent.MessageHandler;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -12,7 +15,7 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  * A minimal client that a test controls directly. It provides the two ring buffers and the client options, and records
  * why the engine closed it.
  */
-public final class TestPort implements ClientPort
+public final class TestPort implements ClientPort, PublicationPort
 {
     private static final int RING_LENGTH = 64 * 1024;
     private static final MessageHandler IGNORE = (type, buffer, index, length) -> {};
@@ -127,6 +130,12 @@ public final class TestPort implements ClientPort
     public String label()
     {
         return "test";
+    }
+
+    @Override
+    public List<PublicationPort> publications()
+    {
+        return List.of(this);
     }
 
     @Override

@@ -153,8 +153,7 @@ final class MessagePrinter implements MessageHandler, GapHandler, MemberHandler
         final String name = cause.name().toLowerCase(Locale.ROOT).replace('_', '-');
         switch (cause)
         {
-            case JOURNAL_FULL, SLOW_CONSUMER -> printJson("gap", name, "count", last);
-            case JOURNAL_REMOVED, JOURNAL_CORRUPT -> printJson("gap", name, "first", first, "last", last);
+            case NOT_IN_JOURNAL, SLOW_CONSUMER -> printJson("gap", name, "count", last);
             case UNDELIVERABLE -> printJson("node", Amounts.nodeId(origin), "gap", name, "count", last);
             default ->
             {
@@ -171,20 +170,17 @@ final class MessagePrinter implements MessageHandler, GapHandler, MemberHandler
     {
         final boolean isOne = first == last;
         final String messages = (isOne ? "message " + first : "messages " + first + " to " + last) + " from " + origin;
-        final String positions = "Journal positions " + first + " to " + last;
         final String count = isOne ? "1 message" : last + " messages";
         return switch (cause)
         {
-            case DISCONNECTED, LISTENER_OVERFLOW -> "Messages may be missing: " + cause.explanation();
+            case DISCONNECTED -> "Messages may be missing: " + cause.explanation();
             case LOST -> "Lost " + messages + ": no reachable node has a copy.";
-            case JOURNAL_FULL -> "The journal skipped " + count + " while it was blocked.";
-            case JOURNAL_REMOVED -> positions + " were deleted by the retention policy.";
-            case JOURNAL_CORRUPT -> positions + " are corrupt and were skipped.";
+            case NOT_IN_JOURNAL -> last == 0 ? "Part of the journal has been deleted or cannot be read." :
+                "The journal skipped " + count + " while it was blocked.";
             case SLOW_CONSUMER -> "Missed " + count + ": evicted from the log during slow output or catch-up.";
             case UNDELIVERABLE -> "Could not deliver " + count + " to " + origin + ": the node left or is unreachable.";
             case INCOMPLETE -> "Dropped an incomplete fragmented message from " + origin + " (sequence numbers " +
                 first + " to " + last + ").";
-            case UNKNOWN -> "Missed " + messages + " for an unknown reason.";
         };
     }
 }

@@ -179,7 +179,7 @@ final class NodeCommand implements Callable<Integer>
     {
         return GossipClient.connect(
             engine.directory(),
-            new ClientContext().history(History.inMemory()).observer(true).gapHandler(gapHandler).memberHandler(
+            new ClientContext().history(History.inMemory()).skipWhenSlow(true).gapHandler(gapHandler).memberHandler(
                 (event, member) ->
                 {
                     if (member.nodeId() != engine.nodeId())

@@ -15,6 +15,7 @@ import java.util.function.LongFunction;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.status.Amounts;
+import io.hearsay.internal.status.Limit;
 import io.hearsay.internal.status.StatusRow;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -37,6 +38,8 @@ final class RowCommand
             "live: whether the peer responds.",
             "rtt: recent minimum round-trip time.",
             "mtu: largest UDP payload that reaches the peer, in bytes.",
+            "lag: local broadcasts that the peer has not acknowledged.",
+            "The last line names the member that is slowing a topic down, if there is one.",
             "Use --json for all counters. This command also works after a crash."})
     static final class Peers implements Callable<Integer>
     {
@@ -96,7 +99,16 @@ final class RowCommand
 
     private static int show(final StatusView view, final CounterScope scope) throws IOException
     {
-        return view.show((status, isJson) -> lines(scope, status.rows(scope), isJson));
+        return view.show((status, isJson) ->
+        {
+            final List<String> lines = new ArrayList<>(lines(scope, status.rows(scope), isJson));
+            final Limit limit = scope == CounterScope.PEER && !isJson ? Limit.of(status) : null;
+            if (limit != null)
+            {
+                lines.addAll(List.of("", SafeText.printable(limit.summary())));
+            }
+            return lines;
+        });
     }
 
     static List<String> lines(final CounterScope scope, final List<StatusRow> rows, final boolean isJson)
@@ -127,7 +139,8 @@ final class RowCommand
             .text("live", row -> row.is(CounterDescriptor.PEER_LIVE) ? "yes" : "no")
             .number("rtt", row -> unlessZero(
                 TimeUnit.NANOSECONDS.toMicros(row.get(CounterDescriptor.PEER_RTT)), Amounts::time))
-            .number("mtu", row -> unlessZero(row.get(CounterDescriptor.PEER_PATH_MTU), Long::toString));
+            .number("mtu", row -> unlessZero(row.get(CounterDescriptor.PEER_PATH_MTU), Long::toString))
+            .number("lag", counter(CounterDescriptor.PEER_LAG));
     }
 
     private static ReportTable<StatusRow> origins()

@@ -38,7 +38,8 @@ enum StatGroup
         {
             case CERTIFICATE_EXPIRY, CERTIFICATE_INVALID, DIRECTORY_LOST, MEMBERS -> NODE;
             case DELIVERY_PROBLEMS, DELIVERY_GAPS, REQUEST_HANDLERS, MESSAGES_POINT_TO_POINT, MESSAGES_UNDELIVERABLE,
-                REJECTED_SIGNATURE -> MESSAGES;
+                REJECTED_SIGNATURE, LIMIT_CAUSE, LIMIT_MEMBER, LIMIT_TOPIC, RECEIPT_FAILURE_CAUSE,
+                RECEIPT_FAILURE_MEMBER -> MESSAGES;
             case DISCOVERY_FAILURES, PEERS_CONTESTED -> PEERS;
             default -> Arrays.stream(values())
                 .filter(group -> descriptor.id() >= group.from && descriptor.id() <= group.to)

@@ -436,21 +436,17 @@ class ClientConsoleTest
         for (final boolean isJson : new boolean[]{true, false})
         {
             final MessagePrinter printer = new MessagePrinter(stream, err, isJson, false);
-            printer.onGap(0, 1, 17, GapCause.JOURNAL_FULL);
-            printer.onGap(0, 1, 1, GapCause.JOURNAL_FULL);
-            printer.onGap(0, 0, 1_023, GapCause.JOURNAL_REMOVED);
-            printer.onGap(0, 128, 191, GapCause.JOURNAL_CORRUPT);
-            printer.onGap(0xAB, 1, 2, GapCause.UNKNOWN);
+            printer.onGap(0, 1, 17, GapCause.NOT_IN_JOURNAL);
+            printer.onGap(0, 1, 1, GapCause.NOT_IN_JOURNAL);
+            printer.onGap(0, 1, 0, GapCause.NOT_IN_JOURNAL);
             printer.onGap(0, 1, 17, GapCause.SLOW_CONSUMER);
         }
 
         assertEquals(
             """
-            {"gap":"journal-full","count":17}
-            {"gap":"journal-full","count":1}
-            {"gap":"journal-removed","first":0,"last":1023}
-            {"gap":"journal-corrupt","first":128,"last":191}
-            {"origin":"00000000000000ab","gap":"unknown","first":1,"last":2}
+            {"gap":"not-in-journal","count":17}
+            {"gap":"not-in-journal","count":1}
+            {"gap":"not-in-journal","count":0}
             {"gap":"slow-consumer","count":17}
             """,
             out.toString(UTF_8));
@@ -458,9 +454,7 @@ class ClientConsoleTest
             """
             hearsay: The journal skipped 17 messages while it was blocked.
             hearsay: The journal skipped 1 message while it was blocked.
-            hearsay: Journal positions 0 to 1023 were deleted by the retention policy.
-            hearsay: Journal positions 128 to 191 are corrupt and were skipped.
-            hearsay: Missed messages 1 to 2 from 00000000000000ab for an unknown reason.
+            hearsay: Part of the journal has been deleted or cannot be read.
             hearsay: Missed 17 messages: evicted from the log during slow output or catch-up.
             """,
             errors.toString());

@@ -233,15 +233,15 @@ class StatusReportsTest
         final List<StatusRow> rows = List.of(
             row(0xAB, "255.255.255.254:65535",
                 CounterDescriptor.PEER_LIVE, 1, CounterDescriptor.PEER_RTT, 412_900,
-                CounterDescriptor.PEER_PATH_MTU, 1_372),
+                CounterDescriptor.PEER_PATH_MTU, 1_372, CounterDescriptor.PEER_LAG, 17),
             row(0, "10.0.0.2:7400", CounterDescriptor.PEER_LIVE, 0));
 
         assertEquals(
             """
 
-            node              address                live     rtt   mtu
-            (unknown)         10.0.0.2:7400          no         -     -
-            00000000000000ab  255.255.255.254:65535  yes   412 us  1372
+            node              address                live     rtt   mtu  lag
+            (unknown)         10.0.0.2:7400          no         -     -    0
+            00000000000000ab  255.255.255.254:65535  yes   412 us  1372   17
             """,
             text(RowCommand.lines(CounterScope.PEER, rows, false)));
         assertEquals(

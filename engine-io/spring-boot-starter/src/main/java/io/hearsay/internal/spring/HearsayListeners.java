@@ -4,6 +4,7 @@ import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -45,7 +46,7 @@ public final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
     private volatile boolean isRunning;
 
     /** Reports the events that were skipped while the application context was stopped. */
-    private record RestartGap(long nodeId, long count, GapCause cause) implements Gap
+    private record RestartGap(long nodeId, long count, GapCause cause, Set<String> topics) implements Gap
     {
     }
 
@@ -161,7 +162,7 @@ public final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
         subscribe();
         if (hasSkipped.getAndSet(false))
         {
-            gapListeners.forEach(listener -> listener.accept(new RestartGap(0, 0, GapCause.DISCONNECTED)));
+            gapListeners.forEach(listener -> listener.accept(new RestartGap(0, 0, GapCause.DISCONNECTED, Set.of())));
         }
     }
 

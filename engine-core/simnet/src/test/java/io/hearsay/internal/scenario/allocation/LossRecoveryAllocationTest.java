@@ -72,7 +72,7 @@ class LossRecoveryAllocationTest
         {
             assertTrue(nodes.sum(counter) > 0, "The test never exercised the code path counted by " + counter);
         }
-        assertEquals(0, nodes.sum(CounterDescriptor.SLOW_CLIENTS_DISCONNECTED));
+        assertEquals(0, nodes.sum(CounterDescriptor.CLIENT_STALLS));
     }
 
     private void exchange()

@@ -55,7 +55,7 @@ class SteadyStateAllocationTest
         Allocation.assertEndsAtZero(MAX_BATCHES - 1, this::exchange);
 
         assertTrue(nodes.count(0, CounterDescriptor.MESSAGES_CONFIRMED) > 0);
-        assertEquals(0, nodes.count(0, CounterDescriptor.SLOW_CLIENTS_DISCONNECTED));
+        assertEquals(0, nodes.count(0, CounterDescriptor.CLIENT_STALLS));
         assertEquals(0, nodes.sum(CounterDescriptor.GAPS_DECLARED));
         assertEquals(isJournaled, nodes.count(0, CounterDescriptor.JOURNAL_APPENDED) >= MESSAGE_COUNT);
     }

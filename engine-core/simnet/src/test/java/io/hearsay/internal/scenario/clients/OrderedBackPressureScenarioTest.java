@@ -60,7 +60,7 @@ class OrderedBackPressureScenarioTest
             assertEquals(List.of(), node.clients().get(1).gaps(), "The second client should see no gaps");
         }
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
-        assertEquals(0, cluster.sum(CounterDescriptor.SLOW_CLIENTS_DISCONNECTED));
+        assertEquals(0, cluster.sum(CounterDescriptor.CLIENT_STALLS));
         cluster.link(SimulatedLink.LAN);
         QuiescenceCheck.assertQuiescent(cluster, 2);
     }
@@ -87,7 +87,7 @@ class OrderedBackPressureScenarioTest
                     other.messages(CounterDescriptor.MESSAGES_PUBLISHED), client.messages().size() + lostCount);
             }
         }
-        assertEquals(0, cluster.sum(CounterDescriptor.SLOW_CLIENTS_DISCONNECTED));
+        assertEquals(0, cluster.sum(CounterDescriptor.CLIENT_STALLS));
         cluster.link(SimulatedLink.LAN);
         QuiescenceCheck.assertQuiescent(cluster, 2);
     }
@@ -108,7 +108,7 @@ class OrderedBackPressureScenarioTest
 
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
         assertEquals(0, cluster.sum(CounterDescriptor.DELIVERY_TIMEOUTS));
-        assertEquals(0, cluster.sum(CounterDescriptor.SLOW_CLIENTS_DISCONNECTED));
+        assertEquals(0, cluster.sum(CounterDescriptor.CLIENT_STALLS));
     }
 
     /**

@@ -83,7 +83,7 @@ class CongestionControlScenarioTest
     }
 
     @Test
-    void shouldNotReportSlowMemberWhenLinkIsSaturated()
+    void shouldNameTheLinkWhenItIsSaturated()
     {
         final SimulatedLink link = SimulatedLink.LAN.withDelay(5 * MS_NS, 5 * MS_NS).withBandwidth(10_000_000, 50_000);
         final SimulatedCluster cluster = startCluster(9, 2, 1 << 20, link, SimulatedClient.UNLIMITED);
@@ -92,7 +92,8 @@ class CongestionControlScenarioTest
 
         cluster.run(4 * SECOND_NS);
 
-        assertEquals(List.of(), publisher.errors());
+        assertEquals(1, publisher.errors().size(), publisher.errors().toString());
+        assertTrue(publisher.errors().get(0).getMessage().contains("Its network link is too slow"));
         assertTrue(publisher.peerCounter(cluster.node(1), CounterDescriptor.PEER_LIMITING_TIME) > 2 * SECOND_NS);
     }
 
@@ -214,7 +215,7 @@ class CongestionControlScenarioTest
     private static void assertLossless(final SimulatedCluster cluster)
     {
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
-        assertEquals(0, cluster.sum(CounterDescriptor.SLOW_CLIENTS_DISCONNECTED));
+        assertEquals(0, cluster.sum(CounterDescriptor.CLIENT_STALLS));
         cluster.assertNoErrors();
     }
 }

@@ -136,7 +136,7 @@ class MutualBackPressureScenarioTest
         stalled.rate(0);
         final Traffic traffic = new Traffic(cluster).lengths(300, 500).fromAll(MESSAGES);
 
-        cluster.runUntil(stalled::isClosed, 12 * SECOND_NS);
+        cluster.runUntil(() -> cluster.sum(CounterDescriptor.CLIENT_STALLS) > 0, 7 * SECOND_NS);
         assertTrue(
             cluster.node(0).messages(CounterDescriptor.MESSAGES_PUBLISHED) < MESSAGES,
             "The stalled client never blocked the publisher");
@@ -150,7 +150,7 @@ class MutualBackPressureScenarioTest
             assertEquals(List.of(), node.client().gaps());
             assertEquals(0, node.counter(CounterDescriptor.DELIVERY_TIMEOUTS));
         }
-        assertEquals(1, cluster.sum(CounterDescriptor.SLOW_CLIENTS_DISCONNECTED));
+        assertEquals(1, cluster.sum(CounterDescriptor.CLIENT_STALLS));
     }
 
     @ParameterizedTest
@@ -301,7 +301,7 @@ class MutualBackPressureScenarioTest
             assertEquals(List.of(), node.client().gaps());
             assertEquals(MESSAGES, node.messages(CounterDescriptor.MESSAGES_CONFIRMED));
             assertEquals(0, node.counter(CounterDescriptor.DELIVERY_TIMEOUTS));
-            assertEquals(0, node.counter(CounterDescriptor.SLOW_CLIENTS_DISCONNECTED));
+            assertEquals(0, node.counter(CounterDescriptor.CLIENT_STALLS));
             assertTrue(
                 node.counter(CounterDescriptor.PUBLISH_BACK_PRESSURED) > 0, "The publisher never saw back pressure");
         }

@@ -79,12 +79,11 @@ class ResourceExhaustionScenarioTest
     }
 
     @Test
-    void shouldDisconnectSlowClientThatBlocksOriginEviction()
+    void shouldOvertakeStalledClientThatBlocksOriginEviction()
     {
         final AgentFixture fixture = new AgentFixture(new Settings()
             .set(EngineOption.LOG_LENGTH, 256 * 1024)
-            .set(EngineOption.MAX_ORIGINS, 4)
-            .set(EngineOption.CLIENT_LIVENESS_TIMEOUT, SECOND_NS));
+            .set(EngineOption.MAX_ORIGINS, 4));
         assertTrue(fixture.agent.attach(new TestPort()), "Failed to attach the client that never polls");
         fixture.discover(3);
         fixture.receive(3, fixture.node.from(77, PacketFlyweight.PULL_SYNC)
@@ -97,14 +96,14 @@ class ResourceExhaustionScenarioTest
         assertEquals(84, fixture.count(CounterDescriptor.MESSAGES_BY_PUSH));
         fixture.run(2 * SECOND_NS);
 
-        for (int i = 0; i < 12 && fixture.count(CounterDescriptor.MESSAGES_BY_PUSH) == 84; i++)
+        for (int i = 0; i < 52 && fixture.count(CounterDescriptor.MESSAGES_BY_PUSH) == 84; i++)
         {
             fixture.receive(3, fixture.node.from(77, PacketFlyweight.PULL_SYNC).status(200, 1, 1));
             fixture.receive(3, fixture.node.from(77, PacketFlyweight.PUSH_MESSAGE).batch(200, 1, 1, new byte[10]));
             fixture.run(100 * MS_NS);
         }
         assertTrue(fixture.count(CounterDescriptor.MESSAGES_REJECTED) > 5, "The origin table never filled up");
-        assertEquals(1, fixture.count(CounterDescriptor.SLOW_CLIENTS_DISCONNECTED));
+        assertEquals(1, fixture.count(CounterDescriptor.CLIENT_STALLS));
         assertEquals(85, fixture.count(CounterDescriptor.MESSAGES_BY_PUSH));
     }
 

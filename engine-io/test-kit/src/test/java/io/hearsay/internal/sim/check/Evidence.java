@@ -9,7 +9,6 @@ import io.hearsay.Member;
 record Evidence(History history, Violation violation)
 {
     private static final long FIRST_REPEATED_CLEAR_NS = 5 * Timeouts.SECOND_NS;
-    private static final long CLIENT_TIMEOUT_NS = 10 * Timeouts.SECOND_NS;
     private static final long VERY_THIN_BITS_PER_SECOND = 64_000;
     private static final long HEAVY_LOSS_NS = Fault.lossDelayNs(0.1);
     private static final long CALLBACK_SKEW_NS = Timeouts.SECOND_NS / 10;
@@ -34,24 +33,13 @@ record Evidence(History history, Violation violation)
         return history.faults.has(node(), Fault.SLOW_READERS, period());
     }
 
-    boolean hasBeenSlowForClientTimeout()
+    /** Returns true if an operation began within a second after a link became slow, while its node had a backlog. */
+    boolean followsSlowdownOfBusyLink()
     {
-        return history.faults.at(node(), EnumSet.of(Fault.Kind.SLOW_LISTENER), period())
-            .anyMatch(fault -> period().endNs() - fault.period().startNs() >= CLIENT_TIMEOUT_NS);
-    }
-
-    boolean hasBacklog(final NodeHistory node)
-    {
-        return history.load().backlogs(period()).anyMatch(backlog -> backlog.node() == node);
-    }
-
-    boolean followsRejectedInvalidation()
-    {
-        return history.operations.stream().anyMatch(invalidation ->
-            invalidation.type() == Operation.Type.INVALIDATE && invalidation.isRejected() &&
-            history.load().backlogs(invalidation.period()).anyMatch(backlog ->
-            backlog.node() == invalidation.node() && invalidation.startNs() <= period().endNs() &&
-            backlog.period().extend(0, Timeouts.EVENT_DELAY_NS).overlaps(period())));
+        final Interval before = Interval.at(period().startNs()).extend(Timeouts.SECOND_NS, 0);
+        return history.faults.during(EnumSet.of(Fault.Kind.SLOW_LINK), before)
+            .anyMatch(fault -> fault.period().startNs() >= before.startNs()) &&
+            history.load().backlogs(before).anyMatch(backlog -> backlog.node() == operation().node());
     }
 
     boolean isBehindVeryThinLink()
@@ -64,36 +52,6 @@ record Evidence(History history, Violation violation)
     {
         return (has(node(), Fault.Kind.SLOW_CPU) || has(violation.peer(), Fault.Kind.SLOW_CPU)) &&
             history.load().backlogs(period()).findAny().isPresent();
-    }
-
-    /** Returns true if the sender, or the server of a request, had a backlog in another flow. */
-    boolean hasBacklogInOtherFlow()
-    {
-        return history.load().backlogs(period()).anyMatch(backlog ->
-            backlog.node() == operation().node() && !backlog.flow().equals(operation().flow()) ||
-            isRequest() && mayHaveServed(backlog.node()));
-    }
-
-    /** Returns true if a callback delayed the receiver's other callbacks, or closed a member's receive window. */
-    boolean hasSlowReaderAtReceiver()
-    {
-        final boolean mayCloseWindow = history.load().backlogs(period()).findAny().isPresent();
-        return history.faults.during(Fault.SLOW_READERS, period()).flatMap(fault -> fault.nodes().stream())
-            .anyMatch(node -> mayCloseWindow || (isRequest() ? mayHaveServed(node) :
-            violation.rule() == Rule.SLOW_DELIVERY && node == node()));
-    }
-
-    boolean wasPendingWithRefusedWrite()
-    {
-        return !isRequest() && history.mayRefuseWrite(period()) && history.operations.stream()
-            .anyMatch(write -> write.isWrite() && write.node() == operation().node() && !write.isConfirmed() &&
-            write.period().overlaps(period()));
-    }
-
-    boolean hasFullJournal()
-    {
-        return history.faults.during(EnumSet.of(Fault.Kind.FULL_DISK), period()).anyMatch(fault ->
-            history.load().mayEvict(fault.nodes().iterator().next(), fault.period()));
     }
 
     /** A receipt, a cache and a graceful shutdown involve every member. */
@@ -118,15 +76,6 @@ record Evidence(History history, Violation violation)
         final boolean isOnLossyLink = history.load().mayEvict(violation.peer(), joining) && history.faults
             .during(EnumSet.of(Fault.Kind.POOR_NETWORK), joining).anyMatch(fault -> fault.amountNs() >= HEAVY_LOSS_NS);
         return joining.covers(period().endNs(), period().endNs()) && (isAfterCrash || isOnLossyLink);
-    }
-
-    /** Returns true if several members have just returned from an outage during which the sender had a backlog. */
-    boolean followsOutageOfSeveralMembers()
-    {
-        final NodeHistory sender = operation().node();
-        return history.nodes.stream().filter(member -> member != sender &&
-            history.faults.outages(sender, member, Interval.at(period().startNs())).stream()
-            .flatMap(history.load()::backlogs).anyMatch(backlog -> backlog.node() == sender)).count() > 1;
     }
 
     boolean joinedWhileSeedAndPeerLeft()
@@ -157,14 +106,23 @@ record Evidence(History history, Violation violation)
         });
     }
 
-    /** Returns true if a member with a journal was still receiving older messages after its restart. */
     boolean waitedForCatchUp()
     {
-        return !isRequest() && history.nodes.stream()
-            .filter(member -> member.journalPredecessor() != null && member.startNs() <= period().endNs())
-            .anyMatch(member -> member.listener().events(Subscriber.Delivery.class).stream().anyMatch(delivery ->
+        return !isRequest() && history.nodes.stream().anyMatch(this::wasCatchingUp);
+    }
+
+    boolean wasCatchingUp()
+    {
+        return wasCatchingUp(node());
+    }
+
+    /** Returns true if a member with a journal was still receiving older messages after its restart. */
+    private boolean wasCatchingUp(final NodeHistory member)
+    {
+        return member.journalPredecessor() != null && member.startNs() <= period().endNs() &&
+            member.listener().events(Subscriber.Delivery.class).stream().anyMatch(delivery ->
             delivery.timeNs() > period().startNs() && delivery.message().node() == operation().node() &&
-            delivery.message().startNs() < member.startNs()));
+            delivery.message().startNs() < member.startNs());
     }
 
     boolean precedesPowerFailure()

@@ -12,22 +12,8 @@ import java.util.function.Predicate;
  */
 public enum ExpectedFailure
 {
-    /** All flows of a node share one FIFO ring, so each waits for the backlog of the others. */
-    FLOWS_SHARE_ONE_QUEUE(69, Rule.DELAYS, Evidence::hasBacklogInOtherFlow,
-        "SLOW_BULK_LISTENER", "MEMBER_BEHIND_THIN_LINK", "MEMBER_AT_CPU_LIMIT", "MEMBER_CATCHES_UP",
-        "REQUESTS_TO_KILLED_MEMBER", "BULK_FILLS_UPLINK"),
-
-    /** The pull responses to several members that are catching up leave no bandwidth for new messages. */
-    PULL_RESPONSES_DELAY_NEW_MESSAGES(69, Set.of(Rule.SLOW_DELIVERY), Evidence::followsOutageOfSeveralMembers,
-        "TWO_MEMBERS_PULL_AFTER_PARTITION"),
-
-    /** A response waits for space in the shared ring, which blocks the handler that has produced it. */
-    FULL_RING_BLOCKS_HANDLERS(69, Set.of(Rule.NEEDLESS_WARNING),
-        evidence -> evidence.says("Delivery is impaired") && evidence.hasBacklog(evidence.node()),
-        "REQUESTS_TO_KILLED_MEMBER"),
-
-    /** An invalidation that finds the shared ring full is replaced by a clear of all caches. */
-    FULL_RING_CLEARS_CACHES(69, Set.of(Rule.NEEDLESS_CACHE_CLEAR), Evidence::followsRejectedInvalidation,
+    /** A burst with the congestion window of a faster link is mostly lost, and later messages wait for its repair. */
+    BURST_OVERRUNS_SLOWED_LINK(69, Set.of(Rule.SLOW_DELIVERY, Rule.SLOW_RECEIPT), Evidence::followsSlowdownOfBusyLink,
         "INVALIDATIONS_BEHIND_BULK"),
 
     /** A bulk topic overloads a starved member so much that its point-to-point messages time out. */
@@ -37,30 +23,6 @@ public enum ExpectedFailure
     /** The repetitions of delayed messages fill a link on which one datagram takes longer than the ACK timeout. */
     VERY_THIN_LINK_LOSES_MESSAGES(69, Set.of(Rule.NEEDLESS_GAP, Rule.AVOIDABLE_LOSS, Rule.SLOW_DELIVERY),
         Evidence::isBehindVeryThinLink, "BURST_ON_VERY_THIN_LINK"),
-
-    /** All callbacks of a node share one thread and one queue, so each waits for a slow or blocked callback. */
-    CALLBACKS_SHARE_ONE_QUEUE(69, Rule.DELAYS, Evidence::hasSlowReaderAtReceiver,
-        "SLOW_BULK_LISTENER", "LISTENER_FALLS_BEHIND"),
-
-    /** A node whose callbacks lag by 5 s bypasses its caches, because invalidations wait behind the callbacks. */
-    SLOW_LISTENER_DISABLES_CACHES(69, Set.of(Rule.NEEDLESS_CACHE_CLEAR),
-        evidence -> evidence.has(evidence.node(), Fault.Kind.SLOW_LISTENER), "LISTENER_FALLS_BEHIND"),
-
-    /** The engine disconnects a node whose listener is slow, although the listener keeps returning. */
-    SLOW_LISTENER_LOSES_MESSAGES(69, Set.of(Rule.NEEDLESS_GAP),
-        evidence -> evidence.says("DISCONNECTED") && evidence.hasBeenSlowForClientTimeout(),
-        "VERY_SLOW_BULK_LISTENER"),
-
-    /** A table write that a member refuses also fails the pending receipts of topics and invalidations. */
-    FULL_TABLE_FAILS_OTHER_RECEIPTS(69, Set.of(Rule.NEEDLESS_FAILURE), Evidence::wasPendingWithRefusedWrite,
-        "TABLE_OF_MEMBER_IS_FULL"),
-
-    /** A publisher names a member that limits it only if that member's receive window is closed. */
-    SLOW_MEMBER_IS_NOT_NAMED(69, Set.of(Rule.LIMIT_NOT_REPORTED), evidence -> true,
-        "MEMBER_BEHIND_THIN_LINK", "MEMBER_AT_CPU_LIMIT"),
-
-    /** A journal that cannot write holds back delivery, and then closes the node's receive window. */
-    FULL_DISK_STOPS_TRAFFIC(70, Rule.DELAYS_AND_WARNINGS, Evidence::hasFullJournal, "DISK_IS_FULL"),
 
     /** The engine writes to mapped files, so it blocks while the disk hangs. */
     HUNG_DISK_STOPS_NODE(70, Rule.EFFECTS_OF_PAUSE, Evidence::involvesHungDisk, "DISK_HANGS"),
@@ -79,6 +41,9 @@ public enum ExpectedFailure
         "CLOSE_BEHIND_LISTENER"),
 
     READY_WHILE_CATCHING_UP(70, Set.of(Rule.READY_BEFORE_CATCH_UP), evidence -> true, "MEMBER_CATCHES_UP"),
+
+    /** A node that is ready too early receives each new message only after all the older ones. */
+    CATCH_UP_DELAYS_DELIVERY(70, Set.of(Rule.SLOW_DELIVERY), Evidence::wasCatchingUp, "MEMBER_CATCHES_UP"),
 
     CATCH_UP_DELAYS_RECEIPTS(70, Set.of(Rule.SLOW_RECEIPT, Rule.NEEDLESS_FAILURE), Evidence::waitedForCatchUp,
         "MEMBER_CATCHES_UP"),

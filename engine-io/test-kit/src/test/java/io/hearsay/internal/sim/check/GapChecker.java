@@ -71,15 +71,19 @@ record GapChecker(History history, Consumer<Violation> report)
                 other.cause() != GapCause.INCOMPLETE &&
                 (other.nodeId() == 0 || other.nodeId() == gap.nodeId()) &&
                 recent.extend(0, Timeouts.EVENT_DELAY_NS).covers(other.timeNs(), other.timeNs()));
-            // An observer has a stall timeout of zero.
-            case SLOW_CONSUMER -> subscriber.isObserver() && history.load().mayEvict(subscriber.node(), history.faults
+            // A client that has chosen to skip has a stall timeout of zero.
+            case SLOW_CONSUMER -> hasStalled(subscriber, gap, recent) ||
+                subscriber.skipsWhenSlow() && history.load().mayEvict(subscriber.node(), history.faults
                 .at(subscriber.node(), Fault.SLOW_READERS, recent).map(Fault::period).reduce(recent, Interval::span));
-            case DISCONNECTED, LISTENER_OVERFLOW -> history.faults
-                .at(subscriber.node(), EnumSet.of(Fault.Kind.BLOCKED_READER), recent)
-                .anyMatch(fault -> subscriber.isReader(fault.target()) &&
-                fault.period().lengthNs() >= Timeouts.STALL_NS);
             default -> false;
         };
+    }
+
+    private boolean hasStalled(final Subscriber subscriber, final Subscriber.GapNotice gap, final Interval period)
+    {
+        return history.faults.at(subscriber.node(), EnumSet.of(Fault.Kind.BLOCKED_READER), period)
+            .anyMatch(fault -> subscriber.isReader(fault.target()) && gap.appliesTo(fault.target()) &&
+            fault.period().lengthNs() >= Timeouts.STALL_NS);
     }
 
     /** Returns true if a record of a publisher, which need not be a message of the application, may have been lost. */

@@ -43,10 +43,11 @@ record HealthChecker(History history, Consumer<Violation> report)
             .filter(fault -> node.listener().isReader(fault.target())).map(Fault::period);
     }
 
-    /** A publisher whose backlog lasts for as long as only one member is slow must name that member in its log. */
+    /** A publisher whose backlog lasts for as long as only one member is slow must log that member and the cause. */
     private void checkDiagnosis(final Fault fault)
     {
         final NodeHistory member = fault.nodes().iterator().next();
+        final String cause = fault.kind() == Fault.Kind.SLOW_LINK ? "network link" : "CPU time";
         history.load().backlogs(fault.period()).filter(backlog -> backlog.node() != member).forEach(backlog ->
         {
             final Interval limited = new Interval(
@@ -54,7 +55,8 @@ record HealthChecker(History history, Consumer<Violation> report)
                 Math.min(Math.min(fault.period().endNs(), member.stopNs()), backlog.period().endNs()));
             if (limited.lengthNs() > DIAGNOSIS_NS + history.schedulingDelayNs() &&
                 history.faults.during(EnumSet.allOf(Fault.Kind.class), limited).count() == 1 &&
-                backlog.node().errors.stream().noneMatch(warning -> warning.error().toString().contains(member + " ")))
+                backlog.node().errors.stream().noneMatch(warning ->
+                warning.error().toString().matches(".* by member " + member + "\\b.*" + cause + ".*")))
             {
                 report.accept(new Violation(Rule.LIMIT_NOT_REPORTED, backlog.node(), member, null, limited,
                     "did not log that " + member + " limited " + backlog.flow() + " " + limited));

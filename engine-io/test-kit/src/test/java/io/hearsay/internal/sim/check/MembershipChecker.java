@@ -8,8 +8,9 @@ import java.util.function.Consumer;
 import io.hearsay.Member;
 
 /**
- * Checks that each node's member list converges to the set of running nodes, and that subscribers receive a member's
- * join event before that member's first message. A member may be declared failed only because of a fault.
+ * Checks that each node's member list converges to the set of running nodes, that each message has a known sender,
+ * and that a polling client receives a member's join event before that member's first message.
+ * A member may be declared failed only because of a fault.
  */
 record MembershipChecker(History history, Consumer<Violation> report)
 {
@@ -55,7 +56,7 @@ record MembershipChecker(History history, Consumer<Violation> report)
                 }
             }
             else if (event instanceof Subscriber.Delivery delivery &&
-                (joined.add(delivery.nodeId()) || !delivery.hasSender()))
+                (joined.add(delivery.nodeId()) && !mayJoinLater(subscriber, delivery) || !delivery.hasSender()))
             {
                 report.accept(new Violation(Rule.MESSAGE_BEFORE_JOIN, subscriber.node(), delivery.message(),
                     "reached " + subscriber + " at " + History.format(delivery.timeNs()) +
@@ -63,6 +64,13 @@ record MembershipChecker(History history, Consumer<Violation> report)
             }
         }
         return present;
+    }
+
+    /** A member listener runs concurrently with the message listeners, and may be cut off when its node ends. */
+    private static boolean mayJoinLater(final Subscriber subscriber, final Subscriber.Delivery delivery)
+    {
+        return !subscriber.isPolling() && (!subscriber.node().isRunning() ||
+            subscriber.memberChanges().stream().anyMatch(change -> change.nodeId() == delivery.nodeId()));
     }
 
     private void checkView(final NodeHistory node, final String source, final Set<Long> view)

@@ -73,11 +73,6 @@ public enum Rule
     FAILURE_NOT_REPORTED,
     HEALTH_NOT_RECOVERED,
     INTERNAL_ERROR;
-
-    /** The rules that a delay can break. */
-    static final Set<Rule> DELAYS = Set.of(SLOW_DELIVERY, SLOW_RESPONSE, SLOW_RECEIPT, NEEDLESS_FAILURE);
-    static final Set<Rule> DELAYS_AND_WARNINGS =
-        Set.of(SLOW_DELIVERY, SLOW_RESPONSE, SLOW_RECEIPT, NEEDLESS_FAILURE, NEEDLESS_WARNING);
     /** The rules that a node breaks if it pauses without a reason. */
     static final Set<Rule> EFFECTS_OF_PAUSE = Set.of(
         SLOW_DELIVERY, SLOW_RESPONSE, SLOW_RECEIPT, NEEDLESS_FAILURE, NEEDLESS_WARNING, NEEDLESS_GAP,

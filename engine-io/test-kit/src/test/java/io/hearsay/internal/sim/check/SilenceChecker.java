@@ -18,7 +18,7 @@ import io.hearsay.GapCause;
  */
 record SilenceChecker(History history, Consumer<Violation> report)
 {
-    private static final Pattern SLOW_MEMBER = Pattern.compile("slowed down by member ([^\\s@]+)");
+    private static final Pattern SLOW_MEMBER = Pattern.compile("slowed down by member ([^\\s@.]+)");
 
     void check()
     {
@@ -55,21 +55,18 @@ record SilenceChecker(History history, Consumer<Violation> report)
         final Map<String, BooleanSupplier> reasons = new HashMap<>();
 
         // These warnings repeat an event that another checker judges.
-        reasons.put("Delivery gap:", () -> hasGap(node.listener(), period, gap -> true));
+        reasons.put("Delivery gap:", () -> hasGap(node.listener(), period, gap -> true) ||
+            faults.hasStalledReader(node, period) && text.contains(GapCause.SLOW_CONSUMER.name()));
         reasons.put("operations failed|The operation was not accepted", () -> history.operations.stream().anyMatch(
             operation -> operation.node() == node && !operation.isConfirmed() && operation.period().overlaps(period)));
-        reasons.put("Disconnected a client|reattaching after a disconnection", () ->
-            faults.hasStalledReader(node, period) || faults.has(node, Fault.SLOW_READERS, period) &&
-            node.subscribers.stream()
-            .anyMatch(subscriber -> hasGap(subscriber, period, gap -> gap.cause() == GapCause.DISCONNECTED)));
-
+        reasons.put("kept the log full", () -> faults.hasStalledReader(node, period));
         reasons.put(Responder.THROWING.reason() + "|returned null", () ->
             faults.has(node, Fault.Kind.THROWING_CALLBACK, period) || hasServedFailingRequest(node, period));
-        reasons.put("has been blocked|slow callbacks|error handler was too slow", () ->
+        reasons.put("has been blocked|five seconds behind|publishers are being slowed|error handler was too slow", () ->
             faults.has(node, Fault.SLOW_READERS, period) || faults.has(node, Fault.Kind.BLOCKED_STAGE, period));
         reasons.put("duty cycle is stuck", () -> faults.has(node, Fault.Kind.PAUSE, period));
         reasons.put(SLOW_MEMBER.pattern(), () -> slowMember(text).filter(member ->
-            isImpaired(node, member, period) || faults.has(member, Fault.SLOW_READERS, period)).isPresent());
+            isLimitedBy(node, member, text, period)).isPresent());
         reasons.put("No other node|closed before other nodes acknowledged", () ->
             history.nodes.stream().anyMatch(member -> member != node && isImpaired(node, member, period)));
         reasons.put("No other node responded", () -> node.seed() != null && node.seed().stopNs() <= period.endNs());
@@ -118,6 +115,23 @@ record SilenceChecker(History history, Consumer<Violation> report)
     {
         final Matcher matcher = SLOW_MEMBER.matcher(text);
         return matcher.find() ? history.nodeNamed(matcher.group(1)) : Optional.empty();
+    }
+
+    /** Returns true if a member has the fault that a warning names as the cause of a limit. */
+    private boolean isLimitedBy(
+        final NodeHistory node, final NodeHistory member, final String text, final Interval period)
+    {
+        if (text.contains("listener"))
+        {
+            return history.faults.has(member, Fault.SLOW_READERS, period) ||
+                text.contains("journal") && isImpaired(node, member, period);
+        }
+        if (text.contains("CPU time"))
+        {
+            return history.faults.has(member, EnumSet.of(Fault.Kind.SLOW_CPU, Fault.Kind.PAUSE), period);
+        }
+        return history.nodes.stream()
+            .anyMatch(other -> other != node && (member == node || other == member) && isImpaired(node, other, period));
     }
 
     private boolean isImpaired(final NodeHistory node, final NodeHistory member, final Interval period)

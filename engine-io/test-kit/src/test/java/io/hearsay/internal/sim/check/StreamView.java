@@ -100,25 +100,17 @@ final class StreamView
     /**
      * Returns the gaps that can refer to a missing message. Such a gap names the message's stream or all streams. It
      * arrives after the message was published and before the next message is delivered, so that the application can
-     * reload its state in time. It also follows the delivery of the previous message, unless it overtook the backlog of
-     * a slow listener.
+     * reload its state in time. It also follows the delivery of the previous message.
      */
     List<Subscriber.GapNotice> gapsOf(final Operation message)
     {
         final int previousIndex = previousIndex(message);
         return gapByIndex.headMap(nextIndex(message)).entrySet().stream()
-            .filter(entry -> entry.getKey() > previousIndex || mayOvertake(entry.getValue(), message))
+            .filter(entry -> entry.getKey() > previousIndex)
             .map(Map.Entry::getValue)
-            .filter(gap -> gap.timeNs() >= message.startNs())
+            .filter(gap -> gap.appliesTo(message.key()) && gap.timeNs() >= message.startNs())
             .filter(gap -> gap.nodeId() == 0 || message.nodeId() == 0 || gap.nodeId() == message.nodeId())
             .toList();
-    }
-
-    private boolean mayOvertake(final Subscriber.GapNotice gap, final Operation message)
-    {
-        return history.faults
-            .at(subscriber.node(), Fault.SLOW_READERS, Interval.at(gap.timeNs()).extend(Timeouts.EVENT_DELAY_NS, 0))
-            .anyMatch(fault -> fault.target().equals(message.key()));
     }
 
     private int previousIndex(final Operation message)

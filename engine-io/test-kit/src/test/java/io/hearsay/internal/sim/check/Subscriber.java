@@ -24,7 +24,7 @@ public final class Subscriber
     /** The listeners of a <code>Hearsay</code> node, or one of the modes of a polling client. */
     public enum Mode
     {
-        LISTENERS, POLLING, OBSERVER
+        LISTENERS, POLLING, SKIPPING
     }
 
     public sealed interface Event permits Delivery, GapNotice, MemberChange
@@ -36,9 +36,23 @@ public final class Subscriber
     {
     }
 
-    /** A gap notification. The publisher's node ID and the message count are 0 if they are unknown. */
-    public record GapNotice(long timeNs, long nodeId, long count, GapCause cause) implements Event
+    /**
+     * A gap notification. The publisher's node ID and the message count are 0 if they are unknown.
+     *
+     * @param topic the topic whose subscription was notified, or null if the notification applies to all topics.
+     */
+    public record GapNotice(long timeNs, long nodeId, long count, GapCause cause, String topic) implements Event
     {
+        public GapNotice(final long timeNs, final long nodeId, final long count, final GapCause cause)
+        {
+            this(timeNs, nodeId, count, cause, null);
+        }
+
+        boolean appliesTo(final String name)
+        {
+            return topic == null || topic.equals(name);
+        }
+
         @Override
         public String toString()
         {
@@ -85,7 +99,7 @@ public final class Subscriber
         {
             memberChanges.add(change);
         }
-        else if (event instanceof GapNotice gap)
+        else if (event instanceof GapNotice gap && (gap.appliesTo(EVENTS) || gap.cause == GapCause.SLOW_CONSUMER))
         {
             gaps.add(gap);
         }
@@ -166,9 +180,15 @@ public final class Subscriber
         return mode == Mode.LISTENERS ? !target.contains(" client ") : target.equals(readerName());
     }
 
-    boolean isObserver()
+    /** Returns true if different kinds of events arrive through one queue, and are therefore ordered. */
+    boolean isPolling()
     {
-        return mode == Mode.OBSERVER;
+        return mode != Mode.LISTENERS;
+    }
+
+    boolean skipsWhenSlow()
+    {
+        return mode == Mode.SKIPPING;
     }
 
     public <T extends Event> List<T> events(final Class<T> type)
@@ -176,6 +196,7 @@ public final class Subscriber
         return events.stream().filter(type::isInstance).map(type::cast).toList();
     }
 
+    /** Returns each gap once, although one that affects all topics is delivered to each subscription. */
     public List<GapNotice> gaps()
     {
         return gaps;

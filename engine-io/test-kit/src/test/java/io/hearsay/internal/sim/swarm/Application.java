@@ -21,6 +21,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.hearsay.Hearsay;
 import io.hearsay.Member;
 import io.hearsay.Message;
+import io.hearsay.SubscriptionOptions;
 import io.hearsay.Table;
 import io.hearsay.cache.NearCache;
 import io.hearsay.engine.GossipEngine;
@@ -131,9 +132,10 @@ final class Application
                 addressedIds.add(member.nodeId());
             }
         });
-        hearsay.onGap(gap -> subscriber.add(new Subscriber.GapNotice(nowNs(), gap.nodeId(), gap.count(), gap.cause())));
-        hearsay.topic(Subscriber.EVENTS).subscribe(message -> onMessage(message, () -> enter(Callback.LISTENER)));
-        hearsay.topic(Subscriber.BULK).subscribe(message -> onMessage(message, () -> {}));
+        hearsay.topic(Subscriber.EVENTS).subscribe(
+            message -> onMessage(message, () -> enter(Callback.LISTENER)), recordingGaps(Subscriber.EVENTS));
+        hearsay.topic(Subscriber.BULK)
+            .subscribe(message -> onMessage(message, () -> {}), recordingGaps(Subscriber.BULK));
         table.watch(change ->
         {
             watchedTable.compute(change.key(), (ignore, previous) -> change.newValue());
@@ -141,6 +143,12 @@ final class Application
         });
         hearsay.topic(Subscriber.EVENTS).subscribe(message -> enter(Callback.SECOND_LISTENER));
         hearsay.onMember((event, member) -> enter(Callback.MEMBER_LISTENER));
+    }
+
+    private SubscriptionOptions recordingGaps(final String topic)
+    {
+        return SubscriptionOptions.defaults().onGap(gap ->
+            node.listener().add(new Subscriber.GapNotice(nowNs(), gap.nodeId(), gap.count(), gap.cause(), topic)));
     }
 
     private void onMessage(final Message<String> message, final Runnable work)

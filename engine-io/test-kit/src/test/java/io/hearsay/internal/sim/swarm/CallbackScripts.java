@@ -55,7 +55,7 @@ final class CallbackScripts
         cluster.run(ofMillis(10L * count).minusNanos(cluster.nowNs() - startNs).plusSeconds(1));
         final List<Operation> confirmed = cluster.history().operations.stream()
             .filter(message -> message.key().equals(Subscriber.BULK) && message.isConfirmed()).toList();
-        assertEquals(0, cluster.counter("slow-clients-disconnected"));
+        assertEquals(0, cluster.counter("client-stalls"));
         assertTrue(confirmed.stream().allMatch(node.node().listener()::hasReceived));
         assertTrue(confirmed.size() > 0.99 * count, "Too many messages were refused: " + (count - confirmed.size()));
     }

@@ -27,11 +27,11 @@ final class CapacityScripts
     {
         start(cluster, Capacity.LOG, Capacity.PUBLICATION_RING, Capacity.DELIVERY_RING);
         new PollingSubscriber(cluster, cluster.node(1), Subscriber.Mode.POLLING).stall(ofSeconds(20));
-        new PollingSubscriber(cluster, cluster.node(2), Subscriber.Mode.OBSERVER).stall(ofSeconds(20));
+        new PollingSubscriber(cluster, cluster.node(2), Subscriber.Mode.SKIPPING).stall(ofSeconds(20));
         cluster.running().forEach(node -> node.publish(1_000, 1_000));
         awaitCounters(
-            cluster, "publish-back-pressured", "delivery-back-pressured", "slow-clients-disconnected",
-            "observers-missed");
+            cluster, "publish-back-pressured", "delivery-back-pressured", "client-stalls",
+            "messages-skipped");
     }
 
     /** A client that keeps the log full for less time than the stall rule allows must lose nothing. */

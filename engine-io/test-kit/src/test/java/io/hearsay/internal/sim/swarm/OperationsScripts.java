@@ -70,7 +70,7 @@ final class OperationsScripts
         }
     }
 
-    /** The bulk messages are so short that they leave no space in A's ring for an invalidation. */
+    /** B's link becomes slow just as A publishes a burst of short messages. */
     static void invalidationsBehindBulk(final Cluster cluster)
     {
         cluster.start(2).run(ofSeconds(4));
@@ -145,6 +145,8 @@ final class OperationsScripts
         for (int i = 0; i < 300; i++)
         {
             cluster.node(0).publish(1, 100);
+            cluster.node(0).put("bulk-" + i, 1_000);
+            cluster.node(0).invalidate("key");
             cluster.node(0).put("bulk-" + i, 1_000);
             cluster.run(ofMillis(10));
         }

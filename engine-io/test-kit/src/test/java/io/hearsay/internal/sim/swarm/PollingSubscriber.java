@@ -39,7 +39,7 @@ final class PollingSubscriber
             .topics(TOPIC.number())
             .deliverLocal(true)
             .reattach(true)
-            .observer(mode == Mode.OBSERVER)
+            .skipWhenSlow(mode == Mode.SKIPPING)
             .errorHandler(error -> node.errors.add(new NodeHistory.ErrorReport(cluster.nowNs(), error)))
             .gapHandler(this::onGap)
             .memberHandler(this::onMember);

@@ -26,7 +26,7 @@ final class RandomScenario
     static final boolean FORCES_CERTIFICATES = Boolean.getBoolean("swarm.certificates");
     private static final int KEYS = 30;
     private static final List<Subscriber.Mode> CLIENT_MODES =
-        List.of(Subscriber.Mode.POLLING, Subscriber.Mode.POLLING, Subscriber.Mode.OBSERVER);
+        List.of(Subscriber.Mode.POLLING, Subscriber.Mode.POLLING, Subscriber.Mode.SKIPPING);
 
     private final Cluster cluster;
     private final Dice dice;

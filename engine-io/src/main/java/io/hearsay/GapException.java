@@ -1,0 +1,31 @@
+package io.hearsay;
+
+/** Reports lost messages to the {@linkplain HearsayBuilder#onError error handler}. */
+public final class GapException extends HearsayException
+{
+    private static final long serialVersionUID = 1L;
+
+    private final transient Gap gap;
+
+    /**
+     * Creates an exception.
+     *
+     * @param gap the lost messages.
+     */
+    public GapException(final Gap gap)
+    {
+        super("Delivery gap: this node missed " + gap +
+            ". Use a gap listener to reload state that depends on the missed messages.", null);
+        this.gap = gap;
+    }
+
+    /**
+     * Returns a summary of the gaps with one cause since the previous report.
+     *
+     * @return the gap, or null if this exception has been deserialized.
+     */
+    public Gap gap()
+    {
+        return gap;
+    }
+}

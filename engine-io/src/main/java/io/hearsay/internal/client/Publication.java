@@ -1,0 +1,359 @@
+package io.hearsay.internal.client;
+
+import java.util.function.ToLongFunction;
+
+import io.hearsay.engine.GossipClient;
+import io.hearsay.internal.core.rings.Fragmenter;
+import io.hearsay.internal.core.rings.PublicationDescriptor;
+import io.hearsay.internal.shm.ClientFile;
+import io.hearsay.internal.shm.ClientFileDescriptor;
+import io.hearsay.internal.shm.PublicationMemory;
+import io.hearsay.internal.shm.ReceiptHistory;
+import io.hearsay.internal.shm.ReceiptOutcome;
+import org.agrona.BitUtil;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
+import org.agrona.concurrent.ringbuffer.RecordDescriptor;
+
+/**
+ * Writes to one publication ring of a client's connection, and reads its receipts. Thread-safe. A writer must
+ * {@linkplain Connection#enter() enter} the connection first.
+ */
+final class Publication
+{
+    private final Connection connection;
+    private final EngineLink link;
+    private final ClientFile file;
+    private final PublicationMemory memory;
+    private final ManyToOneRingBuffer ring;
+    private final ReceiptHistory receipts;
+
+    /**
+     * The offset added to ring positions before they are returned to the application. Each new connection's ring starts
+     * at 0, and this offset keeps the returned positions increasing.
+     */
+    private long firstPosition;
+    private long confirmedBefore;
+
+    /** The state that the rings of a connection share. */
+    interface Connection
+    {
+        boolean enter();
+
+        void exit();
+
+        void exit(long threadId);
+
+        boolean isAttached();
+
+        boolean isConnected();
+
+        long disconnectedResult();
+    }
+
+    Publication(
+        final Connection connection, final EngineLink link, final ClientFile file, final PublicationMemory memory)
+    {
+        this.link = link;
+        this.connection = connection;
+        this.file = file;
+        this.memory = memory;
+        ring = memory.ring();
+        receipts = memory.receipts();
+    }
+
+    /** Continues the positions of the same ring of a lost connection. */
+    void continueFrom(final Publication previous)
+    {
+        confirmedBefore = previous.confirmedPosition();
+        firstPosition = previous.firstPosition +
+            previous.read(self -> self.ring.producerPosition() + self.ring.capacity(), 0);
+    }
+
+    /** Claims space in the publication ring. Returns the index of the record, or a negative result code. */
+    long claim(final int length, final int topic, final int flags)
+    {
+        if (length > GossipClient.MAX_CLAIM_LENGTH)
+        {
+            return GossipClient.TOO_LONG;
+        }
+        if (!connection.isAttached())
+        {
+            return connection.disconnectedResult();
+        }
+
+        final int index = ring.tryClaim(
+            PublicationDescriptor.MESSAGE_TYPE_ID,
+            PublicationDescriptor.payloadOffset(flags) + length);
+        if (index < 0)
+        {
+            return onRingFull(flags);
+        }
+
+        ring.buffer().putInt(index + PublicationDescriptor.TOPIC_OFFSET, topic);
+        ring.buffer().putInt(index + PublicationDescriptor.FLAGS_OFFSET, flags);
+        return index;
+    }
+
+    /** Publishes a message of any length. Returns the position after the message, or a negative result code. */
+    long offer(final DirectBuffer buffer, final int offset, final int length, final int topic, final int flags)
+    {
+        if (length > GossipClient.MAX_CLAIM_LENGTH)
+        {
+            return offerFragmented(buffer, offset, length, topic, flags);
+        }
+
+        final long index = claim(length, topic, flags);
+        return index < 0 ? index : putAndCommit((int)index, buffer, offset, length);
+    }
+
+    /**
+     * Publishes a message as several fragments. Returns the stream position after the message, or a negative result
+     * code.
+     */
+    private long offerFragmented(
+        final DirectBuffer buffer, final int offset, final int length, final int topic, final int flags)
+    {
+        if (length > maxMessageLength())
+        {
+            return GossipClient.TOO_LONG;
+        }
+        if (!connection.isAttached())
+        {
+            return connection.disconnectedResult();
+        }
+
+        return onWritten(Fragmenter.write(ring, topic, flags, buffer, offset, length), flags);
+    }
+
+    private long onWritten(final long end, final int flags)
+    {
+        if (end == Fragmenter.FULL)
+        {
+            return onRingFull(flags);
+        }
+
+        link.wakeEngine();
+        return file.state() == ClientFileDescriptor.STATE_ATTACHED ?
+            firstPosition + end : connection.disconnectedResult();
+    }
+
+    int maxMessageLength()
+    {
+        return Fragmenter.maxMessageLength(ring);
+    }
+
+    /**
+     * Publishes a point-to-point message. Returns the position after the message, or a negative result code.
+     *
+     * @param header the request or response header that precedes the payload. The header may be empty.
+     */
+    long offerTo(
+        final long destinationId,
+        final DirectBuffer header,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length,
+        final int topic)
+    {
+        final int headerLength = header.capacity();
+        if (length > maxMessageLength() - headerLength)
+        {
+            return GossipClient.TOO_LONG;
+        }
+        if (!connection.isAttached())
+        {
+            return connection.disconnectedResult();
+        }
+
+        final int totalLength = headerLength + length;
+        if (totalLength > GossipClient.MAX_CLAIM_LENGTH)
+        {
+            final long end = Fragmenter.writeTo(ring, destinationId, topic, header, buffer, offset, length);
+            return onWritten(end, PublicationDescriptor.POINT_TO_POINT);
+        }
+
+        final long index = claim(totalLength, topic, PublicationDescriptor.POINT_TO_POINT);
+        if (index < 0)
+        {
+            return index;
+        }
+
+        final int headerOffset = (int)index + PublicationDescriptor.payloadOffset(PublicationDescriptor.POINT_TO_POINT);
+        ring.buffer().putLong(headerOffset - PublicationDescriptor.TO_LENGTH, destinationId);
+        ring.buffer().putBytes(headerOffset, header, 0, headerLength);
+        ring.buffer().putBytes(headerOffset + headerLength, buffer, offset, length);
+        final long position = positionAfter((int)index, PublicationDescriptor.TO_LENGTH + totalLength);
+        return release((int)index, true) ? position : connection.disconnectedResult();
+    }
+
+    private long onRingFull(final int flags)
+    {
+        if ((flags & PublicationDescriptor.BEST_EFFORT) != 0)
+        {
+            file.countDropped();
+            return GossipClient.DROPPED;
+        }
+
+        return GossipClient.BACK_PRESSURED;
+    }
+
+    /**
+     * Converts a claimed message's ring buffer index to the stream position at which the message ends. Many positions
+     * map to the same index, because the ring wraps around. The most recent of these positions is the correct one,
+     * because the ring cannot reuse a message's space before the message is committed.
+     */
+    long positionAfter(final int index, final int length)
+    {
+        final long tail = ring.producerPosition();
+        final int end =
+            BitUtil.align(index + PublicationDescriptor.PAYLOAD_OFFSET + length, RecordDescriptor.ALIGNMENT);
+        return firstPosition + tail - (tail - end & ring.capacity() - 1);
+    }
+
+    /**
+     * Returns the position in the client's outgoing message stream up to which every live node has acknowledged the
+     * client's reliable messages. Messages up to {@link #unconfirmedPosition()} are an exception: their delivery is
+     * uncertain.
+     */
+    long confirmedPosition()
+    {
+        final long confirmed = read(self -> self.receipts.confirmedPosition(), 0);
+        return confirmed == 0 ? confirmedBefore : firstPosition + confirmed;
+    }
+
+    /**
+     * Returns the stream position just after this client's last message whose delivery could not be confirmed. If the
+     * client has reconnected to the engine, all messages from before the reconnection count as unconfirmed.
+     */
+    long unconfirmedPosition()
+    {
+        return firstPosition + read(self -> self.receipts.unconfirmedPosition(), 0);
+    }
+
+    /**
+     * Returns the combined {@link ReceiptOutcome} of the messages in an inclusive range of stream positions. The
+     * outcomes of messages that were published through a previous connection are unknown.
+     */
+    int outcome(final long first, final long last)
+    {
+        if (first <= firstPosition)
+        {
+            return ReceiptOutcome.UNKNOWN;
+        }
+        if (!connection.enter())
+        {
+            return ReceiptOutcome.PENDING;
+        }
+
+        try
+        {
+            return receipts.outcome(first - firstPosition, last - firstPosition);
+        }
+        finally
+        {
+            connection.exit();
+        }
+    }
+
+    /**
+     * Copies a message into claimed ring buffer space and commits the message. Returns the stream position after the
+     * message, or a negative result code.
+     */
+    private long putAndCommit(final int index, final DirectBuffer buffer, final int offset, final int length)
+    {
+        ring.buffer().putBytes(index + PublicationDescriptor.PAYLOAD_OFFSET, buffer, offset, length);
+        final long position = positionAfter(index, length);
+        return release(index, true) ? position : connection.disconnectedResult();
+    }
+
+    /**
+     * Commits or aborts a message for which this client has claimed ring buffer space. Returns false if the engine has
+     * disconnected the client, or has skipped the message because the client's heartbeat timed out. In rare cases, the
+     * engine publishes a committed message even though this method returns false.
+     */
+    private boolean release(final int index, final boolean isPublished)
+    {
+        try
+        {
+            if (isPublished)
+            {
+                ring.commit(index);
+            }
+            else
+            {
+                ring.abort(index);
+            }
+            link.wakeEngine();
+            return file.state() == ClientFileDescriptor.STATE_ATTACHED;
+        }
+        catch (final IllegalStateException ignore)
+        {
+            // This exception means that the engine presumed this client dead and skipped the client's uncommitted
+            // message in the ring buffer.
+            return false;
+        }
+    }
+
+    void wrap(final RingClaim claim, final int index, final int length)
+    {
+        claim.wrap(this, ring.buffer(), index, PublicationDescriptor.PAYLOAD_OFFSET, length);
+    }
+
+    /**
+     * Commits a message that was written into reserved ring buffer space. Then releases the reference that kept the
+     * ring buffer mapped during the write.
+     */
+    boolean commit(final int index, final long claimant)
+    {
+        final boolean isPublished = release(index, true);
+        connection.exit(claimant);
+        return isPublished;
+    }
+
+    void abort(final int index, final long claimant)
+    {
+        release(index, false);
+        connection.exit(claimant);
+    }
+
+    /** Returns the position up to which the engine has read the publication ring. */
+    long publishedPosition()
+    {
+        return firstPosition + read(self -> self.ring.consumerPosition(), 0);
+    }
+
+    boolean hasFreedSpaceSince(final long position)
+    {
+        return connection.isConnected() &&
+            (publishedPosition() != position || read(self -> self.ring.size(), 1) == 0);
+    }
+
+    /** Works like {@link #publishedPosition()} for a caller that has entered the connection. */
+    long consumerPosition()
+    {
+        return firstPosition + ring.consumerPosition();
+    }
+
+    boolean isCongested(final long nodeId)
+    {
+        return read(self -> self.memory.isCongested(nodeId) ? 1 : 0, 0) != 0;
+    }
+
+    private long read(final ToLongFunction<Publication> getter, final long ifClosed)
+    {
+        if (!connection.enter())
+        {
+            return ifClosed;
+        }
+
+        try
+        {
+            return getter.applyAsLong(this);
+        }
+        finally
+        {
+            connection.exit();
+        }
+    }
+}

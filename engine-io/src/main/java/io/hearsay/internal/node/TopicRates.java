@@ -1,0 +1,140 @@
+package io.hearsay.internal.node;
+
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
+import io.hearsay.engine.ChangeHandler;
+import io.hearsay.engine.GossipClient;
+import io.hearsay.engine.SharedTable;
+import io.hearsay.engine.TopicName;
+import io.hearsay.internal.client.EngineClient;
+import io.hearsay.internal.core.table.TableLimits;
+import io.hearsay.internal.host.Host;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Exchanges the rates to which slow listeners limit their topics. A rate is an ephemeral entry of a reserved table,
+ * whose format is in PROTOCOL.md. It lapses unless it is rewritten, so a stale entry is harmless. Any thread may call
+ * {@link #pacer}. Only the {@link Conductor} thread may call the other methods.
+ */
+final class TopicRates implements ChangeHandler
+{
+    static final long REFRESH_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final String TABLE_NAME = TableLimits.RESERVED_PREFIX + "rates";
+    private static final long LIFETIME_NS = 3 * REFRESH_NS;
+    private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final int POLL_LIMIT = 1_024;
+    private static final int ID_LENGTH = 16;
+
+    /** A key starts with the node ID and the subscription's ID, and ends with the topic. */
+    private static final int TOPIC_OFFSET = 2 * ID_LENGTH;
+
+    private final Host host;
+    private final EngineClient client;
+    private final Map<String, Rate> rates = new LinkedHashMap<>();
+    private final Map<String, TopicPacer> pacers = new ConcurrentHashMap<>();
+    private SharedTable table;
+    private long pollNs;
+    private boolean isChanged;
+
+    private record Rate(long nodeId, String topic, long bytesPerSecond, long receivedNs)
+    {
+    }
+
+    TopicRates(final Host host, final EngineClient client)
+    {
+        this.host = host;
+        this.client = client;
+        pollNs = host.nanoTime();
+    }
+
+    /** Returns the pacer of a topic, or null if no listener limits the topic. */
+    TopicPacer pacer(final TopicName topic)
+    {
+        return pacers.isEmpty() ? null : pacers.get(topic.toString());
+    }
+
+    Collection<TopicPacer> pacers()
+    {
+        return pacers.values();
+    }
+
+    /** Returns a key for the rates of one subscription. */
+    String newKey(final TopicName topic)
+    {
+        return HexFormat.of().toHexDigits(client.nodeId()) + HexFormat.of().toHexDigits(host.random()) + topic;
+    }
+
+    /** Limits each publisher of a topic. Returns false if the table cannot accept the write now. */
+    boolean advertise(final String key, final long bytesPerSecond)
+    {
+        final DirectBuffer keyBytes = new UnsafeBuffer(key.getBytes(StandardCharsets.UTF_8));
+        final DirectBuffer value = new UnsafeBuffer(ByteBuffer.allocate(Long.BYTES).putLong(bytesPerSecond).array());
+        return table().putEphemeral(keyBytes, 0, keyBytes.capacity(), value, 0, Long.BYTES) > 0;
+    }
+
+    /** Lifts a limit. Returns false if the caller should try again. */
+    boolean withdraw(final String key)
+    {
+        return table().remove(key) != GossipClient.BACK_PRESSURED;
+    }
+
+    /** Reads the rates. A node that is publishing calls this method often, because it receives its own messages. */
+    void doWork(final long nowNs)
+    {
+        if (nowNs - pollNs < POLL_INTERVAL_NS || !client.isConnected())
+        {
+            return;
+        }
+
+        pollNs = nowNs;
+        table().poll(this, POLL_LIMIT);
+        isChanged |= !rates.isEmpty() && rates.values().removeIf(rate -> nowNs - rate.receivedNs >= LIFETIME_NS);
+        if (isChanged)
+        {
+            isChanged = false;
+            final Map<String, Rate> lowest = new HashMap<>();
+            rates.values().forEach(rate -> lowest.merge(
+                rate.topic, rate, (first, second) -> first.bytesPerSecond <= second.bytesPerSecond ? first : second));
+            pacers.keySet().retainAll(lowest.keySet());
+            lowest.forEach((topic, rate) -> pacers.computeIfAbsent(topic, ignore -> new TopicPacer(topic, nowNs))
+                .limit(rate.nodeId, rate.bytesPerSecond, nowNs));
+        }
+    }
+
+    @Override
+    public void onChange(
+        final DirectBuffer buffer, final int keyOffset, final int keyLength, final int valueOffset,
+        final int valueLength)
+    {
+        final String key = buffer.getStringWithoutLengthUtf8(keyOffset, keyLength);
+        isChanged = true;
+        if (valueLength >= Long.BYTES && key.length() > TOPIC_OFFSET &&
+            key.chars().limit(ID_LENGTH).allMatch(HexFormat::isHexDigit))
+        {
+            rates.put(key, new Rate(
+                HexFormat.fromHexDigitsToLong(key, 0, ID_LENGTH), key.substring(TOPIC_OFFSET),
+                Math.max(0, buffer.getLong(valueOffset, ByteOrder.BIG_ENDIAN)), pollNs));
+        }
+        else
+        {
+            rates.remove(key);
+        }
+    }
+
+    private SharedTable table()
+    {
+        table = table == null ? client.reservedTable(TABLE_NAME) : table;
+        return table;
+    }
+}
