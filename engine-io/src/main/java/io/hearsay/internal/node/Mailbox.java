@@ -91,7 +91,9 @@ final class Mailbox
     /** Returns the time for which the listener has had a call, but has not returned from any. */
     synchronized long stalledNs()
     {
-        return isScheduled ? owner.clockNs() - progressNs : 0;
+        // A wait for the shared pool shows a shortage of CPU time, for which the listener is not to blame.
+        final boolean isWaiting = executor != null || running != null || owner.isPoolSaturated();
+        return isScheduled && isWaiting ? owner.clockNs() - progressNs : 0;
     }
 
     /** Returns the time for which the oldest queued call has waited. */
@@ -270,6 +272,10 @@ final class Mailbox
         if (running != null)
         {
             onReturned(running.length);
+        }
+        else if (executor == null)
+        {
+            progressNs = owner.clockNs();
         }
 
         running = continuesTurn ? calls.poll() : null;

@@ -35,6 +35,7 @@ final class Mailboxes
     private final Queue<Mailbox> active = new ConcurrentLinkedQueue<>();
     private volatile long clockNs;
     private volatile int timerCount;
+    private volatile boolean isPoolSaturated;
     private volatile boolean isClosed;
     private long advancedNs;
     private boolean wasActive;
@@ -98,6 +99,7 @@ final class Mailboxes
     void onTimer()
     {
         timerCount++;
+        isPoolSaturated = pool.isSaturated();
         for (final Iterator<Mailbox> mailboxes = active.iterator(); mailboxes.hasNext();)
         {
             if (!mailboxes.next().onTimer())
@@ -136,6 +138,12 @@ final class Mailboxes
     boolean isClosed()
     {
         return isClosed;
+    }
+
+    /** Returns true if the pool had no thread for a task at the last timer, and could not grow. */
+    boolean isPoolSaturated()
+    {
+        return isPoolSaturated;
     }
 
     int timerCount()

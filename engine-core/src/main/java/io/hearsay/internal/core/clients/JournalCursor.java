@@ -103,8 +103,7 @@ public final class JournalCursor
         stall.onCycle(isBlocking, cursor.position(), lag() == 0, clock.nowNs());
         // Suspend journaling only if the log is still full because of messages that are waiting to be journaled. Check
         // this separately, because the stall detector can still report a stall after the journal has started to catch
-        // up.
-        // On a full disk, the journal never holds anybody back.
+        // up. On a full disk, the journal never holds anybody back.
         if (stall.isStalled() && isBlocking || isStalled && journal.isDiskFull() && lag() > log.capacity() / 4)
         {
             isSuspended = true;

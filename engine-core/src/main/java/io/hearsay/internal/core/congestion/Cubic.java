@@ -33,6 +33,9 @@ final class Cubic
     /** The limit up to which measurements of the pipe length may raise the window during recovery. */
     private double recoveryLimit;
 
+    /** The window at the start of recovery, minus the bytes that a queue has dropped since. */
+    private double survivingLength;
+
     /** The values cwnd_prior, W_max and W_est of RFC 9438. */
     private double priorWindow;
     private double maxWindow;
@@ -105,16 +108,18 @@ final class Cubic
     }
 
     /**
-     * Handles the loss of packets sent at or before the given time. The window shrinks at most once per round trip, and
-     * at most by half.
+     * Handles the loss of packets sent at or before the given time. The window shrinks once per round trip, and at
+     * most by half. If a queue has dropped more than half of it, the link has become much slower, and the window is
+     * limited to the part that was not lost, as in RFC 7661, section 4.4.1.
      *
      * @param hasQueue true if the RTT is above its minimum.
      */
-    void onLoss(final long sentNs, final boolean hasQueue, final long nowNs)
+    void onLoss(final long lostLength, final long sentNs, final boolean hasQueue, final long nowNs)
     {
         if (sentNs > recoveryStartNs)
         {
             recoveryStartNs = nowNs;
+            survivingLength = window;
             recoveryLimit = hasQueue ? BETA * window : window;
             priorWindow = hasQueue ? window : 0;
             maxWindow = priorWindow < maxWindow ? priorWindow * (1 + BETA) / 2 : priorWindow; // Fast convergence.
@@ -122,6 +127,18 @@ final class Cubic
             slowStartThreshold = window;
             timeFromPlateau = Double.NaN;
         }
+        survivingLength -= hasQueue ? lostLength : 0;
+        if (Math.max(survivingLength, pipeLength) < window)
+        {
+            window = Math.max(MIN_WINDOW, Math.max(survivingLength, pipeLength));
+            slowStartThreshold = window;
+        }
+    }
+
+    /** Restarts from the minimum window, because packets from before an outage are still arriving after it. */
+    void onLongQueue()
+    {
+        window = MIN_WINDOW;
     }
 
     /**
@@ -133,6 +150,7 @@ final class Cubic
         slowStartThreshold = Math.max(slowStartThreshold, window);
         window = Math.max(MIN_WINDOW, window / 2);
         recoveryLimit = window;
+        survivingLength = Double.MAX_VALUE;
         recoveryStartNs = nowNs;
         timeFromPlateau = Double.NaN;
     }

@@ -25,8 +25,11 @@ public final class NetworkPath
     private static final int QUEUEING_VALIDITY_FACTOR = 64;
     private static final int RESPONSES_PER_PUSH = 2;
 
-    /** A waiting push is retried every millisecond, so an older record of it is obsolete. */
-    private static final long PUSH_WAIT_NS = 2_000_000;
+    /** A suspended path forgets older packets, because its peer may remain a member without ever acknowledging. */
+    private static final long MAX_QUEUEING_NS = 5_000_000_000L;
+
+    /** A waiting packet is retried every millisecond, so an older record of it is obsolete. */
+    private static final long RETRY_NS = 2_000_000;
     private static final int NONE = SentPackets.NONE;
 
     private final RttEstimator rtt = new RttEstimator();
@@ -45,8 +48,14 @@ public final class NetworkPath
     private long waitingSinceNs;
     private long ackedNs;
     private long pushWaitingNs = Long.MIN_VALUE / 2;
+    private long responseWaitingNs = Long.MIN_VALUE / 2;
     private int responseCount;
     private boolean isResponsive = true;
+    private long largestAcked;
+
+    /** The number and send time of the newest packet whose entry was removed before its ACK arrived. */
+    private long forgottenNumber;
+    private long forgottenSentNs;
 
     /** The total length of the packets that are no longer in flight. */
     private int resolved;
@@ -123,7 +132,7 @@ public final class NetworkPath
     public boolean canRespond(final long nowNs)
     {
         return canSend(receiveWindow, nowNs) &&
-            (responseCount < RESPONSES_PER_PUSH || nowNs - pushWaitingNs > PUSH_WAIT_NS);
+            (responseCount < RESPONSES_PER_PUSH || nowNs - pushWaitingNs > RETRY_NS);
     }
 
     /**
@@ -133,6 +142,21 @@ public final class NetworkPath
     public void onPushWaiting(final long nowNs)
     {
         pushWaitingNs = nowNs;
+    }
+
+    /** Records that a response has found no space in the windows. */
+    public void onResponseWaiting(final long nowNs)
+    {
+        responseWaitingNs = nowNs;
+    }
+
+    /**
+     * Returns true if the next space in the window is for a response. A busy stream would otherwise take all of it, and
+     * a lost message would not be repaired.
+     */
+    public boolean isResponseNext(final long nowNs)
+    {
+        return responseCount == 0 && nowNs - responseWaitingNs <= RETRY_NS;
     }
 
     /** Records that a push has been sent, so that it is the turn of the responses. */
@@ -210,9 +234,10 @@ public final class NetworkPath
     /** Records a packet without messages that requests an ACK, so that the ACK yields an RTT sample. */
     public void onControlSent(final long number, final long nowNs)
     {
-        while (inFlight == 0 && packetCount >= MAX_CONTROL_PACKETS)
+        while (inFlight == 0 ? packetCount >= MAX_CONTROL_PACKETS :
+            !isResponsive && nowNs - packets.sentNs(first) > MAX_QUEUEING_NS)
         {
-            removeFirst();
+            forgetFirst();
         }
         if (packets.freeCount() > 0)
         {
@@ -242,6 +267,13 @@ public final class NetworkPath
         final boolean isOutageOver = !isResponsive && first != NONE && packets.number(first) <= largest;
         final int acked = Math.max(0, Math.min(received - delivered, inFlight));
         final long oldestSentNs = first == NONE ? 0 : packets.sentNs(first);
+        if (largest > largestAcked && largest <= forgottenNumber &&
+            nowNs - forgottenSentNs - ackDelayNs > rtt.timeoutNs())
+        {
+            // The RTT is at least this long. Without a sample, retries would keep displacing each other's entries.
+            rtt.onSample(nowNs - forgottenSentNs, ackDelayNs, nowNs);
+        }
+        largestAcked = Math.max(largestAcked, largest);
         long sentNs = 0;
         int deliveredInRtt = 0;
         int unattributed = acked;
@@ -274,6 +306,10 @@ public final class NetworkPath
         {
             isResponsive = true;
             lost = resolved - delivered;
+            if (inFlight > 0)
+            {
+                congestion.onLongQueue();
+            }
         }
         hasMissing = resolved - delivered - lost > 0;
         if (isResponsive)
@@ -304,9 +340,10 @@ public final class NetworkPath
         suspected = missing - suspected < 0 ? missing : suspected;
         if (nowNs - suspectedNs >= rtt.minNs() / 4)
         {
+            final boolean hasQueue = rtt.smoothedNs() > rtt.minNs() + RttEstimator.GRANULARITY_NS;
+            congestion.onLoss(suspected - lost, suspectedSentNs, hasQueue, nowNs);
             lost = suspected;
             suspectedNs = 0;
-            congestion.onLoss(suspectedSentNs, rtt.smoothedNs() > rtt.minNs() + RttEstimator.GRANULARITY_NS, nowNs);
         }
     }
 
@@ -334,13 +371,13 @@ public final class NetworkPath
     /** Returns true if no ACK has arrived for three probe timeouts, and for at least the given time. */
     public boolean isTimedOut(final long minTimeoutNs, final long nowNs)
     {
-        return inFlight > 0 && nowNs - waitingSinceNs >= persistentNs(minTimeoutNs);
+        return nowNs >= timeoutNs(minTimeoutNs);
     }
 
     /** Returns the time at which {@link #isTimedOut} becomes true unless an ACK arrives. */
     public long timeoutNs(final long minTimeoutNs)
     {
-        return inFlight > 0 ? waitingSinceNs + persistentNs(minTimeoutNs) : Long.MAX_VALUE;
+        return isResponsive && inFlight > 0 ? waitingSinceNs + persistentNs(minTimeoutNs) : Long.MAX_VALUE;
     }
 
     private long persistentNs(final long minNs)
@@ -348,10 +385,17 @@ public final class NetworkPath
         return Math.max(minNs, PERSISTENT_CONGESTION_TIMEOUTS * rtt.timeoutNs());
     }
 
-    /** Suspends the path until the peer acknowledges a later control packet, and halves the window. */
+    /**
+     * Suspends the path until the peer acknowledges another packet, and halves the window. As in RFC 9002, a timeout
+     * does not declare packets lost: if the link has only become slow, their ACKs provide its new RTT. They are
+     * forgotten only if other paths may need their entries.
+     */
     public void onOutage(final long nowNs)
     {
-        clear();
+        if (packets.freeCount() < packets.capacity() / 2)
+        {
+            clear();
+        }
         if (isResponsive)
         {
             isResponsive = false;
@@ -376,7 +420,7 @@ public final class NetworkPath
     {
         while (first != NONE)
         {
-            removeFirst();
+            forgetFirst();
         }
         suspectedNs = 0;
     }
@@ -386,6 +430,13 @@ public final class NetworkPath
         last = packets.add(last, number, length, delivered, nowNs);
         first = first == NONE ? last : first;
         packetCount++;
+    }
+
+    private void forgetFirst()
+    {
+        forgottenNumber = packets.number(first);
+        forgottenSentNs = packets.sentNs(first);
+        removeFirst();
     }
 
     private void removeFirst()

@@ -24,6 +24,9 @@ public final class RttEstimator
      */
     private static final int MAX_SAMPLE_TIMEOUTS = 8;
 
+    /** The ACKs that a pause has delayed arrive within this time. Those behind a slow link keep arriving. */
+    private static final long RESUMPTION_NS = 200_000_000L;
+
     private long smoothedNs = INITIAL_RTT_NS;
     private long variationNs = INITIAL_RTT_NS / 2;
     private long periodMinNs;
@@ -57,7 +60,7 @@ public final class RttEstimator
     public void onSample(final long sampleNs, final long ackDelayNs, final long nowNs)
     {
         sampledSentNs = Math.max(sampledSentNs, nowNs - sampleNs);
-        if (nowNs - sampleNs < outlierNs)
+        if (nowNs - sampleNs < outlierNs && nowNs - outlierNs < RESUMPTION_NS)
         {
             return; // The packet was delayed by the same pause, and its sample would raise the limit further.
         }

@@ -29,6 +29,11 @@ public final class SentPackets
         freeCount = capacity;
     }
 
+    int capacity()
+    {
+        return numbers.length;
+    }
+
     public int freeCount()
     {
         return freeCount;

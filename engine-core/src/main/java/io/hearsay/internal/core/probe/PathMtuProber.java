@@ -157,7 +157,8 @@ public final class PathMtuProber
     private int search(final Peer peer)
     {
         final PathMtu path = peer.pathMtu();
-        if (!path.isReady() && path.ageNs(clock.nowNs()) < ACK_TIMEOUT_NS)
+        // Probes are not congestion controlled, so there must be at most one per round trip (RFC 8899, section 3).
+        if (!path.isReady() && path.ageNs(clock.nowNs()) < ACK_TIMEOUT_NS + peer.path().rtt().timeoutNs())
         {
             if (path.isControlDue())
             {

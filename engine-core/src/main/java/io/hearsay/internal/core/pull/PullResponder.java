@@ -155,8 +155,13 @@ public final class PullResponder
             close(response);
             return true;
         }
-        if (response.readToken != JournalResponder.NONE || !responseWriter.canSend(peer))
+        if (response.readToken != JournalResponder.NONE)
         {
+            return false;
+        }
+        if (!responseWriter.canSend(peer))
+        {
+            peer.path().onResponseWaiting(clock.nowNs());
             return false;
         }
         if (response.hasMissing() && response.lowest(response.missingId()) < 0)

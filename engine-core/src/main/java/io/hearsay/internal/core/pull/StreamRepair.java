@@ -150,6 +150,7 @@ final class StreamRepair
             respondedUpTo = Math.max(respondedUpTo, last);
             outstandingCount = Math.max(0, outstandingCount - count);
             roundCount += count;
+            limitOutstanding(maxOutstandingCount);
             chosenNs = clock.nowNs();
         }
         if (peer != null && peer.id() != origin.publisher() && last <= origin.window.contiguous())
@@ -302,12 +303,7 @@ final class StreamRepair
             timeouts = 0;
             silentRounds = 0;
         }
-        // After a loss, the outstanding messages arrive out of order, so the space for those limits them.
-        final long wantedCount = Math.max(
-            Math.max(MIN_OUTSTANDING_LENGTH / meanLength, timeouts > 0 ? maxOutstandingCount : 0),
-            OUTSTANDING_GAIN * roundCount);
-        final long space = 2 * store.budget().reorderCapacity();
-        maxOutstandingCount = Math.min(wantedCount, space / meanLength);
+        limitOutstanding(Math.max(MIN_OUTSTANDING_LENGTH / meanLength, timeouts > 0 ? maxOutstandingCount : 0));
         if (isResponding)
         {
             final long stillOutstanding = outstandingCount;
@@ -337,6 +333,13 @@ final class StreamRepair
         roundCount = 0;
         roundStartNs = clock.nowNs();
         firstAttemptNs = attempts++ == 0 ? clock.nowNs() : firstAttemptNs;
+    }
+
+    private void limitOutstanding(final long minCount)
+    {
+        // After a loss, the outstanding messages arrive out of order, so the space for those limits them.
+        final long spaceCount = 2 * store.budget().reorderCapacity() / meanLength;
+        maxOutstandingCount = Math.min(Math.max(minCount, OUTSTANDING_GAIN * roundCount), spaceCount);
     }
 
     /**

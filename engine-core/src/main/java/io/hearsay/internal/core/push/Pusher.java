@@ -35,9 +35,10 @@ public final class Pusher
     private final Advertiser advertiser;
     private final SlowMemberMonitor monitor;
     private final RelayControl relayControl;
-
     private final BroadcastSigner signer;
-    private int first;
+
+    /** The stream after the last one that has sent, so that streams take turns in a window that they share. */
+    private int next;
 
     public Pusher(
         final Env env,
@@ -65,7 +66,7 @@ public final class Pusher
         relayControl.update();
         final int bursts = signer.onCycle(relayControl.isRelaying());
         int packets = 0;
-        first = first + 1 < streams.size() ? first + 1 : 0;
+        final int first = next;
         for (int i = 0; i < streams.size(); i++)
         {
             final OutboundStream stream = streams.get((first + i) % streams.size());
@@ -75,6 +76,7 @@ public final class Pusher
             {
                 push(stream.origin());
                 packets++;
+                next = (first + i + 1) % streams.size();
             }
             if (stream.origin().sendWindow().unsentLength() > 0)
             {
@@ -108,7 +110,8 @@ public final class Pusher
             final Peer member = stream.members().get(i);
             final MemberState state = MemberState.of(member, clock.nowNs());
             stream.progressOf(member).onPush(state == MemberState.CATCHING_UP, sent);
-            if (state.isReachable() && member.path().canPush(clock.nowNs()))
+            if (state.isReachable() && member.path().canPush(clock.nowNs()) &&
+                !member.path().isResponseNext(clock.nowNs()))
             {
                 writer.addTarget(member);
             }

@@ -140,6 +140,7 @@ public final class OutboundStreams implements PeerHandler
     @Override
     public void onNotLive(final Peer peer)
     {
+        peer.path().clear();
         peer.path().onOutage(clock.nowNs());
         broadcast.members().remove(peer);
         timer.wake();

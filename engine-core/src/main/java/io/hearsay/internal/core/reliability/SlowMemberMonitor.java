@@ -93,6 +93,7 @@ public final class SlowMemberMonitor
 
     public void onPublished(final int batchTopic, final int length)
     {
+        leadLength = waitedNs == 0 ? 0 : leadLength;
         topic = leadLength == 0 ? batchTopic : topic;
         leadLength = Math.max(0, Math.min(MAX_LEAD_LENGTH, leadLength + (batchTopic == topic ? length : -length)));
     }

@@ -102,18 +102,29 @@ class CubicTest
     {
         cubic.onAck(INITIAL, 1, 0, LAN_RTT_NS, true);
 
-        cubic.onLoss(10, true, 20);
-        cubic.onLoss(20, true, 30);
+        cubic.onLoss(Cubic.DATAGRAM_LENGTH, 10, true, 20);
+        cubic.onLoss(Cubic.DATAGRAM_LENGTH, 20, true, 30);
         assertEquals(INITIAL, cubic.window());
 
-        cubic.onLoss(21, true, 40);
+        cubic.onLoss(Cubic.DATAGRAM_LENGTH, 21, true, 40);
         assertEquals(INITIAL / 2, cubic.window());
+    }
+
+    @Test
+    void shouldKeepOnlyThePartOfTheWindowThatAQueueDidNotDrop()
+    {
+        cubic.onAck(9 * INITIAL, 1, 0, LAN_RTT_NS, true);
+
+        cubic.onLoss(4 * INITIAL, 10, true, 20);
+        cubic.onLoss(4 * INITIAL, 11, true, 21);
+
+        assertEquals(2 * INITIAL, cubic.window());
     }
 
     @Test
     void shouldCorrectWindowWithMeasurementsDuringRecovery()
     {
-        cubic.onLoss(10, true, 20);
+        cubic.onLoss(Cubic.DATAGRAM_LENGTH, 10, true, 20);
 
         cubic.onAck(1_000, 15, 10_000, LAN_RTT_NS, true);
         assertEquals(10_000, cubic.window());
@@ -147,6 +158,6 @@ class CubicTest
     private void lose(final boolean hasQueue)
     {
         nowNs += 2;
-        cubic.onLoss(nowNs - 1, hasQueue, nowNs);
+        cubic.onLoss(Cubic.DATAGRAM_LENGTH, nowNs - 1, hasQueue, nowNs);
     }
 }

@@ -195,15 +195,14 @@ class NetworkPathTest
     }
 
     @Test
-    void shouldStaySuspendedUntilControlPacketIsAcknowledged()
+    void shouldStaySuspendedUntilAnotherPacketIsAcknowledged()
     {
         send(5);
         path.onOutage(nowNs);
-        assertEquals(CAPACITY, packets.freeCount());
         path.onControlSent(++number, nowNs);
         nowNs += RTT_NS;
 
-        ack(2, 2);
+        ack(0, 0);
         assertFalse(path.isResponsive() || path.canPush(nowNs) || path.canRespond(nowNs));
 
         ack(number, 0);
@@ -213,6 +212,61 @@ class NetworkPathTest
         assertEquals(INITIAL_WINDOW / 2, path.congestionWindow());
         roundTrip(5);
         assertEquals(INITIAL_WINDOW / 2 + 5 * LENGTH, path.congestionWindow());
+    }
+
+    @Test
+    void shouldResumeWithMinimumWindowIfTheLinkHasOnlyBecomeSlow()
+    {
+        roundTrip(1);
+        send(10);
+        nowNs += 10 * RTT_NS;
+        path.onOutage(nowNs);
+
+        ack(2, 1);
+
+        assertTrue(path.isResponsive());
+        assertFalse(path.canPush(nowNs), "the queue still holds more than the window");
+        assertTrue(path.rtt().smoothedNs() > 2 * RTT_NS);
+    }
+
+    @Test
+    void shouldLearnLongerRttFromAcksOfForgottenControlPackets()
+    {
+        roundTrip(1);
+        final long requestNumber = number + 1;
+        for (int i = 0; i < 20; i++)
+        {
+            path.onControlSent(++number, nowNs);
+            nowNs += RTT_NS;
+        }
+
+        ack(requestNumber, 0);
+
+        assertTrue(path.rtt().smoothedNs() > RTT_NS);
+    }
+
+    @Test
+    void shouldReleaseEntriesOfSuspendedPathThatOtherPathsMayNeed()
+    {
+        send(CAPACITY / 2 + 1);
+
+        path.onOutage(nowNs);
+
+        assertEquals(CAPACITY, packets.freeCount());
+    }
+
+    @Test
+    void shouldBoundEntriesOfPathThatStaysSuspended()
+    {
+        send(5);
+        path.onOutage(nowNs);
+        for (int i = 0; i < 1_000; i++)
+        {
+            nowNs += SECOND_NS;
+            path.onControlSent(++number, nowNs);
+        }
+
+        assertEquals(CAPACITY - 4, packets.freeCount());
     }
 
     @Test

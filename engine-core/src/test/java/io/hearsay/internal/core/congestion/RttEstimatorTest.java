@@ -99,6 +99,18 @@ class RttEstimatorTest
     }
 
     @Test
+    void shouldCountEachSampleFromASlowlyDrainingQueue()
+    {
+        rtt.onSample(MS_NS, 0, SECOND_NS);
+        for (long sampleNs = 250 * MS_NS; sampleNs <= SECOND_NS; sampleNs += 250 * MS_NS)
+        {
+            rtt.onSample(sampleNs, 0, SECOND_NS + sampleNs);
+        }
+
+        assertTrue(rtt.timeoutNs() > SECOND_NS);
+    }
+
+    @Test
     void shouldIgnoreProbeThatIsOlderThanPreviousSample()
     {
         rtt.onSample(10 * MS_NS, 0, 40 * SECOND_NS);

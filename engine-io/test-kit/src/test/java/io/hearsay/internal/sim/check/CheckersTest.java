@@ -153,12 +153,12 @@ class CheckersTest
     void shouldExcuseOnlyTheViolationThatMatchesATrigger()
     {
         final Interval period = Interval.at(nowNs);
-        history.faults.add(new Fault(Fault.Kind.SLOW_LINK, Set.of(a), period, Fault.linkDelayNs(32_000, 0), ""));
+        history.faults.add(new Fault(Fault.Kind.HUNG_DISK, Set.of(a), period, 0, ""));
 
         final Verdict verdict = Verdict.of(history, Stream.of(a, b)
             .map(node -> new Violation(Rule.NEEDLESS_GAP, node, node, null, period, "got a gap")).toList());
 
-        assertEquals(Map.of(ExpectedFailure.VERY_THIN_LINK_LOSES_MESSAGES, 1), verdict.expected());
+        assertEquals(Map.of(ExpectedFailure.HUNG_DISK_STOPS_NODE, 1), verdict.expected());
         assertEquals(List.of(b), verdict.violations().stream().map(Violation::node).toList());
     }
 

@@ -9,7 +9,6 @@ import io.hearsay.Member;
 record Evidence(History history, Violation violation)
 {
     private static final long FIRST_REPEATED_CLEAR_NS = 5 * Timeouts.SECOND_NS;
-    private static final long VERY_THIN_BITS_PER_SECOND = 64_000;
     private static final long HEAVY_LOSS_NS = Fault.lossDelayNs(0.1);
     private static final long CALLBACK_SKEW_NS = Timeouts.SECOND_NS / 10;
 
@@ -31,27 +30,6 @@ record Evidence(History history, Violation violation)
     boolean hasSlowReader()
     {
         return history.faults.has(node(), Fault.SLOW_READERS, period());
-    }
-
-    /** Returns true if an operation began within a second after a link became slow, while its node had a backlog. */
-    boolean followsSlowdownOfBusyLink()
-    {
-        final Interval before = Interval.at(period().startNs()).extend(Timeouts.SECOND_NS, 0);
-        return history.faults.during(EnumSet.of(Fault.Kind.SLOW_LINK), before)
-            .anyMatch(fault -> fault.period().startNs() >= before.startNs()) &&
-            history.load().backlogs(before).anyMatch(backlog -> backlog.node() == operation().node());
-    }
-
-    boolean isBehindVeryThinLink()
-    {
-        return history.faults.at(node(), EnumSet.of(Fault.Kind.SLOW_LINK), period())
-            .anyMatch(fault -> fault.amountNs() >= Fault.linkDelayNs(VERY_THIN_BITS_PER_SECOND, 0));
-    }
-
-    boolean involvesOverloadedCpu()
-    {
-        return (has(node(), Fault.Kind.SLOW_CPU) || has(violation.peer(), Fault.Kind.SLOW_CPU)) &&
-            history.load().backlogs(period()).findAny().isPresent();
     }
 
     /** A receipt, a cache and a graceful shutdown involve every member. */

@@ -12,18 +12,6 @@ import java.util.function.Predicate;
  */
 public enum ExpectedFailure
 {
-    /** A burst with the congestion window of a faster link is mostly lost, and later messages wait for its repair. */
-    BURST_OVERRUNS_SLOWED_LINK(69, Set.of(Rule.SLOW_DELIVERY, Rule.SLOW_RECEIPT), Evidence::followsSlowdownOfBusyLink,
-        "INVALIDATIONS_BEHIND_BULK"),
-
-    /** A bulk topic overloads a starved member so much that its point-to-point messages time out. */
-    STARVED_MEMBER_LOSES_MESSAGES(69, Set.of(Rule.NEEDLESS_GAP),
-        evidence -> evidence.says("LOST") && evidence.involvesOverloadedCpu(), "MEMBER_AT_CPU_LIMIT"),
-
-    /** The repetitions of delayed messages fill a link on which one datagram takes longer than the ACK timeout. */
-    VERY_THIN_LINK_LOSES_MESSAGES(69, Set.of(Rule.NEEDLESS_GAP, Rule.AVOIDABLE_LOSS, Rule.SLOW_DELIVERY),
-        Evidence::isBehindVeryThinLink, "BURST_ON_VERY_THIN_LINK"),
-
     /** The engine writes to mapped files, so it blocks while the disk hangs. */
     HUNG_DISK_STOPS_NODE(70, Rule.EFFECTS_OF_PAUSE, Evidence::involvesHungDisk, "DISK_HANGS"),
 

@@ -296,7 +296,7 @@ class JournalScenarioTest
     }
 
     @Test
-    void shouldNotDeliverMessageBeforeItIsJournaled()
+    void shouldNotDelayDeliveryWhileDiskIsFull()
     {
         verify(1, cluster ->
         {
@@ -305,9 +305,8 @@ class JournalScenarioTest
             cluster.run(ofMillis(500));
 
             assertEquals(35, received(cluster.node(1)));
-            assertTrue(received(cluster.node(2)) < 35, "The node did not wait for its journal");
-            cluster.run(ofSeconds(2));
-            assertEquals(35, received(cluster.node(2)), "The node kept waiting for a stalled journal");
+            assertEquals(35, received(cluster.node(2)));
+            assertEquals(1, cluster.counter("journal-disk-full"));
         });
     }
 
@@ -318,11 +317,14 @@ class JournalScenarioTest
         {
             cluster.option("logLength", 16 << 20).useJournal(2).start(3).fillDisk(2, ofSeconds(2));
             publish(cluster, 0, DISK_BACKLOG);
-            final long before = received(cluster.node(2));
-            assertTrue(before > 0 && before < DISK_BACKLOG, "Messages before the crash: " + before);
             cluster.kill(2);
 
-            assertReceives(cluster, cluster.restart(2), DISK_BACKLOG - before);
+            final Application restarted = cluster.restart(2);
+            cluster.run(ofSeconds(5));
+
+            final long count = received(restarted);
+            assertTrue(count > 0 && count < DISK_BACKLOG, "Messages after the crash: " + count);
+            assertEquals(List.of(), restarted.node().listener().gaps());
         });
     }
 
