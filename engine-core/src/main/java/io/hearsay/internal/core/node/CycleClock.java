@@ -86,7 +86,8 @@ public final class CycleClock
     /** Records that the agent sleeps until a deadline or until input arrives. Such a sleep is not a pause. */
     public void onSleep(final long deadlineNs)
     {
-        sleepEndNs = deadlineNs;
+        // A sleeping agent may be asked again, and the time that it has slept by then is still not a pause.
+        sleepEndNs = sleepEndNs == 0 ? deadlineNs : Math.max(deadlineNs, Math.min(sleepEndNs, readNs()));
     }
 
     /**

@@ -69,11 +69,20 @@ record IsolationChecker(History history, Consumer<Violation> report)
     private boolean isLate(final Operation operation, final Interval period, final Predicate<Fault> isOnPath)
     {
         final long excessNs = period.lengthNs() - LIMIT_NS - history.schedulingDelayNs();
-        return excessNs > 0 && excessNs > history.faults.delayNs(isOnPath, period) &&
+        return excessNs > 0 && excessNs > history.faults.delayNs(isOnPath, period) + fanOutNs(operation, period) &&
             !history.load().hasBacklog(operation, period) &&
             // The completion of a future is observed by a dependent stage.
             !(period.equals(operation.period()) &&
             history.faults.has(operation.node(), Fault.Kind.BLOCKED_STAGE, period));
+    }
+
+    /** A publisher's own link carries the queue once more for each further peer. */
+    private long fanOutNs(final Operation operation, final Interval period)
+    {
+        final long peerCount = history.nodes.stream()
+            .filter(node -> period.overlaps(node.startNs(), node.endNs())).count() - 1;
+        return Math.max(0, peerCount - 1) * history.faults.delayNs(
+            fault -> fault.kind() == Fault.Kind.SLOW_LINK && fault.affects(operation.node()), period);
     }
 
     private boolean areHealthy(final NodeHistory sender, final NodeHistory receiver, final Interval period)
