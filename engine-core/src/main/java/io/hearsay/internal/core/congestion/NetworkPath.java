@@ -28,6 +28,12 @@ public final class NetworkPath
     /** A suspended path forgets older packets, because its peer may remain a member without ever acknowledging. */
     private static final long MAX_QUEUEING_NS = 5_000_000_000L;
 
+    /** A queue counts as congestion if it is this long for this long. */
+    private static final long STANDING_QUEUE_NS = 100_000_000L;
+
+    /** A smaller window ignores queueing delay, so that it is not starved by traffic that only reacts to loss. */
+    private static final int MIN_QUEUED_WINDOW = 32 * 1024;
+
     /** A waiting packet is retried every millisecond, so an older record of it is obsolete. */
     private static final long RETRY_NS = 2_000_000;
     private static final int NONE = SentPackets.NONE;
@@ -52,6 +58,7 @@ public final class NetworkPath
     private int responseCount;
     private boolean isResponsive = true;
     private long largestAcked;
+    private long queuedSinceNs;
 
     /** The number and send time of the newest packet whose entry was removed before its ACK arrived. */
     private long forgottenNumber;
@@ -284,6 +291,7 @@ public final class NetworkPath
             if (packets.number(first) == largest)
             {
                 rtt.onSample(nowNs - sentNs, ackDelayNs, nowNs);
+                detectStandingQueue(nowNs - sentNs - ackDelayNs - rtt.minNs(), sentNs, nowNs);
             }
             unattributed -= packets.length(first);
             if (packets.length(first) > 0 && unattributed >= 0)
@@ -315,6 +323,20 @@ public final class NetworkPath
         if (isResponsive)
         {
             detectLoss(oldestSentNs, nowNs);
+        }
+    }
+
+    /**
+     * Treats a long queue as congestion if it persists, as CoDel does (RFC 8289). A deep buffer in a router or in a
+     * starved peer's socket would otherwise fill, and delay every flow of this node by seconds.
+     */
+    private void detectStandingQueue(final long queueingNs, final long sentNs, final long nowNs)
+    {
+        queuedSinceNs = queueingNs < STANDING_QUEUE_NS ? 0 : queuedSinceNs == 0 ? nowNs : queuedSinceNs;
+        if (queuedSinceNs != 0 && nowNs - queuedSinceNs >= STANDING_QUEUE_NS &&
+            congestion.window() > MIN_QUEUED_WINDOW)
+        {
+            congestion.onLoss(0, sentNs, true, nowNs);
         }
     }
 
