@@ -28,6 +28,9 @@ public final class NetworkPath
     /** A suspended path forgets older packets, because its peer may remain a member without ever acknowledging. */
     private static final long MAX_QUEUEING_NS = 5_000_000_000L;
 
+    /** Limits the effect of queueing and pauses on the time for which a broadcast waits for a silent path. */
+    private static final long MAX_PERSISTENT_NS = 450_000_000L;
+
     /** A queue counts as congestion if it is this long for this long. */
     private static final long STANDING_QUEUE_NS = 100_000_000L;
 
@@ -404,7 +407,8 @@ public final class NetworkPath
 
     private long persistentNs(final long minNs)
     {
-        return Math.max(minNs, PERSISTENT_CONGESTION_TIMEOUTS * rtt.timeoutNs());
+        final long limitNs = MAX_PERSISTENT_NS + PERSISTENT_CONGESTION_TIMEOUTS * rtt.minNs();
+        return Math.max(minNs, Math.min(limitNs, PERSISTENT_CONGESTION_TIMEOUTS * rtt.timeoutNs()));
     }
 
     /**

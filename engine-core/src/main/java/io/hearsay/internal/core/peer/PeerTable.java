@@ -147,6 +147,19 @@ public final class PeerTable
         return detector.isLive(peer);
     }
 
+    /** Returns true if a known peer is not live, although it has not left. */
+    public boolean hasUnreachablePeer()
+    {
+        for (int i = 0; i < addresses.peerCount(); i++)
+        {
+            if (!addresses.peerAtIndex(i).hasDeparted() && !isLive(addresses.peerAtIndex(i)))
+            {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Returns the number of known peers, including peers that have failed or left the cluster. */
     public int peerCount()
     {

@@ -35,7 +35,10 @@ final class LossDetector
     private final EngineCounters counters;
     private final Availability availability;
 
-    /** The grace period. It lets every peer re-establish contact after a partition and advertise its messages. */
+    /**
+     * The grace period. It lets every peer re-establish contact after a partition and advertise its messages. Half of
+     * it suffices if all are in contact, and the publisher may be waiting in the meantime.
+     */
     private final long graceNs;
     private long stalledNs;
 
@@ -92,7 +95,7 @@ final class LossDetector
         unavailableNs = isUnavailable && unavailableNs == 0 ? nowNs : unavailableNs;
         final boolean isAdvertised = availability.isAdvertised(next);
         if (isUnavailable && !isAdvertised &&
-            (origin.isPointToPoint() || peers.peerCount() <= 1 || nowNs - unavailableNs >= graceNs))
+            (origin.isPointToPoint() || peers.peerCount() <= 1 || isGraceOver(nowNs - unavailableNs)))
         {
             return declare(origin, availability.unavailableUpTo());
         }
@@ -109,6 +112,11 @@ final class LossDetector
         }
         return origin.window.hasHoles() ?
             declare(origin, stalledUpTo) : reportUnverified(origin, Math.min(wanted, stalledUpTo));
+    }
+
+    private boolean isGraceOver(final long elapsedNs)
+    {
+        return elapsedNs >= graceNs || elapsedNs >= graceNs / 2 && !peers.hasUnreachablePeer();
     }
 
     private boolean declare(final Origin origin, final long limit)

@@ -2,6 +2,7 @@ package io.hearsay.internal.core.congestion;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 import org.junit.jupiter.api.Test;
 
@@ -230,6 +231,32 @@ class NetworkPathTest
     }
 
     @Test
+    void shouldShrinkWindowForStandingQueueButNotForOneLateAck()
+    {
+        IntStream.of(10, 20, 40).forEach(this::roundTrip);
+        final long window = path.congestionWindow();
+
+        roundTrip(1, 10 * RTT_NS);
+        roundTrip(1);
+        roundTrip(1, 10 * RTT_NS);
+        assertEquals(window, path.congestionWindow());
+
+        roundTrip(1, 10 * RTT_NS);
+        assertEquals(window / 2, path.congestionWindow());
+    }
+
+    @Test
+    void shouldNotLetQueueingPostponeTheTimeoutOfASilentPath()
+    {
+        roundTrip(1);
+        IntStream.range(0, 5).forEach(i -> roundTrip(1, SECOND_NS / 2));
+
+        send(1);
+
+        assertTrue(path.isTimedOut(0, nowNs + SECOND_NS));
+    }
+
+    @Test
     void shouldLearnLongerRttFromAcksOfForgottenControlPackets()
     {
         roundTrip(1);
@@ -305,8 +332,13 @@ class NetworkPathTest
 
     private void roundTrip(final int count)
     {
+        roundTrip(count, RTT_NS);
+    }
+
+    private void roundTrip(final int count, final long rttNs)
+    {
         send(count);
-        nowNs += RTT_NS;
+        nowNs += rttNs;
         ack(number, count);
     }
 

@@ -15,6 +15,7 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Scripts of everyday operation with default options, under continuous load. Node 0 is A, node 1 is B and node 2 is C.
@@ -88,6 +89,18 @@ final class OperationsScripts
         Traffic.small(cluster.start(3), INTERVAL);
         cluster.limitCpu(2, ofMillis(4), ofMillis(200), ofSeconds(12));
         bulkFor(cluster, 2 * MB, ofSeconds(12));
+    }
+
+    /** C is paused for so long that it returns to messages which A has evicted. */
+    static void memberReturnsAfterEviction(final Cluster cluster)
+    {
+        Traffic.small(cluster.option("logLength", 1 << 20).start(3), INTERVAL);
+        cluster.pause(2, ofSeconds(2));
+        bulkFor(cluster, MB, ofSeconds(5));
+
+        final long longestNs = cluster.node(1).node().listener().events(Subscriber.Delivery.class).stream()
+            .mapToLong(delivery -> delivery.timeNs() - delivery.message().startNs()).max().orElseThrow();
+        assertTrue(longestNs < ofMillis(700).toNanos(), "B waited for " + longestNs + " ns.");
     }
 
     /** C needs several seconds to catch up over its link, while A keeps publishing. */

@@ -81,6 +81,7 @@ enum Scenario
     BURST_ON_VERY_THIN_LINK(OperationsScripts::burstOnVeryThinLink),
     INVALIDATIONS_BEHIND_BULK(OperationsScripts::invalidationsBehindBulk),
     MEMBER_AT_CPU_LIMIT(OperationsScripts::memberAtCpuLimit),
+    MEMBER_RETURNS_AFTER_EVICTION(OperationsScripts::memberReturnsAfterEviction),
     MEMBER_CATCHES_UP(OperationsScripts::memberCatchesUp),
     REQUESTS_TO_KILLED_MEMBER(OperationsScripts::requestsToKilledMember),
     BULK_FILLS_UPLINK(OperationsScripts::bulkFillsUplink),
