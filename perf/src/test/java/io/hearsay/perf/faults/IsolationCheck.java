@@ -79,10 +79,11 @@ class IsolationCheck
     void shouldIsolateAMemberAtItsCpuLimit() throws IOException
     {
         start();
+        load(2_000, 1_000);
+        RealTime.pass(ofSeconds(3)); // An interpreted node with 2% of a core could not even process the small traffic.
         final Faults.Active limit = c.limitCpu();
         try (limit)
         {
-            load(2_000, 1_000);
             RealTime.pass(DURATION);
             assertIsolated();
         }
