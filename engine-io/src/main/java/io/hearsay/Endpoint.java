@@ -100,8 +100,8 @@ public interface Endpoint<Q, R>
     CompletableFuture<R> request(Member member, Q request, Duration timeout);
 
     /**
-     * Sends a request to a random member among the {@linkplain #servers() servers}. Another server is tried only if the
-     * chosen one has stopped serving the endpoint, because a request must not be executed twice. If no server is known,
+     * Sends a request to the less busy of two random {@linkplain #servers() servers}. Another one is tried only if the
+     * chosen one has declined the request, because a request must not be executed twice. If no server is known,
      * the request fails as soon as this node has finished its initial sync.
      *
      * @param request the request.

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
@@ -79,6 +80,61 @@ class FlowIsolationTest extends SimulatedFixture
             simulation.run(Duration.ofMillis(stepMs));
         }
         return accepted;
+    }
+
+    @Test
+    void shouldPaceOneWayMessagesToASlowListener()
+    {
+        final Hearsay a = join("a");
+        final Hearsay b = join("b", SimulatedFixture::smallQueue);
+        b.topic("x").subscribe(message ->
+        {
+            events.add("");
+            host("b").pause(Duration.ofMillis(20).toNanos());
+        });
+
+        for (int i = 0; i < 1_000; i++)
+        {
+            a.topic("x").send(a.member("b").orElseThrow(), KILOBYTE);
+            simulation.run(Duration.ofMillis(1));
+        }
+
+        assertTrue(events.size() > 500, "The sender is far ahead of the listener, which has " + events.size());
+        await(() -> events.size() == 1_000, "all messages");
+    }
+
+    @Test
+    void shouldPaceManySlowListenersThatShareAnExecutor()
+    {
+        final Hearsay a = join("a");
+        final Hearsay b = join("b", context -> context.option("hearsay.deliveryRingLength", "256k"));
+        final Executor executor = host("b").newScheduler("listeners");
+        final List<Topic<String>> topics = IntStream.range(0, 400).mapToObj(i -> a.topic("bulk-" + i)).toList();
+        IntStream.range(0, topics.size()).forEach(i ->
+            b.topic("bulk-" + i).subscribe(message -> host("b").pause(Duration.ofMillis(20).toNanos()), executor));
+        b.endpoint("echo").serveSync(Message::value);
+
+        offer(topics, 1, 1_000, 25);
+
+        assertEquals("x", get(request(a, "b", "echo", "x", Duration.ofMillis(50))));
+        assertTrue(errors.stream().noneMatch(GapException.class::isInstance), errors::toString);
+    }
+
+    @Test
+    void shouldPreferTheLessBusyServer()
+    {
+        final Hearsay a = join("a");
+        get(join("b").endpoint("work").serveSync(request -> "b").ready());
+        get(join("c").endpoint("work").serveSync(request -> "c").ready());
+        host("b").kill();
+
+        for (int i = 0; i < 100; i++)
+        {
+            a.endpoint("work").requestAny("", NEVER).thenAccept(events::add);
+            simulation.run(Duration.ofMillis(10));
+        }
+
+        assertEquals(99, events.size());
     }
 
     @Test

@@ -302,7 +302,9 @@ final class FairQueue
             final long elapsedNs = host.nanoTime() - sampleNs;
             final long estimate = (long)((double)(consumed - samplePosition) * RING_DELAY_NS /
                 Math.max(RING_DELAY_NS, elapsedNs));
-            ringLength = Math.max(estimate, elapsedNs < SAMPLE_NS ? ringLength : MIN_RING_LENGTH);
+            // An engine that empties the ring could have read more, so its rate says nothing about its capacity.
+            ringLength = consumed >= position && hasBacklog() ? Math.min(MAX_RING_LENGTH, 2 * ringLength) :
+                Math.max(estimate, elapsedNs < SAMPLE_NS ? ringLength : MIN_RING_LENGTH);
             if (elapsedNs >= SAMPLE_NS)
             {
                 sampleNs += elapsedNs;

@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
 /**
@@ -25,6 +26,9 @@ final class Mailbox
     private final Mailboxes owner;
     private final String description;
     private final Executor executor;
+
+    /** The time at which a call of any mailbox last returned on the executor, or null for the shared pool. */
+    private final AtomicLong executorNs;
     private ArrayDeque<Call> calls = new ArrayDeque<>(0);
     private volatile long queuedLength;
     private Call running;
@@ -46,11 +50,12 @@ final class Mailbox
     {
     }
 
-    Mailbox(final Mailboxes owner, final String description, final Executor executor)
+    Mailbox(final Mailboxes owner, final String description, final Executor executor, final AtomicLong executorNs)
     {
         this.owner = owner;
         this.description = description;
         this.executor = executor;
+        this.executorNs = executorNs;
     }
 
     /** Queues a call whose payload has a length in bytes. It may not start before the pool is flushed. */
@@ -77,6 +82,12 @@ final class Mailbox
         return (double)queuedLength / Math.max(1, owner.share());
     }
 
+    /** Returns the bytes of the queued calls as a fraction of {@link Mailboxes#threshold()}. */
+    double pressure()
+    {
+        return (double)queuedLength / owner.threshold();
+    }
+
     boolean isFull()
     {
         return load() >= 1;
@@ -88,12 +99,18 @@ final class Mailbox
         return processedLength;
     }
 
-    /** Returns the time for which the listener has had a call, but has not returned from any. */
+    /**
+     * Returns the time for which the listener has had a call, but has not returned from any. It is not to blame for a
+     * wait behind other listeners that do return, or for a shortage of CPU time that delays the shared pool.
+     */
     synchronized long stalledNs()
     {
-        // A wait for the shared pool shows a shortage of CPU time, for which the listener is not to blame.
-        final boolean isWaiting = executor != null || running != null || owner.isPoolSaturated();
-        return isScheduled && isWaiting ? owner.clockNs() - progressNs : 0;
+        if (!isScheduled || running == null && executor == null && !owner.isPoolSaturated())
+        {
+            return 0;
+        }
+        return owner.clockNs() - (running != null || executor == null || isRejected ?
+            progressNs : Math.max(progressNs, executorNs.get()));
     }
 
     /** Returns the time for which the oldest queued call has waited. */
@@ -115,7 +132,9 @@ final class Mailbox
         final int length = current == null ? CALL_OVERHEAD : current.length;
         final double rate = sampledRate > 0 ? sampledRate :
             (processedLength - sampleLength + length) * SECOND_NS / Math.max(1, owner.clockNs() - sampleNs);
-        return stalledNs() < SAMPLE_NS ? rate : Math.min(rate, length * SECOND_NS / stalledNs());
+        final long waitedNs = isScheduled ? owner.clockNs() - (running == null ? sampleNs : progressNs) : 0;
+        final long returnedLength = running == null ? processedLength - sampleLength : 0;
+        return waitedNs < SAMPLE_NS ? rate : Math.min(rate, (returnedLength + length) * SECOND_NS / waitedNs);
     }
 
     /** Removes and returns the newest queued call if it matches, and otherwise returns null. */
@@ -273,7 +292,7 @@ final class Mailbox
         {
             onReturned(running.length);
         }
-        else if (executor == null)
+        else
         {
             progressNs = owner.clockNs();
         }
@@ -298,6 +317,10 @@ final class Mailbox
     {
         processedLength += length;
         progressNs = owner.clockNs();
+        if (executor != null)
+        {
+            executorNs.lazySet(progressNs);
+        }
         if (progressNs - sampleNs >= SAMPLE_NS)
         {
             sampledRate = (processedLength - sampleLength) * SECOND_NS / (progressNs - sampleNs);

@@ -1,9 +1,12 @@
 package io.hearsay.internal.node;
 
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -22,6 +25,8 @@ import org.agrona.ErrorHandler;
 final class Mailboxes
 {
     private static final int MIN_SHARE_DIVISOR = 256;
+    private static final int MIN_THRESHOLD_DIVISOR = 16_384;
+    private static final int MAX_PROBLEMS = 5;
 
     /** A longer interval between two duty cycles is a pause of the whole process. */
     private static final long MAX_STEP_NS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -33,6 +38,9 @@ final class Mailboxes
 
     /** The mailboxes that have had a call since the previous timer. */
     private final Queue<Mailbox> active = new ConcurrentLinkedQueue<>();
+
+    /** The time at which a call last returned on each executor. */
+    private final Map<Executor, AtomicLong> progressByExecutor = Collections.synchronizedMap(new WeakHashMap<>());
     private volatile long clockNs;
     private volatile int timerCount;
     private volatile boolean isPoolSaturated;
@@ -60,7 +68,8 @@ final class Mailboxes
      */
     Mailbox create(final String description, final Executor executor)
     {
-        return new Mailbox(this, description, executor);
+        return new Mailbox(this, description, executor,
+            executor == null ? null : progressByExecutor.computeIfAbsent(executor, ignore -> new AtomicLong()));
     }
 
     long budget()
@@ -78,6 +87,15 @@ final class Mailboxes
     long share()
     {
         return Math.max(-excess() / 3, budget / MIN_SHARE_DIVISOR);
+    }
+
+    /**
+     * Returns the bytes from which a mailbox limits its publishers. For one mailbox this is its share. Any number of
+     * them settle at half of the budget, which leaves space for the messages that are already on their way.
+     */
+    long threshold()
+    {
+        return Math.max(1, Math.max(budget / 2 - length.get(), budget / MIN_THRESHOLD_DIVISOR));
     }
 
     /** Returns the time of a clock that stands still while the process is paused, or while no mailbox is active. */
@@ -109,11 +127,11 @@ final class Mailboxes
         }
     }
 
-    /** Describes each listener that is blocked or far behind. */
+    /** Describes the first few listeners that are blocked or far behind. */
     List<String> problems()
     {
         return active.isEmpty() ? List.of() :
-            active.stream().map(Mailbox::problem).filter(Objects::nonNull).distinct().toList();
+            active.stream().map(Mailbox::problem).filter(Objects::nonNull).distinct().limit(MAX_PROBLEMS).toList();
     }
 
     /** Returns true if no call is queued or running, ignoring the listeners that are blocked. */

@@ -42,6 +42,8 @@ import static io.hearsay.internal.shm.ClientFileDescriptor.TOPIC_RING;
  */
 final class Operations
 {
+    private static final String NOT_ACCEPTED = "The operation was not accepted: ";
+
     /** A form of back pressure: a slow listener limits the topic. */
     static final long PACED = -101;
 
@@ -255,17 +257,20 @@ final class Operations
     private long tryOffer(final Broadcast message, final long deadlineNs)
     {
         final int length = message.payload.capacity();
-        final TopicPacer pacer = rates.pacer(message.name);
-        if (length > client.maxMessageLength())
-        {
-            return GossipClient.TOO_LONG;
-        }
+        return length > client.maxMessageLength() ? GossipClient.TOO_LONG : paced(
+            message.name, TopicRates.ALL_NODES, length,
+            () -> topics.offer(message.name, length, deadlineNs, false, message));
+    }
+
+    private long paced(final TopicName name, final long nodeId, final int length, final LongSupplier attempt)
+    {
+        final TopicPacer pacer = rates.pacer(name, nodeId);
         if (pacer != null && !pacer.isOpen(host.nanoTime()))
         {
             return PACED;
         }
 
-        final long result = topics.offer(message.name, length, deadlineNs, false, message);
+        final long result = attempt.getAsLong();
         if (pacer != null && result >= 0)
         {
             pacer.onAccepted(length);
@@ -290,8 +295,16 @@ final class Operations
                 droppedCount.incrementAndGet();
             }
         };
-        final long result = payload.capacity() > client.maxMessageLength() ? GossipClient.TOO_LONG :
-            offer(() -> offerTo(nodeId, payload.capacity(), noDeadlineNs(), false, message), Long.MAX_VALUE);
+        rates.refresh();
+        final int length = payload.capacity();
+        final long result = length > client.maxMessageLength() ? GossipClient.TOO_LONG : offer(
+            () -> paced(name, nodeId, length, () -> offerTo(nodeId, length, noDeadlineNs(), false, message)),
+            Long.MAX_VALUE);
+        final TopicPacer pacer = result == PACED ? rates.pacer(name, nodeId) : null;
+        if (pacer != null)
+        {
+            throw new BackPressureException(NOT_ACCEPTED + diagnosis.explainPacing(pacer));
+        }
         if (result < 0)
         {
             throw rejection(result, nodeId, () -> explainTooLong(name, payload, 0));
@@ -412,15 +425,15 @@ final class Operations
             return new NodeClosedException("The node is closed.");
         }
 
-        final String prefix = "The operation was not accepted: ";
         return result == GossipClient.TABLE_FULL ?
-            new TableFullException(prefix + OfferResult.TABLE_FULL.explanation() + ".") :
-            new BackPressureException(prefix + explainBackPressure(result, flow));
+            new TableFullException(NOT_ACCEPTED + OfferResult.TABLE_FULL.explanation() + ".") :
+            new BackPressureException(NOT_ACCEPTED + explainBackPressure(result, flow));
     }
 
     private String explainBackPressure(final long result, final Object flow)
     {
-        final TopicPacer pacer = result == PACED ? rates.pacer((TopicName)flow) : null;
+        final TopicPacer pacer =
+            result == PACED && flow instanceof TopicName name ? rates.pacer(name, TopicRates.ALL_NODES) : null;
         return pacer != null ? diagnosis.explainPacing(pacer) :
             result == DETACHED ? "the node is not attached to its engine. Check that the engine is running." :
             result == TOO_MANY_FUTURES ? diagnosis.explainPendingFutures(flow) : diagnosis.explainFullQueue(flow);

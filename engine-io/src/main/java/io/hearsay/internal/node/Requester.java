@@ -3,12 +3,14 @@ package io.hearsay.internal.node;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -37,6 +39,9 @@ final class Requester
     private final CallbackPool completions;
     private final EndpointDirectory directory;
     private final MemberListeners members;
+
+    /** The number of requests for any server that each member has not answered yet. */
+    private final Map<Long, Integer> pendingCounts = new ConcurrentHashMap<>();
 
     /** Is seeded by the host, so that simulations are reproducible. */
     private final Random random;
@@ -231,8 +236,10 @@ final class Requester
             final Member server = operations.isAccepting() ? select(request.name, declined.keySet()) : null;
             if (server != null)
             {
+                pendingCounts.merge(server.nodeId(), 1, Integer::sum);
                 send(server, request).whenComplete((response, failure) ->
                 {
+                    pendingCounts.compute(server.nodeId(), (nodeId, count) -> count == 1 ? null : count - 1);
                     if (failure == null)
                     {
                         result.complete(response);
@@ -270,14 +277,24 @@ final class Requester
         }
     }
 
-    /** Returns a random server, or null. The engine's member list is slower to read, but can be more recent. */
+    /**
+     * Returns the less busy of two random servers (Mitzenmacher, "The power of two choices in randomized load
+     * balancing", 2001), or null. The engine's member list is slower to read, but can be more recent.
+     */
     private Member select(final TopicName name, final Set<Member> excluded)
     {
         final List<Member> candidates = members.present();
         Collections.shuffle(candidates, random);
         return candidates.stream()
-            .filter(member -> !excluded.contains(member) && directory.isServedBy(name.toString(), member)).findFirst()
+            .filter(member -> !excluded.contains(member) && directory.isServedBy(name.toString(), member))
+            .limit(2).min(Comparator.comparingInt(this::load))
             .or(() -> servers(name).stream().filter(member -> !excluded.contains(member)).findFirst()).orElse(null);
+    }
+
+    private int load(final Member member)
+    {
+        return operations.isQueueFull(member.nodeId()) ?
+            Integer.MAX_VALUE : pendingCounts.getOrDefault(member.nodeId(), 0);
     }
 
     private long remainingNs(final Request<?> request)

@@ -10,10 +10,10 @@ import io.hearsay.engine.TopicName;
 /**
  * Limits the publishers of a topic while one listener has a backlog. Only the {@link Conductor} thread uses it.
  * <p>
- * The limit begins when the mailbox is full, and ends when it is half empty. The total rate is inversely proportional
- * to the backlog, and equals the listener's measured rate when the mailbox is 80% full. It is divided by the effective
- * number of publishers, which is the total traffic divided by that of the busiest one. Publishers that need less than
- * the limit thus leave the rest to the others, so the rates converge to a max-min fair allocation.
+ * The limit begins when the mailbox reaches its threshold, and ends at half of it. The total rate is inversely
+ * proportional to the backlog, and equals the listener's measured rate at 80% of the threshold. It is divided by the
+ * effective number of publishers, which is the total traffic divided by that of the busiest one. Publishers that need
+ * less than the limit thus leave the rest to the others, so the rates converge to a max-min fair allocation.
  */
 final class Throttle
 {
@@ -69,7 +69,7 @@ final class Throttle
      */
     boolean update(final boolean mayLimit, final long nowNs)
     {
-        final double load = mailbox.load();
+        final double load = mailbox.pressure();
         isLimiting = mayLimit && load >= (isLimiting ? RELEASE_LOAD : 1);
         if (isLimiting)
         {

@@ -10,6 +10,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BinaryOperator;
+import java.util.stream.LongStream;
 
 import io.hearsay.engine.ChangeHandler;
 import io.hearsay.engine.GossipClient;
@@ -21,18 +23,23 @@ import io.hearsay.internal.host.Host;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import static java.util.Comparator.comparingLong;
+
 /**
  * Exchanges the rates to which slow listeners limit their topics. A rate is an ephemeral entry of a reserved table,
  * whose format is in PROTOCOL.md. It lapses unless it is rewritten, so a stale entry is harmless. Any thread may call
- * {@link #pacer}. Only the {@link Conductor} thread may call the other methods.
+ * {@link #pacer} and {@link #refresh}. Only the {@link Conductor} thread may call the other methods.
  */
 final class TopicRates implements ChangeHandler
 {
+    /** The destination of a broadcast. No node has this ID. */
+    static final long ALL_NODES = 0;
     static final long REFRESH_NS = TimeUnit.SECONDS.toNanos(1);
 
     private static final String TABLE_NAME = TableLimits.RESERVED_PREFIX + "rates";
     private static final long LIFETIME_NS = 3 * REFRESH_NS;
     private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final long MAX_AGE_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final int POLL_LIMIT = 1_024;
     private static final int ID_LENGTH = 16;
 
@@ -42,12 +49,17 @@ final class TopicRates implements ChangeHandler
     private final Host host;
     private final EngineClient client;
     private final Map<String, Rate> rates = new LinkedHashMap<>();
-    private final Map<String, TopicPacer> pacers = new ConcurrentHashMap<>();
+    private final Map<Target, TopicPacer> pacers = new ConcurrentHashMap<>();
     private SharedTable table;
-    private long pollNs;
+    private volatile long pollNs;
     private boolean isChanged;
 
     private record Rate(long nodeId, String topic, long bytesPerSecond, long receivedNs)
+    {
+    }
+
+    /** A topic's broadcasts, or its one-way messages to one node. */
+    private record Target(String topic, long nodeId)
     {
     }
 
@@ -58,10 +70,19 @@ final class TopicRates implements ChangeHandler
         pollNs = host.nanoTime();
     }
 
-    /** Returns the pacer of a topic, or null if no listener limits the topic. */
-    TopicPacer pacer(final TopicName topic)
+    /** Returns the pacer for a topic's messages to a destination, or null if no listener there limits them. */
+    TopicPacer pacer(final TopicName topic, final long nodeId)
     {
-        return pacers.isEmpty() ? null : pacers.get(topic.toString());
+        return pacers.isEmpty() ? null : pacers.get(new Target(topic.toString(), nodeId));
+    }
+
+    /** Wakes the conductor if the rates are outdated, which they are while a node sends but receives nothing. */
+    void refresh()
+    {
+        if (host.nanoTime() - pollNs >= MAX_AGE_NS)
+        {
+            client.wakePoller();
+        }
     }
 
     Collection<TopicPacer> pacers()
@@ -103,11 +124,11 @@ final class TopicRates implements ChangeHandler
         if (isChanged)
         {
             isChanged = false;
-            final Map<String, Rate> lowest = new HashMap<>();
-            rates.values().forEach(rate -> lowest.merge(
-                rate.topic, rate, (first, second) -> first.bytesPerSecond <= second.bytesPerSecond ? first : second));
+            final Map<Target, Rate> lowest = new HashMap<>();
+            rates.values().forEach(rate -> LongStream.of(ALL_NODES, rate.nodeId).forEach(nodeId -> lowest.merge(
+                new Target(rate.topic, nodeId), rate, BinaryOperator.minBy(comparingLong(Rate::bytesPerSecond)))));
             pacers.keySet().retainAll(lowest.keySet());
-            lowest.forEach((topic, rate) -> pacers.computeIfAbsent(topic, ignore -> new TopicPacer(topic, nowNs))
+            lowest.forEach((target, rate) -> pacers.computeIfAbsent(target, ignore -> new TopicPacer(rate.topic, nowNs))
                 .limit(rate.nodeId, rate.bytesPerSecond, nowNs));
         }
     }

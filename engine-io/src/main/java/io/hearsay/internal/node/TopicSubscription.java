@@ -78,8 +78,8 @@ final class TopicSubscription
     /** Queues a message. Returns true if {@link #onTimer} must be called from now on. */
     boolean onMessage(final ReceivedMessage<byte[]> message, final long publisherId, final int length)
     {
-        final double load = mailbox.load();
-        if (load >= 1 && !mayLimit())
+        final double load = mailbox.pressure();
+        if (mailbox.isFull() && !mayLimit())
         {
             skip();
         }

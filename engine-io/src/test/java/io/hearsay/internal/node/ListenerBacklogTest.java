@@ -44,7 +44,7 @@ class ListenerBacklogTest
     void shouldNotMistakeProcessPauseForBlockedListener()
     {
         final Mailboxes mailboxes = new Mailboxes(pool, 1 << 20, errors::add);
-        mailboxes.create("the listener", null).submit(0, () -> {});
+        mailboxes.create("the listener", turn -> {}).submit(0, () -> {});
 
         mailboxes.advanceClock(0);
         mailboxes.advanceClock(TimeUnit.HOURS.toNanos(1));

@@ -30,8 +30,6 @@ final class ClientSession
 {
     private static final int RECORDS_PER_CYCLE = 256;
     private static final int OPEN = -1;
-    private static final String STALL_ERROR = "A client has kept the log full for 5 s, so it now skips messages " +
-        "instead of slowing the publishers down. Poll more often, or move slow work out of the handler.";
 
     /** Time that a client gets at engine shutdown to commit a ring buffer record that it is still writing. */
     private static final long SHUTDOWN_CLAIM_TIMEOUT_NS = 10 * CycleClock.MS_NS;
@@ -402,7 +400,10 @@ final class ClientSession
         if (stall.onCycle(isBlocking, readLength - readAhead, isCaughtUp, clock.nowNs()))
         {
             counters.increment(CounterDescriptor.CLIENT_STALLS);
-            errorHandler.onError(new IllegalStateException(STALL_ERROR));
+            errorHandler.onError(new IllegalStateException("A client has kept the log full for 5 s" +
+                (port.label().isEmpty() ? "" : " (" + port.label() + ")") + ", so it now skips messages instead of " +
+                "slowing the publishers down. Check whether its process is paused, poll more often, or move slow " +
+                "work out of the handler."));
         }
         delivery.cursor().preventsEviction(!stall.isStalled() && !port.skipsWhenSlow());
     }

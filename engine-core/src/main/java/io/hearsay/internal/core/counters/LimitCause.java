@@ -4,7 +4,7 @@ package io.hearsay.internal.core.counters;
 public enum LimitCause
 {
     NONE("none", ""),
-    LISTENER("listener", "Its listener for that topic cannot keep up. Speed it up, or let it skip messages"),
+    LISTENER("listener", "Its listener cannot keep up. Speed it up, or let it skip messages"),
     READER("reader", "Its listeners, clients or journal do not read fast enough. Its log names them"),
     LINK("link", "Its network link is too slow for the traffic. Check that link, or publish less"),
     CPU("cpu", "It does not get enough CPU time. Check its CPU limit, load and garbage collection"),

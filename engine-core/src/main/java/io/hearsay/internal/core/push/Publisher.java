@@ -213,11 +213,13 @@ public final class Publisher
         {
             return false;
         }
+        // The queue is refilled once per duty cycle, which takes long on a busy node.
+        final long queueNs = Math.max(MAX_QUEUE_NS, clock.elapsedNs());
         long limit = (long)MAX_QUEUED_DATAGRAMS * sender.batchCapacity();
         for (int i = 0; i < stream.members().size() && unsent < limit; i++)
         {
             final NetworkPath path = stream.members().get(i).path();
-            limit = path.isResponsive() ? Math.min(limit, path.lengthPer(MAX_QUEUE_NS)) : limit;
+            limit = path.isResponsive() ? Math.min(limit, path.lengthPer(queueNs)) : limit;
         }
         return unsent >= limit;
     }
