@@ -384,7 +384,8 @@ final class Cluster implements AutoCloseable
 
         simulation.run(SETTLING_TIME);
         simulation.maxIdleNs(COARSE_IDLE_NS);
-        simulation.run(middle);
+        // Such threads send so few probes that random loss would cause a verdict within hours.
+        network.withoutLoss(() -> simulation.run(middle));
         simulation.maxIdleNs(Simulation.DEFAULT_MAX_IDLE_NS);
         simulation.run(SETTLING_TIME);
     }

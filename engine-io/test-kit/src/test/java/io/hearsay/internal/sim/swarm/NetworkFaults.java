@@ -35,6 +35,7 @@ final class NetworkFaults
     private final List<DropRule> dropRules = new ArrayList<>();
     private final List<Path> distantPaths = new ArrayList<>();
     private final List<Runnable> onRestore = new ArrayList<>();
+    private SimulatedLink commonLink = SimulatedLink.LAN;
     private long receivedBytes;
     private final Set<NodeHistory> droppingRelays = new HashSet<>();
 
@@ -69,7 +70,16 @@ final class NetworkFaults
     {
         cluster.log("all links become " + link);
         network.defaultLink(link);
+        commonLink = link;
         poorNetwork(2 * (link.delay().maxNs() + link.reorderDelayNs()), Math.max(link.loss(), link.corruption()));
+    }
+
+    /** Runs an action during which the links lose no datagram at random. */
+    void withoutLoss(final Runnable action)
+    {
+        network.defaultLink(commonLink.withLoss(0));
+        action.run();
+        network.defaultLink(commonLink);
     }
 
     /** Permanently delays the datagrams from a node to the other running nodes. */
@@ -109,6 +119,7 @@ final class NetworkFaults
         onRestore.forEach(Runnable::run);
         onRestore.clear();
         network.defaultLink(SimulatedLink.LAN);
+        commonLink = SimulatedLink.LAN;
         distantPaths.forEach(path -> network.link(path.from, path.to, null).link(path.to, path.from, null));
         distantPaths.clear();
     }

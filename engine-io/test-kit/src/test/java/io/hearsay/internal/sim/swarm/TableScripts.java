@@ -75,15 +75,18 @@ final class TableScripts
         Capacity.TABLE.shrink(cluster, 4);
         cluster.start(4).network().partition(ofSeconds(10), 2, 3);
         cluster.network().partition(ofSeconds(10), 2);
-        cluster.network().breakPath(0, 3, ofSeconds(12));
-        cluster.network().breakPath(1, 2, ofSeconds(12));
+        cluster.network().breakPath(0, 3, ofSeconds(17));
+        cluster.network().breakPath(1, 2, ofSeconds(17));
+        cluster.network().breakPath(2, 3, ofSeconds(17));
         cluster.run(ofSeconds(7));
         for (final int slot : new int[]{0, 2, 3})
         {
             load(cluster.node(slot), 110);
             cluster.node(slot).publish(1_000, 20_000); // Evicts the writes from the message log.
         }
-        cluster.run(ofSeconds(20));
+        cluster.run(ofSeconds(2));
+        cluster.network().breakPath(0, 1, ofSeconds(8)); // Each fills its table before it sees the other's entries.
+        cluster.run(ofSeconds(18));
         cluster.kill(2);
         cluster.kill(3);
         cluster.run(ofSeconds(20));
