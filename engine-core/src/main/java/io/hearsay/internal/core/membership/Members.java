@@ -115,6 +115,7 @@ public final class Members
             localNode, peers, transport, registry, this::hasLeft, env.settings().getInt(EngineOption.MAX_PEERS));
         announcer = new MemberAnnouncer(env, localNode, outbox, security, sharedOptions.addTo(self));
         peers.failureListener(this::onFailed);
+        peers.departureListener(this::onDeparted);
     }
 
     /** Replaces the entry that describes this node, effective in the next duty cycle. Any thread may call this. */
@@ -414,6 +415,16 @@ public final class Members
         {
             // The node may be listed because of its messages.
             list.onTimeout(id);
+        }
+    }
+
+    /** Records a departure immediately, because a successor at the same address removes the peer. */
+    private void onDeparted(final long id)
+    {
+        final KnownMember member = registry.find(id);
+        if (member != null)
+        {
+            markLeft(member);
         }
     }
 

@@ -53,6 +53,7 @@ public final class PeerTable
     private final SentPackets sentPackets;
     private final int maxPeers;
     private PeerHandler handler;
+    private LongConsumer departureListener = (id) -> {};
     private LongConsumer failureListener = (id) -> {};
     private LongConsumer suspicionListener = (id) -> {};
     private Runnable changeListener = () -> {};
@@ -360,6 +361,12 @@ public final class PeerTable
         }
     }
 
+    /** Sets the listener that receives the ID of each peer that announces its departure. */
+    public void departureListener(final LongConsumer listener)
+    {
+        departureListener = listener;
+    }
+
     /** Permanently marks a peer as departed. Returns false if the peer is unknown or has already departed. */
     public boolean onDeparted(final long id, final long nowNs)
     {
@@ -371,6 +378,7 @@ public final class PeerTable
 
         peer.markDeparted();
         detector.onDeparted(peer, nowNs);
+        departureListener.accept(id);
         changeListener.run();
         return true;
     }

@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 
+import io.hearsay.Member;
 import io.hearsay.internal.sim.Simulation;
 import io.hearsay.internal.sim.check.Responder;
 import io.hearsay.internal.sim.check.Subscriber;
@@ -101,6 +102,19 @@ final class OperationsScripts
         final long longestNs = cluster.node(1).node().listener().events(Subscriber.Delivery.class).stream()
             .mapToLong(delivery -> delivery.timeNs() - delivery.message().startNs()).max().orElseThrow();
         assertTrue(longestNs < ofMillis(700).toNanos(), "B waited for " + longestNs + " ns.");
+    }
+
+    /** C reads the departure of B and the first packets of its successor in one duty cycle. */
+    static void restartDuringPause(final Cluster cluster)
+    {
+        cluster.start(3).pause(2, ofSeconds(2));
+        cluster.stop(1);
+        assertTrue(cluster.runUntil(cluster.node(1)::hasEnded), "The node did not close.");
+        cluster.restart(1);
+        cluster.run(ofSeconds(3));
+
+        assertTrue(cluster.node(2).node().listener().events(Subscriber.MemberChange.class).stream()
+            .noneMatch(change -> change.event() == Member.Event.FAILED), "C took a departure for a failure.");
     }
 
     /** C needs several seconds to catch up over its link, while A keeps publishing. */

@@ -82,6 +82,7 @@ enum Scenario
     INVALIDATIONS_BEHIND_BULK(OperationsScripts::invalidationsBehindBulk),
     MEMBER_AT_CPU_LIMIT(OperationsScripts::memberAtCpuLimit),
     MEMBER_RETURNS_AFTER_EVICTION(OperationsScripts::memberReturnsAfterEviction),
+    RESTART_DURING_PAUSE(OperationsScripts::restartDuringPause),
     MEMBER_CATCHES_UP(OperationsScripts::memberCatchesUp),
     REQUESTS_TO_KILLED_MEMBER(OperationsScripts::requestsToKilledMember),
     BULK_FILLS_UPLINK(OperationsScripts::bulkFillsUplink),
