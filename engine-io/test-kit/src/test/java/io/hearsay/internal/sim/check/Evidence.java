@@ -44,10 +44,11 @@ record Evidence(History history, Violation violation)
             isRequest() && mayHaveServed(node));
     }
 
-    /** Returns true if the node has just joined, while a publisher was evicting messages that had not settled. */
+    /** Returns true if the node and a publisher have just met, while the latter was evicting unsettled messages. */
     boolean joinedDuringEviction()
     {
-        final Interval joining = Interval.at(node().startNs()).extend(0, Timeouts.PEER_NS);
+        final Interval joining =
+            Interval.at(Math.max(node().startNs(), violation.peer().startNs())).extend(0, Timeouts.PEER_NS);
         final boolean isAfterCrash = history.nodes.stream().anyMatch(member ->
             joining.extend(Timeouts.PEER_NS, 0).covers(member.killedNs(), member.killedNs()) &&
             history.load().mayEvict(violation.peer(), Interval.at(member.killedNs()).span(joining)));
@@ -117,7 +118,7 @@ record Evidence(History history, Violation violation)
     boolean hadNoPeer()
     {
         return !isRequest() && history.nodes.stream().allMatch(member -> member == node() ||
-            member.startNs() > period().startNs() || member.stopNs() <= period().endNs() ||
+            member.startNs() >= period().startNs() || member.stopNs() <= period().endNs() ||
             history.isUnreachable(node(), member, period(), Timeouts.SECOND_NS) ||
             node().presenceOf(member).stream().noneMatch(period()::overlaps));
     }

@@ -35,7 +35,7 @@ record IsolationChecker(History history, Consumer<Violation> report)
         final Operation message = delivery.message();
         final Interval period = new Interval(message.startNs(), delivery.timeNs());
         if (isLate(message, period, fault -> true) && areHealthy(message.node(), node, period) &&
-            !history.faults.hasSlowReaderOf(message.key(), period))
+            !history.faults.hasSlowReaderOf(message.key(), period) && !isBehindOutage(message.node(), node, period))
         {
             report(Rule.SLOW_DELIVERY, node, message, period);
         }
@@ -59,7 +59,8 @@ record IsolationChecker(History history, Consumer<Violation> report)
         // A member that has crashed delays receipts until it is declared failed.
         if (isLate(operation, period, fault -> true) && areHealthy(node, node, period) &&
             history.nodes.stream().noneMatch(member ->
-            history.isUnreachable(node, member, period, 0) || history.faults.isStarved(member, period)) &&
+            history.isUnreachable(node, member, period, 0) || history.faults.isStarved(member, period) ||
+            member != node && isBehindOutage(node, member, period)) &&
             !history.faults.hasSlowReaderOf(operation.flow(), period))
         {
             report(Rule.SLOW_RECEIPT, node, operation, period);
@@ -74,6 +75,28 @@ record IsolationChecker(History history, Consumer<Violation> report)
             // The completion of a future is observed by a dependent stage.
             !(period.equals(operation.period()) &&
             history.faults.has(operation.node(), Fault.Kind.BLOCKED_STAGE, period));
+    }
+
+    /**
+     * Returns true if a backlog has entered the sender's stream during an outage, so that it precedes all later
+     * messages. The outage is that of the receiver, that of all peers, or a path that drops only the long datagrams.
+     */
+    private boolean isBehindOutage(final NodeHistory sender, final NodeHistory receiver, final Interval period)
+    {
+        // A backlog ends when its receipts fail, but the receiver may take much longer to get it.
+        final long oldestNs = receiver.listener().events(Subscriber.Delivery.class).stream()
+            .filter(delivery -> delivery.timeNs() > period.startNs() && delivery.message() != null)
+            .filter(delivery -> delivery.message().node() == sender)
+            .mapToLong(delivery -> delivery.message().startNs()).reduce(period.startNs(), Math::min);
+        final Interval pending = new Interval(oldestNs, period.endNs());
+        return history.load().backlogs(pending).filter(backlog -> backlog.node() == sender).anyMatch(backlog ->
+        {
+            final Interval past = pending.span(Interval.at(backlog.period().startNs()));
+            return history.faults.any(Fault.Kind.LOW_MTU, past) || history.nodes.stream()
+                .filter(node -> node != sender && (node == receiver || receiver == sender))
+                .filter(node -> past.overlaps(node.startNs(), node.endNs()))
+                .allMatch(node -> history.isUnreachable(sender, node, past, 0));
+        });
     }
 
     /** A publisher's own link carries the queue once more for each further peer. */
