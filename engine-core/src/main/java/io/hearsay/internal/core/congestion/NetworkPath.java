@@ -84,6 +84,10 @@ public final class NetworkPath
     private long suspectedSentNs;
     private boolean hasMissing;
 
+    /** The highest value of {@code resolved - delivered} since the last loss, and its largest recent decrease. */
+    private int highestMissing;
+    private int reorderLength;
+
     public NetworkPath(final SentPackets packets)
     {
         this.packets = packets;
@@ -276,6 +280,7 @@ public final class NetworkPath
     {
         final boolean isOutageOver = !isResponsive && first != NONE && packets.number(first) <= largest;
         final int acked = Math.max(0, Math.min(received - delivered, inFlight));
+        final int missingBefore = resolved - delivered;
         final long oldestSentNs = first == NONE ? 0 : packets.sentNs(first);
         if (largest > largestAcked && largest <= forgottenNumber &&
             nowNs - forgottenSentNs - ackDelayNs > rtt.timeoutNs())
@@ -317,12 +322,13 @@ public final class NetworkPath
         {
             isResponsive = true;
             lost = resolved - delivered;
+            highestMissing = lost;
             if (inFlight > 0)
             {
                 congestion.onLongQueue();
             }
         }
-        hasMissing = resolved - delivered - lost > 0;
+        hasMissing = resolved - delivered - lost > 0 && resolved - delivered - missingBefore > 0;
         if (isResponsive)
         {
             detectLoss(oldestSentNs, nowNs);
@@ -345,14 +351,17 @@ public final class NetworkPath
 
     /**
      * Treats missing bytes as lost once they have been missing for the reordering window of RFC 8985, a quarter of the
-     * RTT.
+     * RTT. On a path that reorders, some bytes are always missing, so the amount that has been seen to arrive late is
+     * tolerated as well, like the adaptive duplicate threshold of RFC 4653.
      */
     private void detectLoss(final long sentNs, final long nowNs)
     {
         final int missing = resolved - delivered;
-        if (!hasMissing)
+        highestMissing = missing - highestMissing > 0 ? missing : highestMissing;
+        reorderLength = Math.max(reorderLength, highestMissing - missing);
+        if (missing - lost <= Math.min(reorderLength, congestion.window()))
         {
-            lost = missing;
+            lost = missing - lost > 0 ? lost : missing;
             suspectedNs = 0;
             return;
         }
@@ -368,6 +377,8 @@ public final class NetworkPath
             final boolean hasQueue = rtt.smoothedNs() > rtt.minNs() + RttEstimator.GRANULARITY_NS;
             congestion.onLoss(suspected - lost, suspectedSentNs, hasQueue, nowNs);
             lost = suspected;
+            highestMissing = missing;
+            reorderLength -= reorderLength / 4;
             suspectedNs = 0;
         }
     }
@@ -378,7 +389,7 @@ public final class NetworkPath
         return delivered;
     }
 
-    /** Returns true if the last ACK showed that packets were lost or reordered. */
+    /** Returns true if the last ACK showed that further packets were lost or reordered. */
     public boolean hasMissing()
     {
         return hasMissing;

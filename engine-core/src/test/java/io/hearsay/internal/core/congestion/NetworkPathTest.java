@@ -257,6 +257,26 @@ class NetworkPathTest
     }
 
     @Test
+    void shouldTolerateAsMuchReorderingAsItHasSeen()
+    {
+        send(10);
+        nowNs += RTT_NS;
+        ack(4, 2);
+        ack(4, 2);
+        final long window = path.congestionWindow();
+
+        ack(8, 2);
+        nowNs += RTT_NS / 2;
+        ack(8, 0);
+        assertTrue(path.congestionWindow() >= window);
+
+        ack(10, 1);
+        nowNs += RTT_NS / 2;
+        ack(10, 0);
+        assertTrue(path.congestionWindow() < window);
+    }
+
+    @Test
     void shouldLearnLongerRttFromAcksOfForgottenControlPackets()
     {
         roundTrip(1);

@@ -114,13 +114,13 @@ record Evidence(History history, Violation violation)
         return history.faults.has(node().journalPredecessor(), Fault.Kind.POWER_FAILURE, Interval.ALWAYS);
     }
 
-    /** Returns true if every other process had ended, was unreachable or was unknown when a receipt failed. */
+    /** Returns true if every other process had ended, was unreachable or was unknown when an operation began. */
     boolean hadNoPeer()
     {
         return !isRequest() && history.nodes.stream().allMatch(member -> member == node() ||
-            member.startNs() >= period().startNs() || member.stopNs() <= period().endNs() ||
+            member.startNs() > period().startNs() || member.stopNs() <= period().endNs() ||
             history.isUnreachable(node(), member, period(), Timeouts.SECOND_NS) ||
-            node().presenceOf(member).stream().noneMatch(period()::overlaps));
+            node().presenceOf(member).stream().noneMatch(Interval.at(period().startNs())::overlaps));
     }
 
     /** Returns true if a cache clear coincides with a member event, or with a repetition that such an event started. */

@@ -18,7 +18,6 @@ import io.hearsay.GapCause;
  */
 record SilenceChecker(History history, Consumer<Violation> report)
 {
-    private static final long JITTER_DELAY_NS = Timeouts.SECOND_NS / 20;
     private static final Pattern SLOW_MEMBER = Pattern.compile("slowed down by member ([^\\s@.]+)");
 
     void check()
@@ -131,10 +130,8 @@ record SilenceChecker(History history, Consumer<Violation> report)
         {
             return history.faults.has(member, EnumSet.of(Fault.Kind.SLOW_CPU, Fault.Kind.PAUSE), period);
         }
-        // Congestion control takes reordering for loss, so jitter can limit a bulk topic unless the RTT is short.
-        return history.faults.delayNs(fault -> fault.kind() == Fault.Kind.POOR_NETWORK, period) >= JITTER_DELAY_NS ||
-            history.nodes.stream().anyMatch(
-            other -> other != node && (member == node || other == member) && isImpaired(node, other, period));
+        return history.nodes.stream()
+            .anyMatch(other -> other != node && (member == node || other == member) && isImpaired(node, other, period));
     }
 
     private boolean isImpaired(final NodeHistory node, final NodeHistory member, final Interval period)
