@@ -38,11 +38,22 @@ class LossDetectorTest
     }
 
     @Test
+    void shouldWaitTwiceAsLongWhileAPeerIsUnreachable()
+    {
+        node.peers.detector().remove(other);
+        publisherStatus(6, 10);
+        assertFalse(checkAfter(0));
+        assertFalse(checkAfter(GRACE_NS - 1));
+
+        assertTrue(checkAfter(1));
+    }
+
+    @Test
     void shouldDeclareMessagesLostAfterGraceIfPublisherNoLongerHasThem()
     {
         publisherStatus(6, 10);
         assertFalse(checkAfter(0));
-        assertFalse(checkAfter(GRACE_NS - 1));
+        assertFalse(checkAfter(GRACE_NS / 2 - 1));
 
         assertTrue(checkAfter(1));
 

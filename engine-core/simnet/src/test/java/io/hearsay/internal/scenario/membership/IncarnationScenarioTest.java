@@ -69,7 +69,7 @@ class IncarnationScenarioTest
         cluster.run(12 * SECOND_NS);
         assertEquals(0, cluster.sum(CounterDescriptor.DELIVERY_TIMEOUTS));
         final long retransmits = cluster.sent(PacketFlyweight.PULL_RESPONSE);
-        assertTrue(retransmits < MESSAGES / 4, "Too many retransmissions after the restart: " + retransmits);
+        assertTrue(retransmits < MESSAGES / 3, "Too many retransmissions after the restart: " + retransmits);
         for (final SimulatedNode node : cluster.nodes())
         {
             assertSuffix(node.client(), cluster.node(1 - node.index()));

@@ -42,8 +42,9 @@ class PullFairnessScenarioTest
         final long baselineNs = measureCatchUpNs(0);
         final long contendedNs = measureCatchUpNs(GREEDY_COUNT);
 
+        // The baseline is shorter than the millisecond after which a waiting request or response is retried.
         assertTrue(
-            contendedNs < 2 * baselineNs,
+            contendedNs < 2 * (baselineNs + MS_NS),
             contendedNs + " ns to catch up with greedy peers present, " + baselineNs + " without them");
         assertTrue(bytesToGreedyPeers < 20_000_000 * requestDurationNs / SECOND_NS + 1_000_000,
             bytesToGreedyPeers + " bytes were sent to unlisted peers in " + requestDurationNs + " ns");

@@ -48,6 +48,7 @@ final class GapOracle
     private long[] declarationTimesNs;
     private int declarationCount;
     private long declaredCount;
+    private long shortestGraceNs;
     private long liveCount = Long.MAX_VALUE;
     private long liveBefore = Long.MAX_VALUE;
 
@@ -59,6 +60,7 @@ final class GapOracle
     {
         this.node = node;
         graceNs = Math.min(GAP_TIMEOUT_NS, node.settings().get(EngineOption.PROBE_INTERVAL));
+        shortestGraceNs = graceNs;
         maxSyncs = Math.max(16, 65_536 / nodeCount);
         granularityNs = nodeCount <= 64 ? 1_000_000 : 250_000_000;
     }
@@ -108,6 +110,7 @@ final class GapOracle
             declarationTimesNs[declarationCount++ % MAX_DECLARATIONS] = node.clock().nanoTime();
             // The engine counts live peers at the start of a duty cycle, so a peer that just recovered is excluded.
             liveCount = Math.min(liveCount, Math.min(live, liveBefore));
+            shortestGraceNs = node.agent().state().peers.hasUnreachablePeer() ? shortestGraceNs : graceNs / 2;
         }
         liveBefore = live;
     }
@@ -177,7 +180,7 @@ final class GapOracle
         }
         // One grace period covers all holes of a repair.
         final long graceStartNs = firstNs(unavailable, origin, firstLost.get(origin));
-        if (liveCount > 1 && graceStartNs != LONG_AGO && atNs - graceStartNs < graceNs)
+        if (liveCount > 1 && graceStartNs != LONG_AGO && atNs - graceStartNs < shortestGraceNs)
         {
             return "other peers had only " + (atNs - graceStartNs) + " ns to advertise the message";
         }

@@ -41,7 +41,7 @@ class GapOracleTest
     void shouldAcceptUnavailableMessagesOnlyAfterGracePeriod()
     {
         sync(ORIGIN, 4, 4);
-        cluster.run(GRACE_NS - MS_NS);
+        cluster.run(GRACE_NS / 2 - MS_NS);
         assertViolation("other peers had only", 2, 3);
         cluster.run(MS_NS);
         assertDoesNotThrow(() -> declare(2, 3));
