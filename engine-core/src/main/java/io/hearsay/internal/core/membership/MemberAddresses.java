@@ -103,15 +103,28 @@ final class MemberAddresses
 
         final Set<String> seeds = new HashSet<>(discovered);
         final Set<String> expected = new LinkedHashSet<>();
-        final List<KnownMember> failed = new ArrayList<>();
+        final List<KnownMember> absent = new ArrayList<>();
         for (final KnownMember member : registry.all())
         {
             if (!isWanted(member))
             {
                 continue;
             }
-            if (member.isPresent() || seeds.contains(member.address()) ||
-                member.isCurrent() && !member.wasPresent() && expected.size() < limit)
+            if (member.isPresent() || seeds.contains(member.address()))
+            {
+                expected.add(member.address());
+            }
+            else
+            {
+                absent.add(member);
+            }
+        }
+
+        // Absent members get only the space that the present ones leave.
+        final List<KnownMember> failed = new ArrayList<>();
+        for (final KnownMember member : absent)
+        {
+            if (member.isCurrent() && !member.wasPresent() && expected.size() < limit)
             {
                 expected.add(member.address());
             }
