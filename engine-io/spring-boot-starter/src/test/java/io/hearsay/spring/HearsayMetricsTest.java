@@ -67,10 +67,11 @@ class HearsayMetricsTest
 
             final Set<String> queried = names(QUERIED, Files.readString(Path.of("../docs/grafana.json")));
             assertTrue(queried.size() > 10, queried::toString);
+            // A lone node has no member that limits it.
+            queried.remove("hearsay_publish_limited");
             queried.removeAll(served);
             assertEquals(onlyBound, queried, "the dashboard must query both bucket formats and no unknown metric");
 
-            // A lone node has no member that limits it.
             final Set<String> alerted = names(QUERIED, Files.readString(Path.of("../docs/alerts.yml")));
             assertTrue(alerted.size() > 10, alerted::toString);
             alerted.removeAll(served);

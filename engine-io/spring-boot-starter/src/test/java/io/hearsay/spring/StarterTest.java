@@ -14,6 +14,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.hearsay.Gap;
 import io.hearsay.Hearsay;
@@ -43,6 +44,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.StandardEnvironment;
+import org.springframework.test.util.ReflectionTestUtils;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -177,11 +179,12 @@ class StarterTest
     void shouldReportAGapAfterTheContextWasStopped() throws InterruptedException
     {
         final ConfigurableApplicationContext one = start("one");
-        final CompletableFuture<Message<String>> delivered = new CompletableFuture<>();
-        node(one).topic("limits.changed").subscribe(delivered::complete);
         one.stop();
-        node(one).topic("limits.changed").publish("skipped");
-        delivered.join();
+        node(one).topic("blocking").publish("skipped");
+        // Subscriptions are not ordered, so no other listener can tell when the message has been skipped.
+        final AtomicBoolean hasSkipped =
+            (AtomicBoolean)ReflectionTestUtils.getField(one.getBean(HearsayListeners.class), "hasSkipped");
+        Await.until(hasSkipped::get, "the stopped listener to skip the message");
 
         one.start();
 

@@ -129,6 +129,8 @@ public final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
             else
             {
                 hasSkipped.set(true);
+                // A concurrent start may have looked at the flag just before it was set.
+                reportSkipped();
             }
         }
         finally
@@ -160,7 +162,12 @@ public final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
     {
         isRunning = true;
         subscribe();
-        if (hasSkipped.getAndSet(false))
+        reportSkipped();
+    }
+
+    private void reportSkipped()
+    {
+        if (isRunning && hasSkipped.getAndSet(false))
         {
             gapListeners.forEach(listener -> listener.accept(new RestartGap(0, 0, GapCause.DISCONNECTED, Set.of())));
         }
