@@ -60,7 +60,8 @@ record IsolationChecker(History history, Consumer<Violation> report)
         if (isLate(operation, period, fault -> true) && areHealthy(node, node, period) &&
             history.nodes.stream().noneMatch(member ->
             history.isUnreachable(node, member, period, 0) || history.faults.isStarved(member, period) ||
-            member != node && isBehindOutage(node, member, period)) &&
+            member != node && period.overlaps(member.startNs(), member.endNs()) &&
+            isBehindOutage(node, member, period)) &&
             !history.faults.hasSlowReaderOf(operation.flow(), period))
         {
             report(Rule.SLOW_RECEIPT, node, operation, period);
